@@ -44,7 +44,8 @@ function drawnSize(element) {
   const size = parseFloat(getComputedStyle(element).fontSize);
   const matrix = element.getScreenCTM?.();
   if (matrix) return size * Math.hypot(matrix.c, matrix.d);
-  return boxesAround(element).reduce((scaled, box) => scaled * (parseFloat(getComputedStyle(box).scale) || 1), size);
+  const scales = boxesAround(element).map((box) => parseFloat(getComputedStyle(box).scale) || 1);
+  return scales.reduce((scaled, scale) => scaled * scale, size * element.currentCSSZoom);
 }
 
 /** Return true if a box or the window's side cuts a text off. Text that one can scroll to isn't cut off. */
