@@ -204,8 +204,9 @@ export class Stage {
       : magnificationOf(size, parseFloat(style.fontSize));
     const width = size.width / this.times;
     const height = size.height / this.times;
-    // In an upright window, a step without buttons gives their height to its text.
-    const fullPlan = { ...plan, growsForButtons: matchMedia("(orientation: portrait)").matches };
+    // In an upright frame, a step without buttons gives their height to its text (frame.css).
+    const growsForButtons = parseFloat(getComputedStyle(this.box).getPropertyValue("--freed")) > 0;
+    const fullPlan = { ...plan, growsForButtons };
     const layout = picture.datacenters.length
       ? layOutDatacenters(width, height, picture, fullPlan)
       : layOut(width, height, nodeIds, clientIds, fullPlan);
