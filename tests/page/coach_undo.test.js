@@ -191,6 +191,38 @@ test("a move or the next step ends the learner's pause, and nothing else does", 
   await until(() => playhead.pace.running);
 });
 
+test("Play after a pause continues time with one request", async () => {
+  const page = await openAt("five-masters", "write");
+  const { playhead, actions, connection } = page.app;
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await actions.send(write("apple"));
+  await page.press("#run", "Pause");
+  await until(() => !playhead.pace.running);
+  const sent = [];
+  connection.socket.onAnyOutgoing((event, request) => event === "command" && sent.push(request.command.type));
+  toggle(page);
+  await until(() => playhead.pace.running);
+  assert.deepEqual([sent, page.texts("#toasts > *"), coachOf(page).state.isPaused], [["run"], [], false]);
+});
+
+test("a learner isn't asked to repeat an early move that's still in effect", async () => {
+  const page = await openAt("five-masters", "write");
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await page.app.actions.send(write("apple"));
+  await act(page, crash("n1"));
+  await until(() => page.document.querySelector("[data-task=first].met"));
+  await page.gone("#lesson-detour");
+});
+
+test("Undo passes the focus on if it disappears", async () => {
+  const page = await openAt("five-masters", "claim");
+  await act(page, crash("n1"));
+  page.one("#lesson-back").focus();
+  await coachOf(page).undo();
+  await page.gone("#lesson-back");
+  assert.equal(page.document.activeElement.id, "lesson-next");
+});
+
 test("once nothing moves, Play replays the moves of the last step that had any", async () => {
   const page = await openAt("five-masters", "again");
   const { playhead, run } = page.app;

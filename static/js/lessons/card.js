@@ -174,7 +174,9 @@ export class Card {
   /** One button takes back the step's moves, and then leads to the step before. */
   showBack() {
     const { canUndo, hasMissed } = this.coach;
-    this.back.hidden = this.course.place === 0 && !canUndo;
+    const isNeeded = this.course.place > 0 || canUndo;
+    if (!isNeeded && document.activeElement === this.back) this.next.focus({ preventScroll: true });
+    this.back.hidden = !isNeeded;
     this.back.toggleAttribute("data-undoes", canUndo);
     this.back.classList.toggle("primary", hasMissed);
     setLabel(this.back, t(canUndo ? "frame.undo" : "lesson.back"));

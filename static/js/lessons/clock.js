@@ -48,6 +48,6 @@ export class LessonClock {
   /** The learner has used the time control. @param {string} type the command that it has sent to the room's clock */
   onCommand(type) {
     if (type === "pause" || type === "step") void this.coach.dispatch({ type: "paused" });
-    if (type === "run") void this.coach.dispatch({ type: "played" });
+    if (type === "run") void this.coach.dispatch({ type: "ran" });
   }
 }

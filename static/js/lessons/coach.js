@@ -45,9 +45,10 @@
  *   | { type: "acted", command: LessonCommand, isExpected: boolean, continuesMove: boolean }
  *   | { type: "undone" }
  *   | { type: "returned", at_us: number }
- *   | { type: "paused" | "played" }
+ *   | { type: "paused" | "ran" | "played" }
  *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
- *   step's start; returned: the learner is about to move in the past; an answer is null if it was lost
+ *   step's start; returned: the learner is about to move in the past; paused, ran: the time control has sent that to
+ *   the room; played: a replay has reached the present; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean }
  *   | { type: "rewind", id: number, to: RewindRequest }
  *   | { type: "run" | "pause" | "count" | "send", id: number }
@@ -105,6 +106,7 @@ export function transition(state, event) {
   else if (event.type === "returned") returnTo(next, event.facts, event.at_us);
   else if (event.type === "answered") receive(next, event.facts, event);
   else if (event.type === "paused") next.state.isPaused = true;
+  else if (event.type === "ran") noteRun(next, event.facts);
   else play(next, event.facts);
   return next;
 }
@@ -157,8 +159,14 @@ function resume(next, facts) {
   if (!(facts.step.awaits || hasMoved) || facts.isAtStop) return;
   if (state.isPaused || activityOf(state) === "holding") return;
   // A needless request could arrive after the next stop, and end it.
-  if (facts.isRunning) state.paced = { id: ++state.lastId, what: nameOf(facts, "run") };
+  if (facts.isRunning) noteRun(next, facts);
   else pace(next, facts, "run");
+}
+
+/** Time continues without the coach, which then needn't request it. @param {Transition} next @param {CoachFacts} facts */
+function noteRun({ state }, facts) {
+  state.isPaused = false;
+  state.paced = { id: ++state.lastId, what: nameOf(facts, "run") };
 }
 
 /** End the learner's pause. Time continues, unless the lesson holds it. @param {Transition} next @param {CoachFacts} facts */

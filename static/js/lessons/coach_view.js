@@ -298,7 +298,9 @@ export class CoachView {
     const fitsTask = (/** @type {string} */ taskId) =>
       moves[taskId]?.flat().some((expected) => matches(last.command, expected));
     const move = labelOf([last.command]);
-    if (last.task !== task) return !last.isAsked && fitsTask(task) ? t("lesson.was_early", { move }) : "";
+    // A move that's still in effect, such as a crash, can't be made again.
+    const isDue = movesLeft.flat().some((expected) => matches(last.command, expected));
+    if (last.task !== task) return !last.isAsked && isDue ? t("lesson.was_early", { move }) : "";
     if (fitsTask(task)) return isBusy || movesLeft.length > 0 ? "" : t("lesson.stuck");
     return t(tasks.slice(tasks.indexOf(task)).some(fitsTask) ? "lesson.too_early" : "lesson.other_move", { move });
   }
