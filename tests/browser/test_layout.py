@@ -14,7 +14,7 @@ from engine.scenarios import STARTS
 from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
-from tests.support.browser.learner import PASS, Learner
+from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
 from tests.support.browser.pages import Open, live, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.classroom import new_class
@@ -140,6 +140,32 @@ def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: st
         if step.kind != "puzzle":
             learner.next_step()
     visitor.check()
+
+
+@pytest.mark.slow
+def test_a_lesson_fits_with_a_language_offer_and_in_a_narrow_panel(browser: Browser, server: Server) -> None:
+    with browser.new_context(viewport=window("360x640"), locale="zh-CN") as context:
+        page = context.new_page()
+        page.goto(f"{server.address}es/lessons/five-masters")
+        page.click("#lesson-next")
+        page.click("[data-next-move]")
+        expect(page.locator(".language-offer")).to_be_visible()
+        page.wait_for_function(IN_SIGHT, arg="#lesson-next")
+        page.set_viewport_size(window("640x400"))
+        expect(page.locator("#lesson-next")).to_be_in_viewport(ratio=1)
+
+
+@pytest.mark.slow
+def test_a_presented_lesson_keeps_its_time_control_below_the_stage(browser: Browser, server: Server) -> None:
+    with browser.new_context(viewport=window("1366x650")) as context:
+        page = context.new_page()
+        page.goto(f"{server.address}lessons/five-masters")
+        ready(page)
+        page.keyboard.press("p")
+        expect(page.locator("html.presenting")).to_be_attached()
+        stage, controls = (page.locator(part).bounding_box() for part in ("#stage", ".world > .controls"))
+    assert stage and controls
+    assert stage["y"] + stage["height"] <= controls["y"] + 1
 
 
 @each([chapter.name for chapter in OUTLINE.chapters], sample="quorums")
