@@ -14,6 +14,8 @@ import { chipWidth, label, SMALLEST, valueBox, widthOf } from "./labels.js";
 const LINE = { least: 15, most: 23 };
 /** The least height of a disk below the ballots, and the least width of one next to the node's name. */
 const DISK = { height: 26, width: 44 };
+/** The width of a value that's only its shape. */
+const SHAPE_WIDTH = 18;
 
 /**
  * Divide a node between its ballots and its disk. In a low node, the disk moves up next to the name. If that has no
@@ -57,9 +59,10 @@ function drawLine({ name, ballot, value }, box, size) {
   const numberWidth = widthOf(number, 700) * size;
   const titles = [t(`node.${name}`), t(`node.${name}_short`), ""];
 
-  // The value takes the room that a short title leaves.
-  const valueRoom = box.width - numberWidth - widthOf(titles[1]) * SMALLEST - 6;
-  const valueWidth = value && valueRoom >= 18 ? Math.min(valueRoom, chipWidth(value) * size) : 0;
+  // The value takes the room that the title leaves. Its shape is enough.
+  const rooms = titles.slice(0, 2).map((title) => box.width - numberWidth - widthOf(title) * SMALLEST - 6);
+  const valueRoom = rooms.find((room) => room >= SHAPE_WIDTH);
+  const valueWidth = value && valueRoom ? Math.min(valueRoom, chipWidth(value) * size) : 0;
   const height = Math.min(box.height - 2, size + 6);
   const proposal = { x: right - numberWidth - 3 - valueWidth, y: y - height / 2, width: valueWidth, height };
   return svg`<g class=${name}>

@@ -29,10 +29,11 @@ export function labelOf(move) {
 
 /** @param {Record<string, any>} command */
 function label({ type, ...fields }) {
-  if (type === "configure")
-    return Object.entries(fields)
-      .map(([name, value]) => settingLabel(name, value))
-      .join(" + ");
+  if (type === "configure") {
+    const values = [...new Set(Object.values(fields))];
+    const namesWith = (/** @type {unknown} */ value) => Object.keys(fields).filter((name) => fields[name] === value);
+    return values.map((value) => settingLabel(namesWith(value), value)).join(" + ");
+  }
   for (const name of ["client", "actor", "source", "target"]) fields[name] &&= clientName(fields[name]);
   const facts = { ...fields, percent: Math.round(100 * fields.loss), by_us: Math.abs(fields.skew_us) };
   const text = t(`move.${variantOf(type, fields)}`, facts);
@@ -62,9 +63,9 @@ function linkVariant({ cut, loss }) {
   return loss ? "loss" : "link";
 }
 
-/** Start with a verb, or the button reads like the current state. @param {string} name @param {unknown} value */
-function settingLabel(name, value) {
-  const facts = { name: name.length === 1 ? name : nameOf(name), value: valueText({ name }, value) };
+/** Start with a verb, or the button reads like the current state. @param {string[]} names @param {unknown} value */
+function settingLabel(names, value) {
+  const facts = { name: listed(names.map(nameOf)), value: valueText({ name: names[0] }, value) };
   if (typeof value === "boolean") return t(value ? "move.turn_on" : "move.turn_off", facts);
   return t(typeof value === "number" ? "move.set_number" : "move.set_choice", facts);
 }

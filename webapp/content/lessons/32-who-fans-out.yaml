@@ -27,6 +27,7 @@ steps:
 
   - id: order
     kind: do
+    cluster: first
     tasks:
       - {id: sent, kind: coordination, where: {node: n1, type: write, value: plum, outcome: pending}, after: ordered}
     proofs:
@@ -43,6 +44,7 @@ steps:
 
   - id: fuse
     kind: do
+    cluster: first
     controls: [nodes]
     tasks:
       - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: sent}
@@ -56,6 +58,7 @@ steps:
 
   - id: guess
     kind: predict
+    cluster: first
     choices: [ok, unknown, fail]
     right: unknown
     proof: unheard
