@@ -70,8 +70,8 @@ export class StepControls {
   }
 
   /**
-   * Return the buttons on a client's card. A puzzle has all its writes, and a story only the next one, and always a
-   * read.
+   * Return the buttons on a client's card. A puzzle has all its writes, and a story only the next one. There, a client
+   * with nothing to do can still read.
    * @param {string} client @returns {Action[]}
    */
   actionsOf(client) {
@@ -85,8 +85,8 @@ export class StepControls {
     const writes = operations.filter(({ type }) => !reads(type));
     const read = operations.find(({ type }) => reads(type));
     /** @type {(LessonCommand | undefined)[]} */
-    const offered =
-      course.step.kind === "puzzle" ? [...writes, read] : [writes[0], read ?? { type: "read", client, key: app.key }];
+    const ofStory = operations.length > 0 ? [writes[0], read] : [{ type: "read", client, key: app.key }];
+    const offered = course.step.kind === "puzzle" ? [...writes, read] : ofStory;
     return offered
       .filter((command) => command !== undefined)
       .map((command, i) => ({
@@ -103,7 +103,11 @@ export class StepControls {
   /** Whether a node has a switch. @param {string} node */
   hasSwitch(node) {
     const isAllowed = (/** @type {LessonCommand} */ command) => command.node === node && stageControl(command) !== "";
-    return this.offers("nodes") && (this.course.step.kind !== "puzzle" || this.commands.some(isAllowed));
+    const { step, steps } = this.course;
+    // A story that only cuts the network has no use for them.
+    const types = new Set(steps.flatMap(commandsOf).map(({ type }) => type));
+    const isOnlyAboutCuts = types.has("partition") && !types.has("crash") && !types.has("restart");
+    return this.offers("nodes") && (step.kind === "puzzle" ? this.commands.some(isAllowed) : !isOnlyAboutCuts);
   }
 
   /** Whether a click on a data center's label cuts it off. @param {string[]} nodes the data center's */

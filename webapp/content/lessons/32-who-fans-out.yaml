@@ -76,6 +76,7 @@ steps:
 
   - id: change
     kind: change
+    cluster: first
     tasks:
       - {id: there, kind: operation, where: {type: read, client: B, outcome: ok, value: plum, saw: unknown}, after: unheard}
     near:
@@ -89,6 +90,7 @@ steps:
 
   - id: price
     kind: number
+    cluster: first
     select: there
     numbers:
       - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: value, is: plum}
