@@ -6,6 +6,7 @@ tests/support/browser/layout.py has the rules. Without ``-m long``, one page of 
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Error, Page, expect
@@ -18,6 +19,7 @@ from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
 from tests.support.browser.pages import Open, live, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.classroom import new_class
+from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from tools.essay.figures import figures
 from webapp.challenges.catalog import BREAK, BUILD
@@ -166,6 +168,26 @@ def test_a_presented_lesson_keeps_its_time_control_below_the_stage(browser: Brow
         stage, controls = (page.locator(part).bounding_box() for part in ("#stage", ".world > .controls"))
     assert stage and controls
     assert stage["y"] + stage["height"] <= controls["y"] + 1
+
+
+@pytest.mark.long
+def test_long_texts_of_a_sites_lesson_stay_in_their_places(browser: Browser, tmp_path: Path) -> None:
+    (lessons := tmp_path / "lessons").mkdir()
+    filler = "Think about it. " * 30
+    prose = PROSE.replace("<h1>", f"<h1>{filler[:80]}").replace('data-choice="no">', f'data-choice="no">{filler}')
+    (lessons / "22-mine.html").write_text(prose)
+    (lessons / "22-mine.yaml").write_text(EXPERIMENT)
+    with (
+        Server(tmp_path, QUORUMSCOPE_LESSONS=str(lessons)) as server,
+        browser.new_context(viewport=window("360x640")) as context,
+    ):
+        page = context.new_page()
+        page.goto(f"{server.address}lessons/mine")
+        page.click("#lesson-next")
+        expect(page.locator(".frame-title h1")).to_be_in_viewport(ratio=1)
+        page.check("input[value=yes]")
+        page.wait_for_function(IN_SIGHT, arg="#lesson-next")
+        assert page.evaluate("scrollY") == 0
 
 
 @each([chapter.name for chapter in OUTLINE.chapters], sample="quorums")

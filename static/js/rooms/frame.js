@@ -18,6 +18,9 @@ import { setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
+/** @param {HTMLElement} element */
+const overflows = (element) => element.scrollHeight > element.clientHeight + 1;
+
 export class Frame {
   /** @param {HTMLElement} root the element with the class `frame` */
   constructor(root) {
@@ -100,19 +103,24 @@ export class Frame {
     /** @type {HTMLElement} */ (list.parentElement).hidden = false;
   }
 
-  /** A text that doesn't fit first loses its title, unless that asks for a choice. Then its story scrolls. */
+  /**
+   * A text that doesn't fit first loses its title, unless that asks for a choice. Then its story scrolls. If even its
+   * task or its choices are too long, the whole panel does.
+   */
   fitText() {
-    const texts = /** @type {HTMLElement[]} */ ([...this.panel.querySelectorAll(".frame-text")]);
+    const { panel } = this;
+    const texts = /** @type {HTMLElement[]} */ ([...panel.querySelectorAll(".frame-text")]);
     for (const text of texts.filter((candidate) => !candidate.closest("[hidden]"))) {
       const story = /** @type {HTMLElement | null} */ (text.querySelector(".frame-story"));
       if (!story) continue;
-      const { scrollTop } = story;
-      const overflows = () => story.scrollHeight > story.clientHeight + 1;
+      const scrolled = [story.scrollTop, panel.scrollTop];
+      panel.toggleAttribute("data-scrolls", false);
       text.toggleAttribute("data-crowded", false);
-      text.toggleAttribute("data-crowded", overflows() && !text.querySelector(".choices"));
-      story.scrollTop = scrollTop;
+      text.toggleAttribute("data-crowded", overflows(story) && !text.querySelector(".choices"));
+      panel.toggleAttribute("data-scrolls", overflows(text));
+      [story.scrollTop, panel.scrollTop] = scrolled;
       // The keyboard has to reach what scrolls.
-      if (overflows()) story.tabIndex = 0;
+      if (overflows(story)) story.tabIndex = 0;
       else story.removeAttribute("tabindex");
     }
   }
