@@ -22,6 +22,7 @@ from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from tools.essay.figures import figures
+from tools.programs import needs_chinese_font
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import Languages
@@ -37,6 +38,7 @@ LANGUAGES = {language.code: language for language in Languages(TRANSLATIONS)}
 # The language and the windows of each way to run a test.
 SAMPLE = ("en", ("1366x650", "360x640"))
 THOROUGH = {"en": (*WINDOWS, *SCROLLING_WINDOWS), "es": ("360x640",), "zh-Hans": ("360x640",)}
+NEEDS = {"zh-Hans": [needs_chinese_font]}
 
 # Jobs only get idle CPU time.
 JOB_WITHIN_MS = 90_000
@@ -45,7 +47,7 @@ JOB_WITHIN_MS = 90_000
 def each(names: Iterable[str], *, sample: str | None) -> pytest.MarkDecorator:
     """Run a test for each name in each language. Only the sample isn't marked ``long``."""
     cases = [
-        pytest.param(name, (tag, sizes), marks=pytest.mark.long, id=f"{name}-{tag}")
+        pytest.param(name, (tag, sizes), marks=[pytest.mark.long, *NEEDS.get(tag, ())], id=f"{name}-{tag}")
         for name in names
         for tag, sizes in THOROUGH.items()
     ]

@@ -25,7 +25,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import Page, ViewportSize, sync_playwright
+from playwright.sync_api import CDPSession, Page, ViewportSize, sync_playwright
 
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import UNLIMITED, Server
@@ -91,12 +91,13 @@ class Survey:
     faults: list[str] = field(default_factory=list)
     views: int = 0
     views_in_flight: int = 0
+    _sessions: dict[Page, CDPSession] = field(default_factory=dict)
 
     def measure(self, page: Page, name: str, within: str | None = None) -> None:
         """Measure the moment on screen in each window. Afterward, the page has its own size again."""
         own_size = page.viewport_size
         for size in self.sizes:
-            page.set_viewport_size(window(size))
+            self._resize(page, window(size))
             for rule, found in faults_of(page, within).items():
                 if rule == "tiny" or size not in SCROLLING_WINDOWS:
                     self.faults.append(f"{size} {name} {rule} ({len(found)}): {'; '.join(found[:3])}")
@@ -106,7 +107,17 @@ class Survey:
             self.views += 1
             self.views_in_flight += page.locator(f"{within or ''} .stage .message").count() > 0
         if own_size:
-            page.set_viewport_size(own_size)
+            self._resize(page, own_size)
+
+    def _resize(self, page: Page, size: ViewportSize) -> None:
+        if self.pictures:
+            page.set_viewport_size(size)
+            return
+        # Without screenshots, the browser's own window needn't follow, which saves a third of the time.
+        if page not in self._sessions:
+            self._sessions[page] = page.context.new_cdp_session(page)
+        metrics = {**size, "deviceScaleFactor": 1, "mobile": False, "dontSetVisibleSize": True}
+        self._sessions[page].send("Emulation.setDeviceMetricsOverride", metrics)
 
     def measure_in_flight(
         self, page: Page, name: str, within: str | None = None, *, count: int = 2, from_us: float = 0
