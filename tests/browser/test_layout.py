@@ -234,8 +234,8 @@ def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([f"{name}{part}" for name in INCIDENTS for part in ("", "/fix")], sample="two-copies")
-def test_an_incident(visitor: Visitor, name: str) -> None:
+@each(INCIDENTS, sample="two-copies")
+def test_an_incident_and_its_fix(visitor: Visitor, name: str) -> None:
     measure_steps(visitor, visitor.open(f"incidents/{name}"))
     visitor.check()
 

@@ -104,8 +104,9 @@ class Survey:
             if self.pictures:
                 stem = re.sub(r"\W+", "-", f"{name} {size}").strip("-")
                 page.screenshot(path=self.pictures / f"{stem}.png")
-            self.views += 1
-            self.views_in_flight += page.locator(f"{within or ''} .stage .message").count() > 0
+        self.views += len(self.sizes)
+        if page.locator(f"{within or ''} .stage .message").count():
+            self.views_in_flight += len(self.sizes)
         if own_size:
             self._resize(page, own_size)
 
