@@ -40,6 +40,9 @@ SAMPLE = ("en", ("1366x650", "360x640"))
 THOROUGH = {"en": (*WINDOWS, *SCROLLING_WINDOWS), "es": ("360x640",), "zh-Hans": ("360x640",)}
 NEEDS = {"zh-Hans": [needs_chinese_font]}
 
+# In some steps of a lesson, a figure takes the cluster's place.
+CLUSTER = ".stage .node, .spacetime svg, .ring svg, .world > figure li"
+
 # Jobs only get idle CPU time.
 JOB_WITHIN_MS = 90_000
 
@@ -76,7 +79,7 @@ class Visitor:
 
     def measure(self, page: Page, name: str, within: str | None = None, from_us: float = 0) -> None:
         """Measure the moment on screen, and an earlier one with messages in flight, if there's one."""
-        page.wait_for_selector(f"{within or ''} :is(.stage .node, .spacetime svg, .ring svg) >> visible=true")
+        page.wait_for_selector(f"{within or ''} :is({CLUSTER}) >> visible=true")
         self.survey.measure(page, name, within)
         self.survey.measure_in_flight(page, name, within, count=1, from_us=from_us)
 

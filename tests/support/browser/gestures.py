@@ -244,7 +244,10 @@ class Gestures:
         title = self.page.locator("#inspector-title")
         if title.is_visible() and title.inner_text() == heading_of(name):
             return
-        self.device.pick(self.page.locator(f"#stage g.{kind}[data-{kind}={name}]"))
+        # In a lesson, a click anywhere on a node flips its switch.
+        is_covered = self.page.locator(f"body:has(#lesson) #stage [data-switch={name}]").count()
+        device = Keys(self.page) if is_covered else self.device
+        device.pick(self.page.locator(f"#stage g.{kind}[data-{kind}={name}]"))
         expect(title).to_have_text(heading_of(name))
         # A hidden card still has its old title.
         expect(title).to_be_visible()

@@ -5,6 +5,7 @@ const SMALLEST_TARGET = 24;
 const SMALLEST_MAIN_TARGET = 40;
 
 const PICTURES = ".stages, .stage, .caption";
+const VIEWS = ".stage, .spacetime, .ring";
 const CARDS = ".stage .node, .stage .client";
 const TARGETS = "a[href], button, input, select, summary, textarea, [role=button], [role=switch], [role=slider]";
 const MAIN_TARGETS = ".frame-actions :is(a, button), .choice, .play, .stage-actions button";
@@ -173,7 +174,7 @@ const rootOf = (selector) => document.querySelector(selector ?? "dialog:modal") 
 
 /** Return the app that draws a part of the page. */
 function appOf(root) {
-  const stage = shownIn(root, ".stage, .spacetime, .ring")[0];
+  const stage = shownIn(root, VIEWS)[0];
   return boxesAround(stage).find((box) => box.quorumscope)?.quorumscope ?? window.quorumscope;
 }
 
@@ -196,7 +197,9 @@ export async function measure(selector) {
 
 /** Return up to `count` moments with messages in flight, spread over the run from `from_us` until now. */
 export function momentsInFlight(selector, count, from_us) {
-  const { timeline, playhead } = appOf(rootOf(selector));
+  const root = rootOf(selector);
+  if (!shownIn(root, VIEWS).length) return [];
+  const { timeline, playhead } = appOf(root);
   const end_us = playhead.present();
   const moments = [];
   for (let at_us = Math.max(from_us, timeline.from_us); at_us < end_us; ) {

@@ -65,8 +65,8 @@ export function drawCaption(box, { headline, detail }) {
   show(html`<span class="headline">${parts}</span> <span class="detail">${detail}</span>`, text);
   if (box.textContent === before) return;
   // The box keeps its height, so that the stage never moves. A text that's too long for it gets smaller.
-  for (const zoom of ["", "0.92", "0.85", "0.78"]) {
-    text.style.zoom = zoom;
+  for (const zoom of ["1", "0.92", "0.85", "0.78"]) {
+    text.style.setProperty("--zoom", zoom);
     if (text.getBoundingClientRect().height <= box.getBoundingClientRect().height + 1) break;
   }
 }
