@@ -106,7 +106,7 @@ def main() -> None:
     assets = import_module("webapp.server.http.static_files").assets
     script = "js/rooms/sandbox_page.js"
     assets.modules(script)
-    assets.topics(script)
+    assets.code_prefixes(script)
     # Translate each template only once, not in each server.
     templates = tempfile.mkdtemp()
     cache = import_module("jinja2").FileSystemBytecodeCache(templates)

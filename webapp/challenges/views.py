@@ -16,7 +16,7 @@ _SLUGS = [challenge.slug for challenge in BREAK + BUILD]
 
 @feature.setup
 def _set_up(site: Site) -> None:
-    site.topics.add("challenges")
+    site.picked_texts["challenges."] = ["challenges."]
     site.public_pages += [f"challenges/{slug}" for slug in _SLUGS]
     site.unlinked_pages.append("challenges")
 

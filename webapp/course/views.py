@@ -27,6 +27,8 @@ feature = Feature("course", endpoints)
 def _set_up(site: Site) -> None:
     site.public_pages += ["course", *(f"course/{chapter.name}" for chapter in OUTLINE.chapters), "course/rules"]
     site.moved |= OUTLINE.moved
+    # Only pages that tell a question's story show its sentences.
+    site.picked_texts["question.so_far"] = ["question."]
 
 
 def chapters() -> list[dict[str, Any]]:

@@ -11,9 +11,15 @@ from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.rooms.views import settings
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
+from webapp.server.site import Site
 
 feature = Feature("mycluster", endpoints)
-feature.setup(lambda site: site.public_pages.append("my-cluster"))
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    site.picked_texts["mycluster."] = ["mycluster."]
+    site.public_pages.append("my-cluster")
 
 
 @feature.get("/my-cluster")

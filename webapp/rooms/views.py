@@ -75,7 +75,7 @@ def _set_up(site: Site) -> None:
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))
     site.retention.rules += retention_rules(settings, site.store, rooms)
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
-    site.topics |= {"check", "guarantees", "note", "walkthrough"}
+    site.picked_texts["walkthrough."] = ["check.", "guarantees.", "note.", "walkthrough."]
     scenarios = [f"{page}/{name}" for page in ("scenario", "embed/scenario") for name in SCENARIOS]
     site.public_pages += ["sandbox", "examples"]
     site.unlinked_pages += ["run", "embed", *scenarios]

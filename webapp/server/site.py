@@ -50,8 +50,9 @@ class Site(Parts):
         tasks: Each runs in the background, from ``start`` on.
         closing: What ``close`` does, in reverse order.
         boot: The data that the scripts of every page get.
-        topics: The first parts of the text codes that the server sends. Pages always get these texts.
-        texts: The pages' texts by their topics and language, once they're encoded.
+        picked_texts: The prefixes of the codes of sentences that the server picks. A page gets these texts if its
+            script spells out a code that starts with their key.
+        texts: The pages' texts by the codes that they spell out and by language, once they're encoded.
         reserved_pool: For short jobs with a deadline. Never let a request without an access token use it.
         public_pages: The paths that search engines may list, without the first slash. All other pages are ``noindex``.
         unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
@@ -100,7 +101,7 @@ class Site(Parts):
         self.tasks: list[Callable[[], None]] = [self._tick_forever, self._warm_pool, self.retention.sweep_forever]
         self.closing = ExitStack()
         self.boot: dict[str, Any] = {}
-        self.topics: set[str] = set()
+        self.picked_texts: dict[str, list[str]] = {}
         self.texts: dict[tuple[frozenset[str], str], tuple[str, bytes]] = {}
         self.public_pages: list[str] = []
         self.unlinked_pages: list[str] = []

@@ -62,7 +62,7 @@ const record = (fields) => (value) =>
 /** The code of one of the lab's or the checker's texts. @type {Reader<string>} */
 function sentenceCode(value) {
   const code = text(value);
-  return /^(exercise|check)\./.test(code) && hasText(value) ? code : refuse();
+  return ["exercise.", "check."].some((prefix) => code.startsWith(prefix)) && hasText(value) ? code : refuse();
 }
 
 /** The numbers and texts for a sentence's placeholders. @type {Reader<Facts>} */

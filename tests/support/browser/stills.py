@@ -24,7 +24,7 @@ ZOOM = 1.5
 COLORS = 64
 
 _PAGE = """<!doctype html><html lang="en"><meta charset="utf-8">
-<link rel="stylesheet" href="css/base.css"><link rel="stylesheet" href="css/lesson.css">
+<link rel="stylesheet" href="css/framed.css"><link rel="stylesheet" href="css/lesson.css">
 <style>* { animation: none !important; transition: none !important } body { background: var(--floor) }</style>
 <script type="importmap">{"imports": {"lit": "./vendor/lit.js"}}</script>
 <body class="in-lesson"><div class="stages">"""

@@ -24,6 +24,7 @@ from tests.support.http_client import boot, fetch
 from tests.support.server import UNLIMITED, Server
 from webapp.app import create_app
 from webapp.bundles import CannotBundle, bundles_of
+from webapp.i18n.languages import ENGLISH
 from webapp.rooms.views import settings
 from webapp.server.http.static_files import ENCODINGS_MAX, Assets, StaticCache
 from webapp.settings import ServerSettings
@@ -40,7 +41,8 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     data = boot(fetch(server, "/sandbox").text)
     assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-nodes", None, None]
     assert [scenario["name"] for scenario in data["scenarios"]] == list(SCENARIOS)
-    assert set(data["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us", "is_start", "strategy", "n"}
+    fields = {"name", "title", "claim", "text", "ends_us", "is_start", "strategy", "n", "view"}
+    assert set(data["scenarios"][0]) == fields
     assert "LNKD-DISK" in next(setting["choices"] for setting in data["settings"] if setting["name"] == "latency")
     assert [setting["name"] for setting in data["settings"]] == [*Settings.__struct_fields__, *OWN_DEFAULTS]
 
@@ -221,23 +223,28 @@ def test_the_font_is_preloaded_and_all_its_files_are_served(server: Server) -> N
 
 def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(server: Server) -> None:
     words = words_in(server, "/sandbox")
-    assert {"staleness.stopped", "note.setting"} <= words.keys()
-    assert not {"hand_in.late", "privacy.title", "essay.again"} & words.keys()
+    assert {"staleness.stopped", "note.setting", "refused.frozen"} <= words.keys()
+    assert not {"hand_in.late", "privacy.title", "essay.again", "challenges.holds", "question.so_far"} & words.keys()
+    assert "refused.busy" in ENGLISH.words.keys() - words.keys()
 
 
 def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:
     python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
     picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
     assert "check" in picked
-    # Only a chapter's last page shows questions, and only “Check my cluster” shows its report.
-    common = picked - {"question", "mycluster"}
+    about_runs = picked - {"challenges", "question", "mycluster"}
     pages = {
-        "/glossary": common,
-        "/course/scale/questions": common | {"question"},
-        "/my-cluster": common | {"mycluster"},
+        "/sandbox": about_runs,
+        "/lessons/five-masters": about_runs,
+        "/challenges": about_runs | {"challenges"},
+        "/course/scale/questions": {"question"},
+        "/my-cluster": about_runs | {"mycluster"},
+        # The lab's own engine picks these.
+        "/lab": {"check", "exercise"},
     }
     for page, topics in pages.items():
-        assert topics <= {code.partition(".")[0] for code in words_in(server, page)}
+        needed = {code for code in ENGLISH.words if code.partition(".")[0] in topics}
+        assert needed <= words_in(server, page).keys(), page
 
 
 def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:
@@ -260,7 +267,7 @@ def test_a_changed_file_is_bundled_again_and_gets_a_new_address(tmp_path: Path) 
     with (static / "js/draw/stage.js").open("a") as file:
         file.write('console.info("new_topic.hello");')
     assert assets.version() != before
-    assert "new_topic" in assets.topics(page)
+    assert "new_topic.hello" in assets.code_prefixes(page)
     assert [folder.name for folder in bundles.iterdir()] == [assets.version()]
     (static / "js/draw/stage.js").write_text("export class {")
     with pytest.raises(CannotBundle, match=r"js/draw/stage\.js:1"):

@@ -83,10 +83,15 @@ def _picture_url(name: str) -> str | None:
 
 def texts_of(script: str, language: Language) -> tuple[str, bytes]:
     """Return a hash of all texts that a page's script may ever need, and a script that has them."""
-    topics = assets.topics(f"js/{script}_page.js") | site().topics | {"local"}
-    cache_key = (topics, language.code)
+    spelled = assets.code_prefixes(f"js/{script}_page.js")
+    cache_key = (spelled, language.code)
     if cache_key not in site().texts:
-        words = {code: text for code, text in all_words(language).items() if code.partition(".")[0] in topics}
+        # Without a server, each page has one more script, for the engine in the browser.
+        needed = (*spelled, "local.")
+        for key, picked in site().picked_texts.items():
+            if any(code.startswith(key) for code in spelled):
+                needed += tuple(picked)
+        words = {code: text for code, text in all_words(language).items() if code.startswith(needed)}
         content = b"window.quorumscopeWords = %b;\n" % msgspec.json.encode(words)
         site().texts[cache_key] = hashlib.sha256(content).hexdigest()[:12], content
     return site().texts[cache_key]

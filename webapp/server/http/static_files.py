@@ -19,8 +19,8 @@ from flask_compress import Compress
 from webapp.bundles import CannotBundle, bundles_of
 from webapp.paths import BUNDLES, STATIC
 
-# Matches the first part of a text's code: "share.copy", or `note.${code}`.
-_TOPIC = re.compile(r"""["`](\w+)\.""")
+# Matches as much of a text's code as a script spells out: all of "share.copy", and the start of `note.${code}`.
+_PREFIX_OF_CODE = re.compile(r"""["`](\w+\.[\w.]*)""")
 # Matches what a bundle imports at its start, and also what it loads on demand.
 _IMPORT = re.compile(r'\b(?:from|import)"(\.[^"]+)"')
 _ANY_IMPORT = re.compile(r'\b(?:from|import\(?)"(\.[^"]+)"')
@@ -57,7 +57,7 @@ class Assets:
         self._failure: tuple[dict[str, tuple[int, int]], str] | None = None
         self._version = ""
         self._modules: dict[tuple[str, re.Pattern[str]], list[str]] = {}
-        self._topics: dict[str, frozenset[str]] = {}
+        self._code_prefixes: dict[str, frozenset[str]] = {}
 
     def version(self) -> str:
         """Return a hash of all files. Like all methods, it raises CannotBundle."""
@@ -82,13 +82,13 @@ class Assets:
             self._modules[entry, imports] = needed
         return self._modules[entry, imports]
 
-    def topics(self, entry: str) -> frozenset[str]:
-        """Return the first parts of the text codes that a script names, or any code that it may ever load."""
+    def code_prefixes(self, entry: str) -> frozenset[str]:
+        """Return the text codes, or their starts, that a script spells out, or any script that it may ever load."""
         names = self.modules(entry, _ANY_IMPORT)
-        if entry not in self._topics:
+        if entry not in self._code_prefixes:
             texts = (self._files[name].read_text(encoding="utf-8") for name in names)
-            self._topics[entry] = frozenset(topic for text in texts for topic in _TOPIC.findall(text))
-        return self._topics[entry]
+            self._code_prefixes[entry] = frozenset(_PREFIX_OF_CODE.findall(" ".join(texts)))
+        return self._code_prefixes[entry]
 
     def _refresh(self) -> None:
         """Bundle the files again if any has changed. After a failure, raise the same error until the next change."""
@@ -110,7 +110,7 @@ class Assets:
             self._stamps = stamps
             self._version = bundles.name
             self._modules = {}
-            self._topics = {}
+            self._code_prefixes = {}
         self._refreshed_s = time.monotonic()
 
 

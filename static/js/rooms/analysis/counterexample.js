@@ -16,6 +16,7 @@ import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
 import { quorumsOf, readQuorumOf } from "../../lib/protocols.js";
+import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { urlOf } from "../../lib/urls.js";
 import { joinSentences, t, textOr } from "../../lib/words.js";
@@ -29,6 +30,7 @@ export class CounterexampleDialog {
   /** @param {App | null} app without a room, a fix can only be watched */
   constructor(app) {
     this.app = app;
+    this.styles = document.querySelector(".frame") ? null : loadStyles("frame");
     document.body.append(byId("counterexample-template", HTMLTemplateElement).content.cloneNode(true));
     this.dialog = startDialog("counterexample");
     this.player = new StepPlayer(/** @type {HTMLElement} */ (this.dialog.firstElementChild));
@@ -54,6 +56,7 @@ export class CounterexampleDialog {
     const [brokenSteps, fixedSteps] = await Promise.all([
       this.stepsOf(broken, texts, signal),
       fix ? this.stepsOfFix(cluster, fix, signal) : [],
+      this.styles,
     ]);
     const steps = [...brokenSteps, ...fixedSteps];
     if (fix) Object.assign(brokenSteps.at(-1) ?? {}, { nextLabel: t("guarantees.fix", fixFacts(cluster, fix)) });

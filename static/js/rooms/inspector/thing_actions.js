@@ -118,10 +118,16 @@ function nodeActions(id, { scene }) {
   if (!state) return [];
   const { status } = state;
   const { cluster } = scene;
-  /** Say why the node can't do something, if it's in one of these states. @param {(typeof status)[]} states */
+  const refusals = {
+    down: "refused.node_down",
+    frozen: "refused.frozen",
+    joining: "refused.joining",
+    leaving: "refused.leaving",
+  };
+  /** Say why the node can't do something, if it's in one of these states. @param {(keyof typeof refusals)[]} states */
   const unless = (...states) => {
-    if (!states.includes(status)) return undefined;
-    return t(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id });
+    const obstacle = states.find((candidate) => candidate === status);
+    return obstacle && t(refusals[obstacle], { node: id });
   };
 
   const actions = [
