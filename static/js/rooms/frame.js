@@ -40,7 +40,9 @@ export class Frame {
     });
     new ResizeObserver(() => this.fitText()).observe(this.panel);
     const changes = { subtree: true, childList: true, attributeFilter: ["hidden"] };
-    new MutationObserver(() => this.fitText()).observe(this.panel, changes);
+    // The details change with every scene, and fitting the text forces a layout.
+    const isInDetails = (/** @type {MutationRecord} */ { target }) => this.part("details")?.contains(target);
+    new MutationObserver((records) => records.every(isInDetails) || this.fitText()).observe(this.panel, changes);
   }
 
   /** @param {string} name such as "menu" for the class `frame-menu` */

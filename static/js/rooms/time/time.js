@@ -39,6 +39,7 @@ export class TimeControl {
     this.travel = travel;
     this.moves = moves;
     this.play = app.element("play");
+    this.labelCode = "";
     this.clock = app.element("clock");
     this.track = app.element("track");
     this.scrub = /** @type {HTMLInputElement} */ (this.track.querySelector("input"));
@@ -93,8 +94,10 @@ export class TimeControl {
   drawButton() {
     const { isPlaying } = this.travel;
     const startCode = this.app.playhead.range ? "time.play" : "time.run";
-    const label = t(isPlaying ? "time.pause" : startCode);
-    if (label === this.play.title) return;
+    const code = isPlaying ? "time.pause" : startCode;
+    if (code === this.labelCode) return;
+    this.labelCode = code;
+    const label = t(code);
     this.play.title = label;
     this.play.toggleAttribute("data-moving", isPlaying);
     setLabel(this.play, label);
