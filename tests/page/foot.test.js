@@ -98,6 +98,22 @@ test("each rack has a label", async () => {
   await until(() => page.texts("#stage .rack").join() === "rack 1,rack 2,rack 3");
 });
 
+test("next to a cluster with feet, the nodes are at the same height", () => {
+  const nodesOf = (plan, neighbor) => layOut(453, 430, ["n1", "n2", "n3"], ["A"], { ...plan, neighbor }).nodes;
+  const [withFeet, without] = [{ foot: "plain" }, { arches: "never" }];
+  assert.deepEqual(nodesOf(without, withFeet), nodesOf(withFeet, without));
+});
+
+test("replies that are lost at one node share a cross", async () => {
+  const { page } = await openRun(900, [
+    configure("coordinator"),
+    [0, write("apple", { via: "n1" })],
+    [2.5, crash("n1")],
+  ]);
+  await until(() => page.all("#stage .trail.broken").length === 4);
+  assert.equal(page.all("#stage .trails .lost").length, 1);
+});
+
 test("arches nest between the ceiling and the nodes, and no node has one to itself", () => {
   const ids = ["n1", "n2", "n3", "n4", "n5"];
   for (const [width, height] of [

@@ -153,7 +153,7 @@ test("operations, messages, and a partition are drawn", () => {
   assert.deepEqual(texts(".st-word.cut"), ["Network cut"]);
   assert.deepEqual(texts(".st-name"), ["Ada", "n1", "n2", "n3", "n4", "n5", "Ben"]);
   assert.equal(texts(".st-stored").filter((text) => text === "apple v1").length, 5);
-  assert.ok(["apple v1", "stored", "value?"].every((text) => texts(".st-says").includes(text)));
+  assert.ok(["apple v1", "stored", "read"].every((text) => texts(".st-says").includes(text)));
   const scale = new TimeScale(0);
   scale.extend([timeline]);
   const lanes = new Map(

@@ -59,6 +59,29 @@ test("a smaller stage says less, and never in smaller letters", async () => {
   assert.match(name(page.one("#stage [data-node=n1]")), /apple v1 newest/);
 });
 
+test("a write has an area or arrows, but not both, and the idle links end with the first operation", async () => {
+  const idleLinks = (page) => page.all("#stage .idle path").filter((path) => path.getAttribute("d")).length;
+  assert.ok(idleLinks(await openStage(1, [])) > 0);
+  const page = await openStage(900, [[0, WRITE]]);
+  const marks = () => [page.all("#stage .area").length, page.all("#stage [data-trail]").length, idleLinks(page)];
+  assert.deepEqual(marks(), [1, 0, 0]);
+  resized(page, 360, 145);
+  assert.deepEqual(marks(), [0, 3, 0]);
+});
+
+test("a wiped node says so until it stores a value, and the write's quorum stays", async () => {
+  const wiped = [
+    [0, WRITE],
+    [100, { type: "wipe", node: "n2" }],
+    [101, { type: "restart", node: "n2" }],
+  ];
+  const page = await openStage(200, wiped);
+  await page.shows("#stage [data-node=n2]", "wiped");
+  assert.equal(page.one("#stage .area").dataset.kind, "write");
+  const refilled = await openStage(900, [...wiped, [200, { ...WRITE, value: "pear" }]]);
+  assert.equal(refilled.text("#stage [data-node=n2]"), "n2 pear v2 newest");
+});
+
 test("values on screen differ, and keep their style while they're there", () => {
   const palette = new Palette();
   const styles = (texts) => {

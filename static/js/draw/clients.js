@@ -417,7 +417,8 @@ export function sockets(replies, place, { picture, layout }) {
     if (group[0] !== id) return nothing;
 
     const at = { x: socketX(layout, place, i + (group.length - 1) / 2), y: place.y };
-    const width = Math.min(layout.socketHeight * 2.4, step * share * (group.length - 0.06));
+    const gap = Math.min(GAP, step * share * 0.12);
+    const width = Math.min(layout.socketHeight * 2.4, step * share * group.length - gap);
     return socket(socketName(group, width), replyOf(id), around(at, width, layout.socketHeight), layout);
   });
 }
@@ -450,11 +451,11 @@ function onlySocket(operation, place, layout) {
 function socket(id, reply, box, layout) {
   const { width, height } = box;
   const { x, y } = center(box);
-  const [wordings, path] = socketText(id, reply);
-  const size = Math.max(SMALLEST, height / 2);
+  const [wordings, path] = socketText(id, reply, box);
+  const size = socketLetter(box);
   const isHighEnough = height > SMALLEST;
   const hasIcon = path && width >= 11 && isHighEnough;
-  const textRoom = width - (hasIcon ? size * 0.85 + 2 : 4);
+  const textRoom = width - (hasIcon ? size * 0.85 + 1 : 4);
   const name = layout.places.has(id) ? nodeName(id, layout, textRoom) : id;
   const texts = wordings.map((wording) => (wording === id ? name : wording));
   const fit = fitted([...texts, ""], { size, weight: 600, width: isHighEnough ? textRoom : 0 });
@@ -471,11 +472,17 @@ function socket(id, reply, box, layout) {
     data-color=${colorOf(hasOneValue ? reply.value : null)}>${rect("", box, height * 0.33)}${symbol}${text}</g>`;
 }
 
-/** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */
-function socketText(node, reply) {
+/** Return the font size in a socket. @param {Box} box */
+const socketLetter = ({ height }) => Math.max(SMALLEST, height / 2);
+
+/** @param {string} node @param {Reply | undefined} reply @param {Box} box @returns {[wordings: string[], icon?: string]} */
+function socketText(node, reply, box) {
   if (!reply || reply.status === "missing") return [[node]];
   const { status, kind, value, count } = reply;
-  if (status === "late") return [[t("card.late", { node }), t("card.late_short"), node]];
+  if (status === "late") {
+    const late = t("card.late", { node });
+    return [[widthOf(late, 600) * socketLetter(box) + 3 * GAP <= box.width ? late : node]];
+  }
   if (status !== "counted") return [[node], ICONS.no];
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];

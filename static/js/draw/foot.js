@@ -84,7 +84,7 @@ function roleOf({ role, isLeader, term }) {
   // A protocol from a file has its own names, such as the head of a chain.
   if (role && !isLeader) return [roleName({ role, term: null })];
   if (!isLeader) return [t("node.coordinator"), t("node.coordinator_short")];
-  if (term) return [roleName({ role: "leader", term }), t("node.term", { term }), t("role.leader")];
+  if (term) return [roleName({ role: "leader", term }), t("role.leader")];
   return [t("role.leader")];
 }
 

@@ -20,6 +20,7 @@
  * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
  * @property {"never" | "rarely" | "often"} [arches] how much nodes send to each other, apart from that
  * @property {boolean} [hasTallNodes] whether a node may store several values
+ * @property {Plan} [neighbor] that of the stage next to this one. Their nodes are at the same height
  * @property {number} [ceiling] the height to keep free at the top
  * @property {Spacing} [node]
  * @property {Spacing} [card] at most
@@ -126,18 +127,19 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
   const mayHaveButtons = clientIds.length > 0 && cardSize !== "tiny" && fullHeight >= TIGHT_HEIGHT + BUTTON.band;
   const heightWithoutButtons = mayHaveButtons ? fullHeight - BUTTON.band : height;
 
-  const bands = bandsFor(density, detail, heightWithoutButtons, plan);
+  const rowPlan = withNeighbor(plan);
+  const bands = bandsFor(density, detail, heightWithoutButtons, rowPlan);
   const statusHeight = detail === "bar" ? 0 : bands.status;
   const footHeight = plan.foot ? bands.foot : 0;
-  const belowNode = Math.max(statusHeight, footHeight);
+  const belowNode = Math.max(statusHeight, rowPlan.foot ? bands.foot : 0);
   const cardsHeight = clientIds.length ? bands.card : 0;
   const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
 
   const laneMin = clientIds.length ? LANE_MIN + bands.socket / 2 : 0;
-  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, cardSize, plan);
+  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, cardSize, rowPlan);
   const buttonRows = mayHaveButtons ? extras.buttonRows : 0;
   const pathsHeight = spareHeight - extras.height;
-  const archShare = clientIds.length ? ARCH_SHARES[plan.foot ? "counting" : (plan.arches ?? "rarely")] : 0.8;
+  const archShare = clientIds.length ? Math.max(archShareOf(plan), archShareOf(plan.neighbor ?? plan)) : 0.8;
   const archesHeight = Math.min(Math.max(bands.arches, pathsHeight * archShare), pathsHeight - laneMin);
   const top = ceiling + Math.round(Math.max(1, archesHeight));
 
@@ -158,7 +160,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     padding: 0,
     ceiling,
     top,
-    bottom: top + bands.node + extras.node + belowNode,
+    bottom: top + bands.node + extras.node + Math.max(statusHeight, footHeight),
     gap: node.gap,
     detail,
     statusHeight,
@@ -170,6 +172,14 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     socketHeight: cardSize === "tiny" ? 10 : bands.socket,
   };
 }
+
+/** Return a plan that also has room for its neighbor's nodes. @param {Plan} plan @returns {Plan} */
+function withNeighbor({ neighbor, ...plan }) {
+  return { ...plan, foot: plan.foot ?? neighbor?.foot, hasTallNodes: plan.hasTallNodes || neighbor?.hasTallNodes };
+}
+
+/** @param {Plan} plan */
+const archShareOf = ({ foot, arches = "rarely" }) => ARCH_SHARES[foot ? "counting" : arches];
 
 /** Return the place of a node's foot, which covers its status line. @param {Layout} layout @param {Place} node @returns {Box} */
 export function footBox({ statusHeight, footHeight }, { x, y, width, height }) {

@@ -11,9 +11,10 @@
 import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
-import { clamp, distance, overlaps } from "./geometry.js";
+import { center, clamp, distance, overlaps } from "./geometry.js";
 import { around, ICONS, icon, label, pill, rect } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
+import { hasBeams, visibleAreas } from "./quorum.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
@@ -30,11 +31,11 @@ const BAR_LABEL_ROOM = 130;
 /** The label of a link with faults. */
 const TAG = { size: 11, weight: 600, height: 17 };
 
-/** Draw faint lines for the whole network, if nothing else needs the room. @type {Mark} */
+/** Draw faint lines for the whole network, until the first operation or cut. @type {Mark} */
 export function drawIdleLinks(drawing) {
-  const { picture, layout } = drawing;
-  const { nodes, clients, coordinators, areas, sides, trails, datacenters, hasNoArches } = picture;
-  const isQuiet = !coordinators && !datacenters.length && !areas.length && !sides.length && !trails.length;
+  const { scene, picture, layout } = drawing;
+  const { nodes, clients, coordinators, sides, datacenters, hasNoArches } = picture;
+  const isQuiet = !coordinators && !datacenters.length && !scene.operations.length && !sides.length;
   return guard([layout, isQuiet], () => {
     const wiresFrom = (/** @type {{ id: string }[]} */ sources) =>
       sources
@@ -149,7 +150,7 @@ export function reachOf({ cut, picture, layout }, { source, target }, route) {
 }
 
 /** Return the route of a refused request, which stops short of its node. @param {Route} route @returns {Route} */
-export function refusedRoute(route) {
+function refusedRoute(route) {
   const { curves, to, band } = route;
   const shift = backwardAtEnd(route) * (BAR[band] + 3);
   const back = (/** @type {Point} */ { x, y }) => ({ x, y: y + shift });
@@ -181,6 +182,22 @@ function refusedMark(route, layout) {
   return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
 }
 
+/**
+ * Return the route of a lost message. Arches that got all the way to a node meet above its middle, and share a cross.
+ * @param {Route} route @param {number} part how far it got, from 0 to 1 @param {string} target
+ * @param {Drawing["layout"]} layout @returns {Route}
+ */
+export function lostRoute(route, part, target, layout) {
+  const node = layout.places.get(target);
+  if (route.band !== "arches" || part < 0.99 || !node) return route;
+  const shift = center(node).x - route.to.x;
+  const moved = (/** @type {Point} */ { x, y }, share = 1) => ({ x: x + shift * share, y });
+  const [start, first, second, end] = route.curves[route.curves.length - 1];
+  /** @type {Curve} */
+  const last = [start, moved(first, 0.5), moved(second), moved(end)];
+  return { ...route, curves: [...route.curves.slice(0, -1), last], to: moved(route.to) };
+}
+
 /** @param {Drawing["layout"]} layout */
 const lostRadius = ({ detail }) => (detail === "bar" ? 5 : 9);
 
@@ -200,30 +217,31 @@ function refusedTrail({ source, target }, route, layout) {
 /** @type {Mark} */
 export function drawTrails(drawing) {
   const { picture, layout } = drawing;
+  const areas = visibleAreas(drawing);
   // With many nodes, the areas say which of them have answered.
-  const areAreasEnough = picture.areas.length > 0 && picture.nodes.length > IDLE.nodes;
+  const areAreasEnough = areas.length > 0 && picture.nodes.length > IDLE.nodes;
+  // A write's beams already say where its value went.
+  const beamed = areas.find((area) => area.kind === "write" && hasBeams(area, drawing))?.operation.id;
   /** @type {Point[]} */
   const crosses = [];
-  /** Draw a cross, unless it would overlap another one. @param {Point} at */
-  const crossAt = (at) => {
-    if (crosses.some((other) => distance(at, other) < 2 * lostRadius(layout))) return nothing;
-    crosses.push(at);
-    return lostMark(at, layout);
-  };
-  return picture.trails.map((trail) => {
+  const trails = picture.trails.map((trail) => {
     const route = routeOf(drawing, trail.source, trail.target);
     const isToCoordinator = picture.coordinators && route?.band === "lane";
     if (!route || (areAreasEnough && !isToCoordinator)) return nothing;
     if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), layout);
     const isLost = trail.lostAt !== null;
+    if (!isLost && trail.operation === beamed) return nothing;
     // At 1, the path would go on to its target.
     const end = isLost ? Math.min(0.999, Number(trail.lostAt), reachOf(drawing, trail, route)) : 1;
-    const tip = isLost
-      ? crossAt(pointAt(route, end))
-      : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`;
+    const path = isLost ? lostRoute(route, end, trail.target, layout) : route;
+    const at = pointAt(path, end);
+    if (isLost && crosses.every((other) => distance(at, other) >= 2 * lostRadius(layout))) crosses.push(at);
+    const tip = isLost ? nothing : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`;
     return svg`<g class=${classes("trail", { broken: isLost })} data-trail=${`${trail.source}>${trail.target}`}
       data-color=${trail.isFailure ? "fail" : colorOf(trail.value)}>
-      <path class="wire" d=${pathOf(route, end)}></path>
+      <path class="wire" d=${pathOf(path, end)}></path>
       ${tip}</g>`;
   });
+  // Crosses come last, so that no path runs over one.
+  return [trails, crosses.map((at) => lostMark(at, layout))];
 }

@@ -51,14 +51,14 @@
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
-import { contentsOf } from "../model/message_contents.js";
+import { ACKS, contentsOf } from "../model/message_contents.js";
 import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
-import { lostMark, reachOf, refusedRoute } from "./links.js";
+import { lostMark, lostRoute, reachOf } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -71,16 +71,19 @@ const DOTS_MAX = 60;
 const LEEWAY = 12;
 /** How many lost messages to mark. */
 const LOST_MAX = 40;
-/** The font size, the height with words, and the size of a bead. */
+/** The font size and weight, the height with words, and the size of a bead. */
 const SIZES = {
-  large: { letter: 13, height: 22, bead: 17 },
-  small: { letter: 11, height: 19, bead: 16 },
-  tiny: { letter: 11, height: 19, bead: 8 },
+  large: { letter: 13, weight: 600, height: 22, bead: 17 },
+  small: { letter: 11, weight: 500, height: 18, bead: 16 },
+  tiny: { letter: 11, weight: 500, height: 18, bead: 8 },
 };
 /** The room that each message in a band needs for its words. With less, they would hide the paths. */
 const WORDS_ROOM = 75 * 75;
 /** A band that's this high has room for a value on two lines, which are that high. */
 const STACKED = { band: 70, height: 31 };
+/** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
+const LABEL_GAP = 5;
+const MARGIN = 4;
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
 const ORIGIN = { x: 0, y: 0 };
@@ -143,11 +146,9 @@ export class Messages {
   /** Return a message's route and how far it can get; null: it isn't drawn. @param {Drawing} drawing @param {MessageState} state */
   routeFor(drawing, state) {
     if (isRefusal(state)) return null;
-    const link = `${state.source}>${state.target} ${state.role}`;
+    const link = `${state.source}>${state.target}`;
     if (!this.routes.has(link)) {
-      const whole = routeOf(drawing, state.source, state.target);
-      const isRefused = state.role === "request" && downNodes(drawing.picture).includes(state.target);
-      const route = whole && isRefused ? refusedRoute(whole) : whole;
+      const route = routeOf(drawing, state.source, state.target);
       this.routes.set(link, route && { route, reach: reachOf(drawing, state, route) });
     }
     return this.routes.get(link) ?? null;
@@ -247,7 +248,8 @@ export class Messages {
       const look = dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead";
       // A value that gossip carries and a rejection are the point of their moments.
       const hasRoom = hasRoomIn[dot.route.band] || dot === carrier || dot.verdict === "no";
-      const label = hasWords && hasRoom && look === "bead" ? labelOf(dot, view, layout) : null;
+      const isLabeled = hasWords && hasRoom && look === "bead" && !isBeadEnough(dot, drawing);
+      const label = isLabeled ? labelOf(dot, view, layout) : null;
       return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
     });
     if (hasWords) showWordsThatFit(placements, layout, this.isMoving);
@@ -381,10 +383,12 @@ export class Messages {
       this.losses = { drawing, flights: flights.slice(-LOST_MAX) };
     }
     const draw = (/** @type {Flight} */ flight) => {
-      const way = this.routeFor(drawing, flight.versions.at(-1)?.fields);
+      const state = flight.versions.at(-1)?.fields;
+      const way = this.routeFor(drawing, state);
       if (!way) return nothing;
       const age = (at_us - flight.until_us) / fade_us;
-      const at = pointAt(way.route, Math.min(way.reach, lastProgress(flight)));
+      const part = Math.min(way.reach, lastProgress(flight));
+      const at = pointAt(lostRoute(way.route, part, state.target, drawing.layout), part);
       return svg`<g data-lost=${flight.id} opacity=${isReducedMotion ? 1 : (1 - age * age).toFixed(2)}>${lostMark(at, drawing.layout)}</g>`;
     };
     const lost = this.losses.flights.filter(({ until_us }) => fade_us > 0 && until_us >= at_us - fade_us);
@@ -427,6 +431,14 @@ function hasRoomForWords(band, dots, layout) {
   const { top, bottom } = roomOf(band, layout);
   const count = dots.filter(({ route }) => route.band === band).length;
   return count <= Math.max(2, (layout.width * (bottom - top)) / WORDS_ROOM);
+}
+
+/** Return true if a message's words would only distract. @param {Dot} dot @param {Drawing} drawing */
+function isBeadEnough({ state: { type, count, operation }, verdict }, { picture, layout }) {
+  // Several nodes acknowledge at about the same time, and the check mark says it.
+  if (verdict === "ok" && ACKS.has(type)) return layout.density !== "roomy" && picture.nodes.length > 1;
+  const isHeartbeat = !operation && !verdict && (type === "append_reply" || (type === "append" && !count));
+  return isHeartbeat && picture.clients.some((client) => client.operation?.outcome === "pending");
 }
 
 /** Return true if a message may be hidden to make room for others. @param {Dot} dot */
@@ -473,7 +485,7 @@ function showWordsThatFit(placements, layout, isMoving) {
     const { dot, view, label } = placement;
     if (!label) continue;
     // Words need more room to appear than to stay, so that they don't flicker.
-    const room = isMoving && view.signature.startsWith("bead") ? grown(label, 1) : label;
+    const room = grown(label, isMoving && view.signature.startsWith("bead") ? 2 : 1);
     const isFree = !obstacles.some((box) => overlaps(room, box));
     if (isFree) {
       placement.look = "words";
@@ -500,13 +512,10 @@ function uncoverBeads(placements, size) {
   }
 }
 
-/** @param {Drawing["picture"]} picture */
-const downNodes = ({ nodes }) => nodes.filter(({ state }) => state.status === "down").map(({ id }) => id);
-
 /** Return everything besides the layout that decides a message's path. @param {Drawing} drawing */
 function routingOf({ cut, picture }) {
   const coordinators = (picture.coordinators ?? []).map(({ node }) => node);
-  return JSON.stringify([[...cut], coordinators, downNodes(picture)]);
+  return JSON.stringify([[...cut], coordinators]);
 }
 
 /** Return the heights between which a message's label has to stay. @param {Route["band"]} band @param {Layout} layout */
@@ -535,8 +544,8 @@ function pushApart(labels, stageWidth) {
       // From the center of b to that of a.
       const dx = a.x - b.x + (a.width - b.width) / 2;
       const dy = a.y - b.y + (a.height - b.height) / 2;
-      const overlapX = (a.width + b.width) / 2 + 3 - Math.abs(dx);
-      const overlapY = (a.height + b.height) / 2 + 3 - Math.abs(dy);
+      const overlapX = (a.width + b.width) / 2 + LABEL_GAP - Math.abs(dx);
+      const overlapY = (a.height + b.height) / 2 + LABEL_GAP - Math.abs(dy);
       if (overlapX < 1 || overlapY < 1) continue;
 
       hadOverlap = true;
@@ -558,7 +567,7 @@ function nudge(label, dx, dy, stageWidth) {
   const { home, top, bottom, width, height } = label;
   const x = clamp(label.x + dx, home.x - width, home.x);
   const y = clamp(label.y + dy, home.y - height * 1.6, home.y + height * 0.6);
-  label.x = clamp(x, 0, stageWidth - width);
+  label.x = clamp(x, MARGIN, stageWidth - width - MARGIN);
   label.y = clamp(y, top + 1, bottom - height - 1);
 }
 
@@ -616,7 +625,7 @@ function dotOf(id, state, way, { picture, timeline }) {
 /** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
 function wordsOf(dot, layout) {
   const { value, text, verdict } = dot;
-  const { letter, height } = sizesOf(layout);
+  const { letter, weight, height } = sizesOf(layout);
   if (value) {
     // Between narrow nodes, a version needs its own line. A low band has no room for that.
     const { top, bottom } = roomOf(dot.route.band, layout);
@@ -630,6 +639,6 @@ function wordsOf(dot, layout) {
     const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? STACKED.height : height);
     return { ...box, draw: () => valueBox(shown, box, letter) };
   }
-  const words = pill("", text, { size: letter, weight: 600, height, path: verdict && ICONS[verdict] });
+  const words = pill("", text, { size: letter, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
 }

@@ -95,8 +95,6 @@ function drawNode(node, drawing) {
   const hasSwitch = drawing.hasSwitch(node.id);
   const coordinator = coordinatorOf(node.id, picture);
   const columns = coordinator && columnsOf(coordinator, picture);
-  // A foot covers the status line, so a status that matters becomes a tag.
-  if (columns && node.state.status === "up" && !PLAIN_STATUSES.includes(status.name)) tags.unshift(status);
   const isSelected = selection.is("node", node.id);
   // A node that's too narrow for a finger is only a button if the page is about inspecting it.
   const isButton = !isPicture && (inspectsNodes || layout.nodes[0].width >= TARGET_MIN);
@@ -115,6 +113,7 @@ function drawNode(node, drawing) {
       .facts=${[...spokenFacts(node, [...tags, status]), ...footFacts(columns ?? [])]} aria-description=${description(node)}>
       ${plate(box, radius, Math.min(4, layout.gap / 2))}${rect("stripes", box, radius)}
       ${contents(node, place, layout, tags, isStatusCovered ? null : status, hasSwitch)}
+      ${columns ? drawStatusInHeader(node, status, place, layout, hasSwitch) : nothing}
       ${columns ? drawFoot(columns, footBox(layout, place), radius) : nothing}</g>`;
     },
   );
@@ -168,6 +167,17 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   ];
 }
 
+/**
+ * A foot covers the status line. Draw a status that matters next to the node's name instead, if there's room.
+ * @param {NodeCard} node @param {Tag} status @param {Place} place @param {Layout} layout @param {boolean} hasSwitch
+ */
+function drawStatusInHeader({ id, state, isLeader, paxos }, status, place, layout, hasSwitch) {
+  const isHeaderFree = hasWideNodes(layout) && !isLeader && !paxos;
+  if (!isHeaderFree || state.status !== "up" || PLAIN_STATUSES.includes(status.name)) return nothing;
+  const room = besideName(id, place, layout, hasSwitch);
+  return drawTag(status, place.y + sizesOf(layout).header / 2, room, layout);
+}
+
 /** Return what a node's last line says. @param {Tag} status @param {Tag[]} hiddenTags those that have no line */
 function lastLineOf(status, hiddenTags) {
   const urgent = hiddenTags.find(({ name }) => URGENT_TAGS.includes(name));
@@ -204,18 +214,18 @@ function besideName(id, place, layout, hasSwitch) {
   return { x, y: place.y + padding, width: right - x, height: header - padding - 2 };
 }
 
-/** Draw a leader's crown next to its name if there's room, or else on top. @param {Place} place @param {Layout} layout */
+/** Draw a leader's crown next to its name if there's room, or else on its corner, where no arch ends. @param {Place} place @param {Layout} layout */
 function drawCrown(place, layout) {
   const { header, name } = sizesOf(layout);
   const size = layout.detail === "bar" ? 10 : name * 1.45;
   // It stays in its place when a lesson adds the switches.
   const room = besideName(place.id, place, layout, true);
   const nextToName = { x: room.x + size / 2 - 2, y: place.y + header / 2 };
-  const onTop = { x: center(place).x, y: place.y - size * 0.3 };
-  return icon("crown", ICONS.crown, room.width >= size - 4 ? nextToName : onTop, size);
+  if (room.width >= size - 4) return icon("crown", ICONS.crown, nextToName, size);
+  return icon("crown", ICONS.crown, { x: place.x + 3, y: place.y - 2 }, Math.min(size, 15));
 }
 
-/** @param {Tag} tag @param {number} y @param {Place} place @param {Layout} layout */
+/** @param {Tag} tag @param {number} y @param {Box} place @param {Layout} layout */
 function drawTag({ name, wordings, path }, y, place, layout) {
   const { letter } = sizesOf(layout);
   const weight = PLAIN_STATUSES.includes(name) ? 400 : 600;
@@ -273,6 +283,8 @@ function statusOf(node, picture) {
     ({ decision, state: { type } }) => decision === "pending" && !reads(type),
   );
   if (node.isLeader || isWriting) return newTag("role", node.isLeader ? t("role.leader") : t("node.coordinator"));
+  // A follower's lag says more, because its leader is about to send it those writes.
+  if (node.isWiped && !node.lag) return newTag(isBlamed(id, picture) ? "wiped blamed" : "wiped", t("node.wiped"));
   if (standing === "behind") return behindTag(node, picture);
 
   const role = roleName({ role: state.role, term: null });
@@ -288,11 +300,18 @@ function statusOf(node, picture) {
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));
 }
 
-/** Say that a node is behind. It's blamed if it has just answered a stale read. @param {NodeCard} node @param {Picture} picture */
-function behindTag({ id, lag }, { operation, isRushing }) {
-  const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
+/** Return true if a node has just answered a stale read. @param {string} id @param {Picture} picture */
+const isBlamed = (id, { operation, isRushing }) => !isRushing && operation?.missed && operation.counted.includes(id);
+
+/** Say that a node is behind. @param {NodeCard} node @param {Picture} picture */
+function behindTag({ id, lag }, picture) {
   const withCount = lag ? [t("node.lag", {}, lag), t("node.lag_short", {}, lag)] : [];
-  return newTag(isBlamed ? "behind blamed" : "behind", ...withCount, t("node.behind"), t("node.behind_short"));
+  return newTag(
+    isBlamed(id, picture) ? "behind blamed" : "behind",
+    ...withCount,
+    t("node.behind"),
+    t("node.behind_short"),
+  );
 }
 
 /**

@@ -28,9 +28,22 @@ const NAME_LINE = { least: 13, most: 26 };
 /** How far an area reaches beyond its nodes at most. A write's is larger, so that both outlines stay visible. */
 const MARGIN = { write: 9, read: 5 };
 
+/** Return the areas to draw. The lowest lane has no room for beams, so there trails and sockets do. @param {Drawing} drawing */
+export function visibleAreas({ picture: { areas, coordinators }, layout: { density, detail } }) {
+  return density === "least" && detail !== "bar" && !coordinators ? [] : areas;
+}
+
+/** Return true if beams join an area to its client's card. @param {Area} area @param {Drawing} drawing */
+export function hasBeams(area, { picture, layout }) {
+  // Scattered beams would cross the other area's, which would look like an overlap.
+  const beamsMax = area === picture.areas.at(-1) ? BEAMS_MAX : 1;
+  return area.isOnCard && runsOf(area.operation.counted, layout).length <= beamsMax;
+}
+
 /** @type {Mark} */
 export function drawQuorums(drawing) {
-  const { areas, coordinators } = drawing.picture;
+  const { coordinators } = drawing.picture;
+  const areas = visibleAreas(drawing);
   const shapes = areas.map(
     (area) => svg`<g class="area" data-kind=${area.kind} data-nodes=${area.operation.counted.join(" ")}
       data-color=${colorOfArea(area)}><path d=${outlineOf(area, drawing)}></path></g>`,
@@ -82,9 +95,7 @@ function outlineOf(area, drawing) {
   const marginY = isWrite(area) ? Math.max(margin, 5) : Math.max(margin, 2.5);
   const top = picture.coordinators ? layout.top - marginY : layout.top - nameLineOf(drawing) - marginY / 3;
   const radius = Math.min(14, (layout.nodes[0]?.width ?? 0) / 4);
-  // Scattered beams would cross the other area's, which would look like an overlap.
-  const beamsMax = area === picture.areas.at(-1) ? BEAMS_MAX : 1;
-  const card = area.isOnCard && runs.length <= beamsMax ? layout.places.get(state.client) : undefined;
+  const card = hasBeams(area, drawing) ? layout.places.get(state.client) : undefined;
 
   const outlines = runs.map((run) => {
     const left = Math.max(1, run.left - margin);

@@ -206,7 +206,8 @@ export class Stage {
     const height = size.height / this.times;
     // In an upright frame, a step without buttons gives their height to its text (frame.css).
     const growsForButtons = parseFloat(getComputedStyle(this.box).getPropertyValue("--freed")) > 0;
-    const fullPlan = { ...plan, growsForButtons };
+    const isSideBySide = clientWidth < 0.75 * Number(this.box.parentElement?.clientWidth);
+    const fullPlan = { ...plan, growsForButtons, neighbor: isSideBySide ? plan.neighbor : undefined };
     const layout = picture.datacenters.length
       ? layOutDatacenters(width, height, picture, fullPlan)
       : layOut(width, height, nodeIds, clientIds, fullPlan);
@@ -245,7 +246,9 @@ function archesOf({ cluster, hasNoArches }, { hasGossip }) {
  */
 function planFor(picture, actionsByClient, shown) {
   const { cluster } = picture;
+  const { neighbor } = shown;
   return {
+    neighbor: neighbor && planFor(pictureOf(neighbor), [], neighbor),
     actionCount: Math.max(0, ...actionsByClient.map((actions) => actions.length)),
     namesLevels: actionsByClient.flat().some(({ level }) => level),
     foot: footKindOf(picture),

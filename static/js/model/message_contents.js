@@ -22,7 +22,7 @@ const BALLOTS = {
   commit: undefined,
 };
 /** Replies that say that a node has a write. */
-const ACKS = new Set(["put_ack", "commit_ack", "append_reply"]);
+export const ACKS = new Set(["put_ack", "commit_ack", "append_reply"]);
 
 /**
  * @param {Timeline} timeline @param {string} id @param {MessageState} message

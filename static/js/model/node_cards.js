@@ -15,6 +15,8 @@ import { valuesOf } from "./values.js";
 
 /** How many of a node's earlier records to search for writes that it has replaced. */
 const REPLACED_MAX = 20;
+/** How many notes to search for a wiped disk. */
+const NOTES_MAX = 500;
 
 /**
  * @param {Shown} shown @param {Picture["toValue"]} toValue
@@ -47,6 +49,7 @@ export function nodeCards(shown, toValue, toBallot) {
       counter: record?.version.counter ?? 0,
       standing: standingOf(node),
       isLeader: isLeading(shown.scene, state),
+      isWiped: replica !== false && !records.some((other) => other.node === id) && isStillWiped(shown, id),
       isHome: replica === true,
       rack: hasRacks ? Number(state.rack) + 1 : 0,
       lag: leader ? lagBehind(shown, leader, record) : 0,
@@ -58,6 +61,14 @@ export function nodeCards(shown, toValue, toBallot) {
       otherKeys: records.filter((other) => other.node === id && other.key !== key).length,
     };
   });
+}
+
+/** Return true if a node has lost its disk, and hasn't stored the key since. @param {Shown} shown @param {string} node */
+function isStillWiped({ timeline, scene: { key, at_us } }, node) {
+  const wipe = timeline
+    .notesBy(at_us, NOTES_MAX)
+    .findLast(({ note }) => ["disk_lost", "disk_wiped"].includes(note.code) && note.facts.node === node);
+  return wipe !== undefined && recordHistory(timeline, node, key, at_us).every((record) => record.at_us <= wipe.at_us);
 }
 
 /** @param {Shown} shown @param {SceneNode} node @returns {NodeCard["standing"]} */

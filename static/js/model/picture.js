@@ -37,6 +37,9 @@ import {
 import { newsOf } from "./tombstones.js";
 import { itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
 
+/** The notes about the start or the end of a node's fault. */
+const NODE_FAULTS = new Set(["node_down", "node_up", "disk_lost", "disk_wiped", "node_frozen", "node_thawed"]);
+
 /**
  * The last picture of each scene, and what else it depends on.
  * @type {WeakMap<Scene, { inputs: unknown[], picture: Picture }>}
@@ -78,8 +81,9 @@ function describeMoment(shown) {
   const focusedClient = selected?.state.client ?? clientInFocus(shown, focus);
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const isMarked = operation && (selected || !isRushing(shown));
-  const hasAreas = isMarked && showsQuorums(shown, selected, sides);
-  const areas = hasAreas ? areasOf(shown, operation, coordinators ? [] : clients, operationOf) : [];
+  const withArea = isMarked ? operation : writeBeforeFault(shown, focus, clients);
+  const hasAreas = withArea && showsQuorums(shown, selected, sides);
+  const areas = hasAreas ? areasOf(shown, withArea, coordinators ? [] : clients, operationOf) : [];
   const trails = isMarked ? trailsOf(shown, operation, { clients, sides }) : [];
   trails.push(...waitingTrails(scene, coordinators ?? []));
   const [writeQuorum = [], readQuorum = []] = areas.map((area) => area.operation.counted);
@@ -259,6 +263,17 @@ function tieOf({ nodes, cluster, key }, clients, toValue) {
 
 // Areas and trails
 
+/**
+ * Return the latest operation if it's a write, and the moment is about a node's fault. Its quorum shows what's at stake.
+ * @param {Shown} shown @param {Focus} focus @param {ClientCard[]} clients
+ */
+function writeBeforeFault(shown, { line }, clients) {
+  if (isRushing(shown) || !line || !NODE_FAULTS.has(line.note.code)) return null;
+  const [latestId] = shown.scene.operations[0] ?? [];
+  const operation = clients.find((client) => client.operation?.id === latestId)?.operation;
+  return operation && writes(operation.state.type) ? operation : null;
+}
+
 /** Return true if quorums get areas. @param {Shown} shown @param {Operation | null} selected @param {PartitionSide[]} sides */
 function showsQuorums({ scene, selection, hidesQuorums, hidesThreshold }, selected, sides) {
   const isSelectedByUser = selected !== null && !selection.thing?.isOffered;
@@ -373,7 +388,6 @@ function deliveredTrails(shown, operation) {
 
   const areReplicasUnknown = state.via && !by;
   const tracedReplies = areReplicasUnknown ? [] : replies.filter((reply) => hasTrail(shown, operation, reply));
-  /** @type {Trail[]} */
   /** @type {Trail[]} */
   const trails = tracedReplies.map(({ node, kind, value, count }) => {
     if (kind === "ack") return trail(sender, node, "request");

@@ -20,6 +20,7 @@
  * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
  * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene, so it's no news
+ * @property {Shown} [neighbor] the other cluster of a comparison, if both are on screen
  * @property {(picture: Picture) => Picture} [describe] completes the picture of a protocol that the stage doesn't know
  *
  * @typedef {object} Picture
@@ -40,7 +41,8 @@
  * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
  * @property {TombstoneNews | null} news what has just become of a tombstone or a value with a TTL
  * @property {Operation | null} operation the one that the moment is about. It's on its client's card
- * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
+ * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed.
+ *   After a node's fault, that of the write just before it
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
  * @property {{ source: string, target: string, value: Value } | null} transfer a value that gossip is carrying now
@@ -61,6 +63,7 @@
  *   node has a value that may be newer, older, or concurrent; empty: no node has a value; aside: not a replica; purged:
  *   its tombstone is gone; was_deleted: nothing is newer, but a tombstone had replaced its value on some node
  * @property {boolean} isLeader whether it believes that it leads. If it's down, only until another node has taken over
+ * @property {boolean} isWiped whether it has lost its disk, and stored no value since
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
  * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {number} lag how many writes of the key it's behind the leader; 0: it isn't, or there's no leader

@@ -102,6 +102,17 @@ const FADE_US = 600_000;
 /** From this speed on (virtual seconds per second), the marks would only flicker. */
 const FASTEST_FADE = 0.05;
 
+/** Return what the first stage shows, and what the second one does if it's on screen. @param {View} view */
+function shownOnStages(view) {
+  if (!view.other) return [view];
+  const other = { ...view, ...view.other };
+  if (view.side !== null) return [view.side ? other : view];
+  return [
+    { ...view, neighbor: other },
+    { ...other, neighbor: view },
+  ];
+}
+
 /** @implements {Part} */
 export class Stages {
   everyMs = 0;
@@ -175,9 +186,10 @@ export class Stages {
     if (this.row.dataset.only !== String(side ?? "")) this.row.dataset.only = String(side ?? "");
     if (other && !this.second) this.addSecondStage();
     if (!other && this.second) this.removeSecondStage();
-    this.first.draw(side ? { ...view, ...other } : view);
+    const [first, second] = shownOnStages(view);
+    this.first.draw(first);
+    if (second) this.second?.draw(second);
     if (!other) return;
-    if (side === null) this.second?.draw({ ...view, ...other });
     for (const [i, title] of this.titles.entries()) setText(title, sideNames(view)[side || i] ?? "");
   }
 
@@ -193,8 +205,9 @@ export class Stages {
     if (this.hasWaited) return;
     const { speed } = this.app.playhead;
     const fade_us = speed <= FASTEST_FADE ? FADE_US * speed : 0;
-    this.first.move(view.side ? { ...view, ...view.other } : view, fade_us);
-    if (view.other && view.side === null) this.second?.move({ ...view, ...view.other }, fade_us);
+    const [first, second] = shownOnStages(view);
+    this.first.move(first, fade_us);
+    if (second) this.second?.move(second, fade_us);
   }
 
   addSecondStage() {

@@ -14,8 +14,10 @@ export async function flawsOf({ changes, moments }) {
   const timeline = new Timeline();
   timeline.append(changes);
   // Crowded arches show a value by its shape. There, only a message that carries none may be a plain bead.
-  const LABELED =
-    ".message[data-look=words], .message[data-band=arches][data-look=bead]:has(.shape, .icon, [data-color=none])";
+  // On a small stage, an acknowledgment is a check mark.
+  const LABELED = `.message[data-look=words],
+    .message[data-band=arches][data-look=bead]:has(.shape, .icon, [data-color=none]),
+    svg:not([data-density=roomy]) .message[data-type=put_ack][data-look=bead]:has(.icon)`;
   /** Each flaw, and the last moment that has it. */
   const flaws = new Map();
   const counts = { paths: 0, labels: 0, messages: 0, labeled: 0 };
