@@ -256,3 +256,15 @@ test("a damaged link leads back to the course", async () => {
     assert.equal(page.one(".challenge-back").href, SERVER + back);
   }
 });
+
+test("the second click of a double click keeps the result on the screen", async () => {
+  const page = await open(HALVES);
+  await pick(page, "n1", 1);
+  await page.press(".challenge-forward");
+  await until(() => page.all(RESULT).length);
+  page.one(".challenge-forward").dispatchEvent(new page.window.MouseEvent("click", { detail: 2, bubbles: true }));
+  // Input is handled in order, so a new attempt would have begun before the hint's button changes.
+  page.document.querySelector(".challenge-hint").click();
+  await until(() => page.document.querySelector(".challenge-hint[aria-pressed=true]"));
+  assert.equal(page.all(RESULT).length, 1);
+});

@@ -196,6 +196,10 @@ test("without an answer from the server, you can try again", async () => {
   page.one("#retry").click();
   await page.shows("#verdict", /./);
   await page.gone("#retry");
+
+  page.window.fetch = () => Promise.reject(new Error("offline"));
+  page.one("#go").click();
+  await until(() => page.document.activeElement.id === "retry");
 });
 
 test("progress from an earlier version is kept: the step of a lesson that has grown, and a solved challenge", async () => {

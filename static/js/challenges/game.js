@@ -71,6 +71,14 @@ export class Game {
     this.onClick("challenge-undo", () => this.undo());
     this.onClick("challenge-hint", () => this.toggleHint());
     this.onClick("challenge-forward", () => (this.shown ? this.retry() : this.board.submit()));
+    // A click that should skip the animation may come just after its end. It must not put the result away.
+    const protectResult = (/** @type {MouseEvent} */ event) => {
+      const isForward = /** @type {Element} */ (event.target).closest(".challenge-forward, .challenge-onward");
+      if (!isForward || event.detail < 2 || !this.shown) return;
+      event.preventDefault();
+      event.stopPropagation();
+    };
+    root.addEventListener("click", protectResult, { capture: true });
   }
 
   /** @param {string} className @param {() => unknown} action */

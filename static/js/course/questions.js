@@ -36,7 +36,8 @@ export function startQuestions(source) {
     current = { place };
     draw();
     if (place >= 0) receive(await source.load(place));
-    if (!isFirst) document.getElementById(place >= 0 ? "asks" : "score")?.focus({ preventScroll: true });
+    const start = current.problem ? "retry" : "asks";
+    if (!isFirst) document.getElementById(place >= 0 ? start : "score")?.focus({ preventScroll: true });
   });
 
   /** Check the choice, load the question again after a failure, or go on to the next one. */
