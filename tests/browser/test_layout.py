@@ -358,6 +358,15 @@ def test_a_fault_of_each_kind_is_found(server: Server, open_page: Open, subtests
         page.reload()
 
 
+def test_a_survey_lays_the_page_out_for_each_window(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lessons/five-masters", ready=lambda _: None)
+    page.wait_for_selector(".stage .node")
+    page.evaluate("document.querySelector('.step:not([hidden]) p').style.fontSize = '2vw'")
+    survey = Survey(("1920x970", "360x640", "1366x650"))
+    survey.measure(page, "start")
+    assert [fault.split(" (")[0] for fault in survey.faults] == ["360x640 start tiny"]
+
+
 def test_a_page_without_a_cluster_cant_pass(server: Server, open_page: Open) -> None:
     with pytest.raises(Error, match="no cluster"):
         faults_of(open_page(f"{server.address}glossary", ready=lambda _: None))
