@@ -258,7 +258,7 @@ def test_show_me(visitor: Visitor, name: str) -> None:
 def test_the_sandbox(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"scenario/{name}")
     live(page)
-    visitor.survey.measure(page, "start")
+    visitor.measure(page, "start")
     for client, action in (("A", "write"), ("B", "read")):
         from_us = page.evaluate("quorumscope.playhead.present()")
         command = {"type": action, "client": client, "key": "x"} | ({"value": "pear"} if action == "write" else {})
@@ -365,6 +365,15 @@ def test_a_survey_lays_the_page_out_for_each_window(server: Server, open_page: O
     survey = Survey(("1920x970", "360x640", "1366x650"))
     survey.measure(page, "start")
     assert [fault.split(" (")[0] for fault in survey.faults] == ["360x640 start tiny"]
+
+
+def test_a_list_selects_nodes_that_are_too_narrow_to_be_buttons(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}scenario/sixteen-nodes", window("360x640"))
+    page.get_by_label("Inspect a node").select_option("n12")
+    expect(page.locator("#inspector-title")).to_contain_text("n12")
+    page.click("#inspector-close")
+    page.click(".node[data-node=n3][role=img]")
+    expect(page.locator("#inspect-node")).to_have_value("n3")
 
 
 def test_a_page_without_a_cluster_cant_pass(server: Server, open_page: Open) -> None:

@@ -96,17 +96,19 @@ function drawNode(node, drawing) {
   const coordinator = coordinatorOf(node.id, picture);
   const columns = coordinator && columnsOf(coordinator, picture);
   const isSelected = selection.is("node", node.id);
-  // A node that's too narrow for a finger is only a button if the page is about inspecting it.
-  const isButton = !isPicture && (inspectsNodes || layout.nodes[0].width >= TARGET_MIN);
+  // A node that's too narrow for a finger is no button. A page that inspects nodes has a list of them instead, and
+  // there, a click that hits the node is a shortcut.
+  const isButton = !isPicture && layout.nodes[0].width >= TARGET_MIN;
+  const isInert = !isButton && !inspectsNodes;
 
   return guard(
-    [layout, JSON.stringify([node, tags, status, isSelected, isButton, hasButton, hasSwitch, columns])],
+    [layout, JSON.stringify([node, tags, status, isSelected, isButton, isInert, hasButton, hasSwitch, columns])],
     () => {
       const place = /** @type {Place} */ (layout.places.get(node.id));
       const { radius } = sizesOf(layout);
       const isStatusCovered = columns || (hasButton && statusBox(layout, place));
       const box = columns ? { ...place, height: layout.bottom - place.y } : place;
-      return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected })}
+      return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected, inert: isInert })}
       data-node=${node.id} data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
       role=${isButton ? "button" : "img"} tabindex=${isButton ? 0 : nothing}
       aria-pressed=${isButton ? isSelected : nothing}

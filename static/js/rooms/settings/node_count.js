@@ -1,11 +1,14 @@
 /**
- * The number of nodes, and how it differs from the number of copies.
+ * The number of nodes, and how it differs from the number of copies. Many nodes also get a list to select one.
  *
  * @import { App, Part, View } from "../../app.js"
  */
 import { byId, options, setText } from "../../lib/dom.js";
 import { leads, protocolOf, quorumsOf, usesRing } from "../../lib/protocols.js";
 import { sampleText, t } from "../../lib/words.js";
+
+/** With more nodes than this, they may be too narrow to be buttons on the stage. */
+const FEW_NODES = 10;
 
 /** @implements {Part} */
 export class NodeCount {
@@ -15,10 +18,15 @@ export class NodeCount {
     this.datacenter = byId("add-node-to", HTMLSelectElement);
     this.addButton = byId("add-node", HTMLButtonElement);
     this.removeButton = byId("remove-node", HTMLButtonElement);
+    this.list = byId("inspect-node", HTMLSelectElement);
     /** The nodes that were asked to leave, until the picture shows it. @type {Set<string>} */
     this.removed = new Set();
     this.addButton.addEventListener("click", () => this.add());
     this.removeButton.addEventListener("click", () => app.view && void this.remove(app.view.scene));
+    this.list.addEventListener("change", () => {
+      if (this.list.value) app.selection.select("node", this.list.value);
+      else app.selection.clear();
+    });
   }
 
   add() {
@@ -59,5 +67,20 @@ export class NodeCount {
       this.datacenter,
       cluster.datacenters.map(({ name }) => [name, sampleText(name)]),
     );
+    this.drawList(nodes);
+  }
+
+  /** @param {View["scene"]["nodes"]} nodes */
+  drawList(nodes) {
+    const { list } = this;
+    list.hidden = nodes.length <= FEW_NODES;
+    if (list.hidden) return;
+    const ids = ["", ...nodes.map(({ id }) => id)];
+    options(
+      list,
+      ids.map((id) => [id, id || t("nodes.inspect")]),
+    );
+    const selected = ids.find((id) => this.app.selection.is("node", id)) ?? "";
+    if (list.value !== selected) list.value = selected;
   }
 }
