@@ -86,6 +86,7 @@ test("a learner's score is saved, but not that of a shared solution", async () =
   const friend = await open(page.one("#challenge-link").value);
   await friend.shows(".challenge-solutions", "Shared solution 1 fault");
   await friend.fill(".track input", "0");
+  await friend.shows(".stage-actions[data-client=A]", "No more steps");
   await friend.press(".stage-actions[data-client=B] button:not([aria-disabled])");
   await until(() => shownAt(friend) === rangeOf(friend).to_us);
   assert.equal(friend.localStorage.length, 0);
@@ -216,7 +217,7 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   // Without a browser, leaving a page breaks the scripts that it's still loading.
   await page.shows("#guarantees", "Reads can be stale");
   page.document.getElementById("make-challenge").click();
-  await page.shows(".cluster-chips", "w = 2");
+  await page.shows(".cluster-summary", "w = 2");
   await page.fill("[name=title]", "<b>Größe</b>");
   await page.press("[value=loss]");
   await page.press("button", "Create link");

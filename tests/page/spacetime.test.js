@@ -18,7 +18,7 @@ import { openPage, runAt, textOf, until } from "../support/page/page.js";
 import { timelineOf, useDocument } from "../support/page/runs.js";
 
 const document = useDocument();
-const { drawAll } = await import("../../static/js/draw/spacetime/diagram.js");
+const { Diagram, drawAll } = await import("../../static/js/draw/spacetime/diagram.js");
 const { CROWD, HAIRS, MessageMarks } = await import("../../static/js/draw/spacetime/messages.js");
 
 const shownAt = (timeline, at_us) => ({
@@ -188,6 +188,25 @@ test("faults, leaders, and a violation are marked", () => {
   const frozen = drawn("frozen-node");
   assert.ok(frozen.svg.querySelector(".st-frozen"));
   assert.equal(frozen.texts(".st-word")[0], "leader, term 1");
+});
+
+test("in a frame, a crash has a mark, and only the selected one of the colored arrows has a label", () => {
+  const timeline = timelineOf("read-repair");
+  const scale = TimeScale.fitted([timeline], 0, 1400, false);
+  const range = { scale, from: 0, to: 1400, visibleFrom: 0, visibleTo: 1400, now_us: timeline.until_us };
+  const shown = shownAt(timeline, timeline.until_us);
+  const texts = (selector, isFramed) => {
+    const diagram = new Diagram(document.createElementNS("http://www.w3.org/2000/svg", "g"), timeline);
+    diagram.layOut(0, 400);
+    diagram.draw(shown, { ...range, isTight: false, isFramed });
+    return [...diagram.layer.querySelectorAll(selector)].map(textOf);
+  };
+  const hasCrash = (isFramed) => texts(".st-word", isFramed).some((text) => /^n\d crashes$/.test(text));
+  assert.deepEqual([hasCrash(true), hasCrash(false)], [true, false]);
+  assert.ok(texts(".st-says", false).length > 3);
+  assert.deepEqual(texts(".st-says", true), []);
+  shown.selection.select("message", "m1");
+  assert.deepEqual(texts(".st-says", true), ["apple v1"]);
 });
 
 test("many messages become thin lines, and then bars", () => {

@@ -13,7 +13,7 @@ import { clientName, t } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
 import { reads } from "../model/operations.js";
 import { Timeline } from "../model/timeline.js";
-import { clusterChips, stepText } from "./labels.js";
+import { clusterSummary, stepText } from "./labels.js";
 import { bestScoreOf, judge, playToResult, textOf } from "./model.js";
 
 /** How many more faults than the best solution the learner may use. */
@@ -228,13 +228,17 @@ export class AttackBoard {
     return { label: t(`challenges.tool.${option.kind}`), description: this.moveText(option, this.result), run };
   }
 
-  /** Return the button for a client's next operation, or else for its last one. @param {string} client @returns {Action[]} */
+  /**
+   * Return the button for a client's next operation. After its last one, a note keeps the button's place and focus.
+   * @param {string} client @returns {Action[]}
+   */
   actionsOf(client) {
     const { operations } = this.challenge.space;
     const nextTurn = this.point ? nextTurnAt(this.point) : operations.length;
     const turns = [...operations.keys()].filter((turn) => operations[turn].client === client);
-    const turn = turns.find((candidate) => candidate >= nextTurn) ?? turns.at(-1);
-    if (turn === undefined) return [];
+    if (!turns.length) return [];
+    const turn = turns.find((candidate) => candidate >= nextTurn);
+    if (turn === undefined) return [{ name: "none", label: t("challenges.no_steps"), isDisabled: true, run() {} }];
     const operation = operations[turn];
     return [
       {
@@ -272,7 +276,7 @@ export class AttackBoard {
       html`<li aria-current=${turn === point?.turn ? "step" : nothing}>${stepText(operation)}</li>`;
     const moves = this.moves(this.faults, result).map((move) => html`<li>${move}</li>`);
     return html`<ol class="challenge-steps">${challenge.space.operations.map(step)}</ol>
-      ${clusterChips(cluster ?? {})}
+      ${clusterSummary(cluster ?? {})}
       ${moves.length ? html`<ul class="challenge-moves" aria-label=${t("challenges.whose.yours")}>${moves}</ul>` : nothing}`;
   }
 

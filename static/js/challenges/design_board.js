@@ -11,7 +11,7 @@ import { history } from "../model/history.js";
 import { movesOf } from "../model/moves.js";
 import { Timeline } from "../model/timeline.js";
 import { valueText } from "../rooms/settings/setting_fields.js";
-import { clusterChips, scoreText, settingName, settingNames, settingText } from "./labels.js";
+import { clusterSummary, scoreText, settingName, settingNames, settingText } from "./labels.js";
 import { judge, playToResult, priceOf, textOf } from "./model.js";
 
 const SIGNS = { met: "✓", failed: "✗", open: "○" };
@@ -130,7 +130,7 @@ export class DesignBoard {
   }
 
   setup() {
-    return html`<p>${t("challenges.choose")}</p>${clusterChips(this.challenge.fixed)}`;
+    return html`<p>${t("challenges.choose")}</p>${clusterSummary(this.challenge.fixed)}`;
   }
 
   goal() {

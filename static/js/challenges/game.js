@@ -211,8 +211,7 @@ export class Game {
   text() {
     const { challenge, board, shown } = this;
     const hint = this.showsHint ? html`<p class="hint">${textOf(challenge, "hint")}</p>` : nothing;
-    const best = t("challenges.best_score", { score: scoreText(challenge, bestScoreOf(challenge)) });
-    return html`<h2><span role="status">${board.scoreLabel}</span> <small class="soft">${best}</small></h2>
+    return html`<h2><span role="status">${board.scoreLabel}</span></h2>
       <div class="frame-story">
         <div role="status">${hint}</div>
         ${shown ? [this.outcome(shown), this.comparison()] : html`<p>${board.story()}</p>${this.setup()}`}
@@ -273,9 +272,10 @@ export class Game {
       ${this.button("challenges.replay", () => this.replay(attempt), "quiet")}
     </li>`;
     const list = html`<div class="challenge-attempts"><h2>${t("challenges.attempts")}</h2><ol>${attempts.map(row)}</ol></div>`;
+    const best = t("challenges.best_score", { score: scoreText(this.challenge, bestScoreOf(this.challenge)) });
     const offersBest = attempts.length > 1 && this.mayShowBest;
     return html`${this.button("lesson.again", () => this.retry())}
       ${offersBest ? this.button("challenges.reveal", () => this.showBest()) : nothing}
-      ${backLink("button wraps")} ${this.setup()} ${attempts.length ? list : nothing}`;
+      ${backLink("button wraps")} <p class="challenge-setup">${best}</p> ${this.setup()} ${attempts.length ? list : nothing}`;
   }
 }

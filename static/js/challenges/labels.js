@@ -47,10 +47,10 @@ export function settingText(name, value) {
 }
 
 /**
- * List a cluster's sizes, and those of its settings that are unusual.
+ * Return a line with a cluster's sizes, and those of its settings that are unusual.
  *  @param {Record<string, any>} cluster some of its settings
  */
-export function clusterChips(cluster) {
+export function clusterSummary(cluster) {
   const names = [];
   const isEveryNodeReplica = uses(cluster, "n") && cluster.nodes === cluster.n;
   if (!isEveryNodeReplica) names.push("nodes");
@@ -62,10 +62,8 @@ export function clusterChips(cluster) {
 
   /** @type {Record<string, unknown>} */
   const values = { ...cluster, r: readQuorumOf({ ...cluster, r: cluster.r }) };
-  const chips = names
-    .filter((name) => name in cluster)
-    .map((name) => html`<li class="chip small">${settingText(name, values[name])}</li>`);
-  return html`<ul class="row tight cluster-chips">${chips}</ul>`;
+  const settings = names.filter((name) => name in cluster).map((name) => settingText(name, values[name]));
+  return html`<p class="cluster-summary">${settings.join(" · ")}</p>`;
 }
 
 /** @param {PlannedOperation & { value?: string }} operation */

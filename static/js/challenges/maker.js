@@ -8,7 +8,7 @@ import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { lines } from "../model/history.js";
 import { typeOf } from "../model/operations.js";
-import { backLink, clusterChips, linkField, scoreText, stepText } from "./labels.js";
+import { backLink, clusterSummary, linkField, scoreText, stepText } from "./labels.js";
 import { challengeLink, FAULTS_MAX } from "./links.js";
 import { judge } from "./model.js";
 
@@ -127,7 +127,7 @@ export class ChallengeMaker {
     show(
       html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
       <div>${backLink()}<h1 tabindex="-1">${t("challenges.make.title")}</h1></div>
-      <fieldset><legend>${t("challenges.make.cluster")}</legend>${clusterChips(this.cluster)}<p class="soft">${t("challenges.make.about")}</p></fieldset>
+      <fieldset><legend>${t("challenges.make.cluster")}</legend>${clusterSummary(this.cluster)}<p class="soft">${t("challenges.make.about")}</p></fieldset>
       <label>${t("challenges.make.name")} <input name="title" required maxlength="60"></label>
       <label>${t("challenges.make.story")} <input name="story" maxlength="200"></label>
       <label>${t("challenges.make.guarantee")}

@@ -28,34 +28,44 @@ export function textOf({ code, facts }) {
   return t(code, Object.fromEntries(named));
 }
 
-/** Return true for a rule that nearly every question has. @param {Sentence} rule */
-const isUsual = ({ facts }) => facts.latency === "EVEN" || facts.versions === "counter";
+/** The events that change how long a message takes. */
+const DELAYS = ["question.event.slow", "question.event.far"];
+
+/**
+ * Return true for a rule that nearly every question has. Next to a delay, the usual latency matters for the answer.
+ * @param {Sentence} rule @param {readonly StoryEvent[]} events
+ */
+function isFinePrint({ facts }, events) {
+  const hasDelay = events.some(({ sentence }) => DELAYS.includes(sentence.code));
+  return facts.versions === "counter" || (facts.latency === "EVEN" && !hasDelay);
+}
 
 /** @param {number} us */
 const ms = (us) => Number((us / 1000).toFixed(1));
 
-/** @param {readonly StoryEvent[]} events */
+/** List events. Of those that happen together, only the first has the time. @param {readonly StoryEvent[]} events */
 function eventList(events) {
-  const items = events.map(({ at_us, sentence }) => {
-    const time = at_us === null ? nothing : html`<time>${t("question.at", { ms: ms(at_us) })}</time>`;
-    return html`<li>${time} <span>${textOf(sentence)}</span></li>`;
+  const items = events.map(({ at_us, sentence }, i) => {
+    if (at_us === null) return html`<li>${textOf(sentence)}</li>`;
+    const time = at_us === events[i - 1]?.at_us ? "" : t("question.at", { ms: ms(at_us) });
+    return html`<li><span class="question-time">${time}</span> <span>${textOf(sentence)}</span></li>`;
   });
   return html`<ol class="question-events">${items}</ol>`;
 }
 
-/** The quorums, the next events, the other settings, and the events so far. @param {QuestionCard} card */
+/** The quorums, the next events, and the unusual rules. The rest is folded. @param {QuestionCard} card */
 export function story({ quorums, rules, past, then }) {
-  const quorum = (/** @type {[string, number]} */ [name, value]) =>
-    html`<li><b>${name} = ${value}</b> <span class="soft words">${t(`question.quorum.${name}`)}</span></li>`;
-  const quorumList = html`<ul class="question-quorums">${Object.entries(quorums).map(quorum)}</ul>`;
+  const sizes = Object.entries(quorums).map(([name, value]) => `${name} = ${value}`);
+  const settings = sizes.join(t("language.comma"));
   // A teacher's own question has neither events nor rules.
-  if (!then.length) return quorumList;
-  const unusual = rules.filter((rule) => !isUsual(rule));
-  return html`<div class="question-story">${quorumList}<h3 class="question-next">${t("question.next_up")}</h3>${eventList(then)}
+  if (!then.length) return html`<p>${settings}</p>`;
+  const usual = rules.filter((rule) => isFinePrint(rule, [...past, ...then]));
+  const unusual = rules.filter((rule) => !usual.includes(rule));
+  return html`<div class="question-story"><p>${t("question.next_up", { settings })}</p>${eventList(then)}
     ${unusual.length ? html`<p>${joinSentences(unusual.map(textOf))}</p>` : nothing}
-    <p class="soft usual">${joinSentences(rules.filter(isUsual).map(textOf))}</p>
-    <details class="more"><summary>${t("question.so_far")}</summary>${eventList(past)}
-      <p class="soft">${t("question.defaults")}</p></details></div>`;
+    <details class="question-details"><summary>${t("question.fine_print")}</summary>
+      <p>${joinSentences([t("question.quorums"), ...usual.map(textOf), t("question.defaults")])}</p>
+      <p>${t("question.so_far")}</p>${eventList(past)}</details></div>`;
 }
 
 /**

@@ -14,7 +14,7 @@ import { isRefusal } from "../../model/scene.js";
 import { mark, px, set } from "../svg.js";
 import { isMessageIn, pastOf, sent } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
-import { layLanes, TimeScale, ticks } from "./layout.js";
+import { COLUMN, layLanes, TimeScale, ticks } from "./layout.js";
 import { MessageMarks } from "./messages.js";
 import { Boxes, OperationMarks } from "./operations.js";
 
@@ -63,7 +63,7 @@ export class Diagram {
     return this.lanes;
   }
 
-  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "visibleTo" | "now_us" | "isTight">} range */
+  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "visibleTo" | "now_us" | "isTight" | "isFramed">} range */
   draw(shown, range) {
     const { lanes, timeline } = this;
     const { scale, from, to } = range;
@@ -131,14 +131,15 @@ export class Diagram {
 }
 
 /**
- * Draw the axis, in milliseconds.
+ * Draw the axis, in milliseconds. In a frame, it has fewer ticks, and no break marks.
  * @param {SVGGElement} layer @param {TimeScale} scale @param {number} from @param {number} to
  */
-export function drawRuler(layer, scale, from, to) {
+export function drawRuler(layer, scale, from, to, isFramed = false) {
+  const breaks = isFramed ? [] : scale.breaks(from, to);
   const base = RULER - 8;
   layer.replaceChildren(
     mark("path", { class: "st-axis", d: `M${px(from)} ${RULER - 0.5}H${px(to)}` }),
-    ...ticks(scale, from, to)
+    ...ticks(scale, from, to, isFramed ? COLUMN.framed : COLUMN.usual)
       .filter(({ x }) => x + TICK_WIDTH <= to)
       .flatMap(({ at_us, x }) => [
         mark("path", { class: "st-axis", d: `M${px(x)} ${RULER - 6}v6` }),
@@ -148,9 +149,7 @@ export function drawRuler(layer, scale, from, to) {
           t("spacetime.tick", { ms: Number((at_us / 1000).toPrecision(9)) }),
         ),
       ]),
-    ...scale
-      .breaks(from, to)
-      .map((x) => mark("path", { class: "st-break", d: `M${px(x - 5)} ${RULER + 3}l4 -8m2 8l4 -8` })),
+    ...breaks.map((x) => mark("path", { class: "st-break", d: `M${px(x - 5)} ${RULER + 3}l4 -8m2 8l4 -8` })),
   );
 }
 
@@ -167,7 +166,8 @@ export function drawAll(shown, from_us) {
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, PICTURE.height);
-  diagram.draw(shown, { scale, from: 0, to: width, visibleFrom: 0, visibleTo: width, now_us: to_us, isTight: false });
+  const range = { scale, from: 0, to: width, visibleFrom: 0, visibleTo: width, now_us: to_us };
+  diagram.draw(shown, { ...range, isTight: false, isFramed: false });
   drawRuler(inner.appendChild(mark("g")), scale, 0, width);
   const height = lanes.bottom + 8;
   set(inner, { height: px(height), viewBox: `0 0 ${px(width)} ${px(height)}` });

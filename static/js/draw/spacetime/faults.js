@@ -7,7 +7,7 @@
  * @import { Box } from "../geometry.js"
  * @import { Lane, Viewport } from "./layout.js"
  *
- * @typedef {[tag: "path" | "rect" | "text", attributes: Record<string, string | number>, text?: string]} Shape
+ * @typedef {[tag: "circle" | "path" | "rect" | "text", attributes: Record<string, string | number>, text?: string]} Shape
  * @typedef {{ from: number, to: number, label: string, state: any, open: boolean }} LabeledSpan a time with the same
  *   label, in pixels; open: it hasn't ended
  *
@@ -23,7 +23,7 @@ import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
 import { colorOf, valuesOf, valuesText, wordOf } from "../../model/values.js";
-import { overlaps } from "../geometry.js";
+import { clamp, overlaps } from "../geometry.js";
 import { ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
 import { shapeOf } from "../values.js";
@@ -36,6 +36,8 @@ const TOOTH = 6;
 export const NOTES_MAX = 200;
 /** A band that's lower than this has no text. */
 const TEXT_HEIGHT = 14;
+/** How much higher the mark of a crash is than its band. */
+const CRASH_OVERHANG = 4;
 
 export class ConditionMarks {
   /**
@@ -164,9 +166,25 @@ function outageShapes({ from, to, label }, lane, stripes, viewport) {
   const shapes = [band(isDown ? "st-down" : "st-frozen", lane, from, to)];
   if (isDown) shapes.push(band("st-down-stripes", lane, from, to, { fill: `url("#${stripes}")` }));
 
+  const showsCrash = isDown && viewport.isFramed && from > viewport.scale.x(viewport.scale.time(0));
+  if (showsCrash && lane.gap >= SIZE + CRASH_OVERHANG) return [...shapes, ...crashShapes(from, lane, viewport)];
+
   const left = textStart(from, to, viewport) + 5;
   const wordings = [t(`spacetime.${label}`, { node: lane.id }), t(`spacetime.is_${label}`)];
   return [...shapes, ...bandText(`st-outage ${label}`, wordings, lane, left, to)];
+}
+
+/** Return the mark of a crash, with its words above it. @param {number} x @param {Lane} lane @param {Viewport} viewport @returns {Shape[]} */
+function crashShapes(x, lane, { visibleTo }) {
+  const radius = lane.half + CRASH_OVERHANG / 2;
+  const text = t("spacetime.crashes", { node: lane.id });
+  const width = widthOf(text, 600) * SIZE;
+  const left = clamp(x - width / 2, 0, x < visibleTo ? visibleTo - width - 1 : Infinity);
+  return [
+    ["circle", { class: "st-crash", cx: px(x), cy: px(lane.y), r: radius }],
+    symbol("st-power", ICONS.power, x - 0.6 * radius, lane.y, 1.2 * radius),
+    word("cut", left - 4, lane.y - radius - 3, text),
+  ];
 }
 
 /**

@@ -27,6 +27,7 @@
  * @property {TimeScale} scale
  * @property {Lanes} lanes
  * @property {boolean} isTight whether there's only room for the messages that carry or acknowledge something
+ * @property {boolean} isFramed whether it's in a frame, where it has fewer labels and marks each crash
  * @property {number} from the left edge, in pixels of the scale
  * @property {number} to the right edge
  * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
@@ -56,6 +57,8 @@ export const OPERATION_MIN = { read: 140, other: 196 };
 const TIGHT_OPERATION = 0.72;
 /** How far the distances between moments are stretched: at most and at least to fit a box, and if the run scrolls. */
 const STRETCH = { roomy: { max: 4, min: 0.6, scrolling: 1 }, tight: { max: 2, min: 0.25, scrolling: 0.3 } };
+/** In a frame, a short run is stretched up to this much, so that it fills the box. */
+export const FRAMED_STRETCH_MAX = 10;
 /** Each try to fit a run has this share of the stretch before. */
 const STRETCH_STEP = 0.9;
 /** A run with more changes than this fits no box, so don't try. */
@@ -99,8 +102,9 @@ export class TimeScale {
   /**
    * Return the widest scale on which runs fit into a width. If there's none, return one to scroll along.
    * @param {Timeline[]} timelines @param {number} first_us @param {number} width in pixels @param {boolean} isTight
+   * @param {number} [stretchMax] the first stretch to try
    */
-  static fitted(timelines, first_us, width, isTight) {
+  static fitted(timelines, first_us, width, isTight, stretchMax) {
     const { max, min, scrolling } = isTight ? STRETCH.tight : STRETCH.roomy;
     /** @param {number} stretch */
     const scaleWith = (stretch) => {
@@ -109,7 +113,7 @@ export class TimeScale {
       return scale;
     };
     const mayFit = timelines.every(({ size }) => size <= FITTING_CHANGES_MAX);
-    for (let stretch = max; mayFit && stretch >= min; stretch *= STRETCH_STEP) {
+    for (let stretch = stretchMax ?? max; mayFit && stretch >= min; stretch *= STRETCH_STEP) {
       const scale = scaleWith(stretch);
       if (scale.end <= width) return scale;
     }
@@ -219,20 +223,21 @@ export class TimeScale {
  * The axis has at most one tick per column of this width. It's in the column's first part, so that labels never
  * overlap.
  */
-const COLUMN = 130;
-const FREE = 64;
+export const COLUMN = { usual: 130, framed: 210 };
+const TICK_LABEL = 66;
 
 /**
  * Return the roundest moment in each column between two positions. It doesn't depend on where the window starts.
  * @param {TimeScale} scale
  * @param {number} from
  * @param {number} to in pixels
+ * @param {number} width of a column
  * @returns {{ at_us: number, x: number }[]}
  */
-export function ticks(scale, from, to) {
+export function ticks(scale, from, to, width = COLUMN.usual) {
   const marks = [];
-  for (let column = Math.floor(from / COLUMN) * COLUMN; column < Math.min(to, scale.width + COLUMN); column += COLUMN) {
-    const at_us = roundest(Math.max(0, scale.time(column)), scale.time(column + FREE));
+  for (let column = Math.floor(from / width) * width; column < Math.min(to, scale.width + width); column += width) {
+    const at_us = roundest(Math.max(0, scale.time(column)), scale.time(column + width - TICK_LABEL));
     if (at_us !== null) marks.push({ at_us, x: scale.x(at_us) });
   }
   return marks;

@@ -33,6 +33,8 @@ const BAR = { distance: 4, width: 14 };
 const CROSS = 8;
 /** The font size and the height of a label. */
 const LABEL = { size: 12, height: 20, weight: 600 };
+/** In a frame, all messages get labels only if the lanes are this far apart. */
+const LABELED_GAP = 90;
 
 export class MessageMarks {
   /** @param {SVGGElement} layer @param {SVGGElement} over the layer for labels */
@@ -80,8 +82,7 @@ export class MessageMarks {
       const isLate = cameLate(flight, viewport);
       if (viewport.isTight && isMinor(flight, isLate, viewport)) continue;
       this.line(flight, contents, isLate, viewport);
-      // A color says enough about a value, and its band or its operation has the word.
-      if (viewport.isTight && (contents.value || contents.about)) continue;
+      if (!needsLabel(flight, contents, isLate, viewport)) continue;
       // Until a message has arrived, its line still moves. One that never arrives has a mark instead.
       if (flight.until_us === Infinity || !isDelivered(flight)) continue;
 
@@ -176,6 +177,19 @@ export class MessageMarks {
     }
     return true;
   }
+}
+
+/**
+ * Return false if room is short, and the arrow says enough: its color is its value, and its band or its operation has
+ * the word.
+ * @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport
+ */
+function needsLabel(flight, { value, about }, isLate, { isTight, isFramed, lanes, selected }) {
+  const hasColor = Boolean(value || about);
+  if (!isFramed) return !isTight || !hasColor;
+  const hasRoom = !isTight && Number(lanes.list[0]?.gap) >= LABELED_GAP;
+  const isObvious = hasColor || isLate || sent(flight).type === "get_request";
+  return hasRoom || !isObvious || selected?.id === flight.id;
 }
 
 /**

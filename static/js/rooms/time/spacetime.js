@@ -16,7 +16,7 @@
 import { html, nothing, render } from "lit";
 import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
 import { Diagram, drawRuler, LABELS, RULER } from "../../draw/spacetime/diagram.js";
-import { TimeScale } from "../../draw/spacetime/layout.js";
+import { FRAMED_STRETCH_MAX, TimeScale } from "../../draw/spacetime/layout.js";
 import { proofOf, violationCaption } from "../../draw/spacetime/violation.js";
 import { mark, px, set } from "../../draw/svg.js";
 import { createElement, hasModifier, setText, toast } from "../../lib/dom.js";
@@ -75,6 +75,7 @@ export class SpaceTime {
     /** The width of the box when the scale was chosen. */
     this.fittedWidth = 0;
     this.isTight = false;
+    this.isFramed = false;
     /** @type {Diagram[]} */
     this.diagrams = [];
     /** @type {View | null} */
@@ -122,12 +123,17 @@ export class SpaceTime {
     this.fittedWidth = width;
     this.isTight = isTight;
     this.box.classList.toggle("tight", isTight);
-    this.save.hidden = isTight || this.box.closest(".frame") !== null;
+    this.isFramed = this.box.closest(".frame") !== null;
+    this.save.hidden = isTight || this.isFramed;
 
-    if (!hasSameTimelines || !hasSameBox) return this.begin(view, timelines, width);
+    const stretchMax = this.isFramed ? FRAMED_STRETCH_MAX : undefined;
+    if (!hasSameTimelines || !hasSameBox) return this.begin(view, timelines, width, stretchMax);
     const wasWhole = this.isWhole;
     this.scale.extend(timelines);
-    if (wasWhole && !this.isWhole) this.begin(view, timelines, width * REFITTED);
+    if (!wasWhole || this.isWhole) return;
+    // A frame's runs are short, and any event may be the last. So they shrink only as much as they must.
+    if (this.isFramed) this.begin(view, timelines, width, this.scale.stretch);
+    else this.begin(view, timelines, width * REFITTED);
   }
 
   /** Whether the whole run fits into the box. */
@@ -170,11 +176,12 @@ export class SpaceTime {
   /**
    * Start again with a new scale. It leaves out what has only set the scene.
    * @param {View} view @param {Timeline[]} timelines @param {number} width for the whole run, if it can fit
+   * @param {number} [stretchMax]
    */
-  begin({ prepared_us = 0 }, timelines, width) {
+  begin({ prepared_us = 0 }, timelines, width, stretchMax) {
     const first_us = Math.max(prepared_us - 1, Math.min(...timelines.map(({ from_us }) => from_us)));
     this.scroll.keepMoment(() => {
-      this.scale = TimeScale.fitted(timelines, first_us, width, this.isTight);
+      this.scale = TimeScale.fitted(timelines, first_us, width, this.isTight, stretchMax);
     });
     if (this.isWhole) this.scroll.setFollowing(true);
     this.last_drawn.ruler = "";
@@ -231,7 +238,8 @@ export class SpaceTime {
       this.rulerSvg.style.translate = `${from}px`;
     }
     const signature = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
-    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, this.isWhole ? scroll.width : to);
+    const rulerEnd = this.isWhole ? scroll.width : to;
+    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, rulerEnd, this.isFramed);
     this.last_drawn.ruler = signature;
     // How far the run has got.
     const now_us = Math.max(scale.last_us, this.app.playhead.present());
@@ -245,6 +253,7 @@ export class SpaceTime {
       visibleTo: visibleFrom + scroll.width,
       now_us,
       isTight: this.isTight,
+      isFramed: this.isFramed,
     };
     for (const [side, shown] of sidesOf(view).entries()) this.diagrams[side].draw(shown, range);
   }
@@ -261,6 +270,9 @@ export class SpaceTime {
       this.placed.x = x;
       this.head.style.translate = this.grip.style.translate = `${x}px`;
     }
+    // A finished run can go on after the part that its slider shows.
+    const isAtEnd = at_us >= this.scale.last_us || (isLive && !this.app.playhead.range);
+    this.box.classList.toggle("at-end", isAtEnd);
     this.scroll.follow(x, isLive, isMoving);
     // Marks without an end grow with time, even if nothing happens.
     const grown = isLive && isMoving && x > this.placed.now + GROWTH;
