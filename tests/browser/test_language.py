@@ -142,13 +142,26 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("path", ["", "course", "glossary", "lessons/sleeping-node"])
+@pytest.mark.parametrize("path", ["", "course", "glossary"])
 def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
     page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
     # 961 px is the least that has the wide header.
     for width, height in ((1366, 54), (961, 54), (390, 48), (360, 48)):
         page.set_viewport_size({"width": width, "height": 800})
         expect(page.locator("header")).to_have_css("height", f"{height}px")
+        expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)
+        expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
+        painted(page)
+        assert_fits(page, allowed=".brand")
+
+
+@pytest.mark.long
+def test_the_menus_of_a_frame_fit(abroad: Server, open_page: Open) -> None:
+    page = open_page(in_language(f"{abroad.address}lessons/sleeping-node"), ready=ready)
+    page.click(".frame-opener")
+    page.click("#more > summary")
+    for width in (1366, 961, 390, 360):
+        page.set_viewport_size({"width": width, "height": 650})
         expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)
         expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
         painted(page)

@@ -21,7 +21,7 @@ test("the sandbox offers nine starting points, and none runs a script", async ()
 
 test("the starting point with a ring opens as a ring, and the next one as a cluster", async () => {
   const page = await openPage("scenario/ring");
-  await page.shows("#ring", "store the key x");
+  await page.shows(".ring-caption", "store the key x");
   await page.press("#scenario");
   await page.press("[data-scenario=cassandra]");
   await page.gone("#ring");

@@ -14,7 +14,7 @@ import { endsOf } from "../model/scene.js";
 import { center, clamp, distance, overlaps } from "./geometry.js";
 import { around, ICONS, icon, label, pill, rect } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
-import { hasBeams, visibleAreas } from "./quorum.js";
+import { hasBeams, isWrite, visibleAreas } from "./quorum.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
@@ -221,7 +221,7 @@ export function drawTrails(drawing) {
   // With many nodes, the areas say which of them have answered.
   const areAreasEnough = areas.length > 0 && picture.nodes.length > IDLE.nodes;
   // A write's beams already say where its value went.
-  const beamed = areas.find((area) => area.kind === "write" && hasBeams(area, drawing))?.operation.id;
+  const beamed = areas.find((area) => isWrite(area) && hasBeams(area, drawing))?.operation.id;
   /** @type {Point[]} */
   const crosses = [];
   const trails = picture.trails.map((trail) => {

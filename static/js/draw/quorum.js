@@ -55,7 +55,7 @@ export function drawQuorums(drawing) {
 }
 
 /** @param {Area} area */
-const isWrite = ({ operation }) => writes(operation.state.type);
+export const isWrite = ({ operation }) => writes(operation.state.type);
 
 /** @param {Area} area */
 const colorOfArea = (area) => (isWrite(area) ? colorOf(area.operation.values[0]) : nothing);

@@ -5,7 +5,8 @@ from playwright.sync_api import Page
 # Content that's wider than its container: the page, elements with text, and drawings.
 FIND_OVERFLOWS = """(allowed) => {
   const found = [];
-  const shown = (element) => element.checkVisibility() && element.getBoundingClientRect().width > 0;
+  // What's only for screen readers is 1 px wide.
+  const shown = (element) => element.checkVisibility() && element.getBoundingClientRect().width > 1;
   const named = (element) => `${element.tagName} #${element.id} .${element.className}: ${element.textContent.trim()}`;
   const sticksOut = (element, frame, slack) => {
     const [inner, outer] = [element.getBoundingClientRect(), frame.getBoundingClientRect()];

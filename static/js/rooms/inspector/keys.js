@@ -40,7 +40,7 @@ const PAGE_KEYS = [
     // A presenter's remote sends this to blank the screen.
     keys: ["b"],
     code: "keys.branches",
-    press: ({ app }) => app.can("arrange") && !isPresenting() && byId("branches", HTMLButtonElement).click(),
+    press: ({ app }) => hasBranches(app) && !isPresenting() && byId("branches", HTMLButtonElement).click(),
   },
   { keys: ["1"], code: "keys.values", press: () => showRow("how") },
   { keys: ["2"], code: "keys.history", press: () => showRow("history") },
@@ -63,6 +63,9 @@ const THING_KEYS = {
   link: { c: "cut_both", ">": "cut_there", "<": "cut_back" },
   operation: {},
 };
+
+/** @param {App} app */
+const hasBranches = (app) => app.can("arrange") && app.introduced?.has("branches") !== false;
 
 /** @param {App} app @param {Travel} travel */
 export function startKeys(app, travel) {
@@ -151,7 +154,7 @@ export function usedBy(target, key) {
   }
   const isInWidget = isIn("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]");
   if (key.startsWith("Arrow")) return isInWidget;
-  const isInScroller = isIn("[role=log], [tabindex='0'][role=region]");
+  const isInScroller = isIn("[role=log], [tabindex='0'][role=region], .frame-story[tabindex]");
   return /^(Home|End|Page)/.test(key) && (isInWidget || isInScroller);
 }
 
