@@ -258,6 +258,10 @@ def test_show_me(visitor: Visitor, name: str) -> None:
 def test_the_sandbox(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"scenario/{name}")
     live(page)
+    if name == "ring":
+        page.wait_for_selector(".ring svg")
+        visitor.survey.measure(page, "ring")
+        page.click("label.view:has([value=stage])")
     visitor.measure(page, "start")
     for client, action in (("A", "write"), ("B", "read")):
         from_us = page.evaluate("quorumscope.playhead.present()")
@@ -295,16 +299,18 @@ def test_a_figure_of_the_essay(visitor: Visitor, name: str) -> None:
     figure.locator(".node").first.wait_for()
     figure.evaluate(STOP_CLOCK)
     visitor.survey.measure(page, "start", selector)
-    control = figure.locator("[data-move]:not([data-move^='#']), input").first
+    # Waiting for an hour sends no messages.
+    controls = figure.locator("[data-move]:not([data-move^='#'], [data-move=hour]), input")
+    control = (controls if controls.count() else figure.locator("[data-switch]")).first
     for number in range(1, 4):
         if not control.count():
             break
-        control.press("Enter" if control.get_attribute("data-move") else "ArrowRight")
+        control.press("ArrowRight" if control.get_attribute("type") == "range" else "Enter")
         page.evaluate("playUntil('.message')")
         visitor.survey.measure(page, f"during move {number}", selector)
         page.evaluate("playUntil()")
         visitor.survey.measure(page, f"after move {number}", selector)
-    visitor.check()
+    visitor.check(has_messages=name != "numbers")
 
 
 @each(["stage", "spacetime", "both"], sample="stage")
