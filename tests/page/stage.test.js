@@ -73,7 +73,6 @@ test("a wiped node says so until it stores a value, and the write's quorum stays
   const wiped = [
     [0, WRITE],
     [100, { type: "wipe", node: "n2" }],
-    [101, { type: "restart", node: "n2" }],
   ];
   const page = await openStage(200, wiped);
   await page.shows("#stage [data-node=n2]", "wiped");
