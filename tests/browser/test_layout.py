@@ -335,7 +335,7 @@ def test_the_labs_player(visitor: Visitor, name: str) -> None:
 @each(["student", "projector"], sample="student")
 def test_a_question_in_class(visitor: Visitor, name: str) -> None:
     with ExitStack() as stack:
-        page = getattr(class_scenes, name)(new_class(visitor.server), stack, visitor.open)
+        page = getattr(class_scenes, name)(new_class(visitor.server), stack, visitor.open, visitor.language)
         visitor.measure(page, name)
     visitor.check()
 

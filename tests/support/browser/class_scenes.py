@@ -11,6 +11,7 @@ from tests.support.browser import runs
 from tests.support.browser.pages import Open
 from tests.support.classroom import Class, Person, new_class
 from tests.support.server import Server
+from webapp.i18n.catalog import ENGLISH, Language, sentence
 
 NAMES = ("Anna", "Ben", "Chidi", "Dana", "Ela", "Finn")
 # The grid doesn't show the year.
@@ -86,18 +87,18 @@ def teacher(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> P
     return page
 
 
-def projector(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> Page:
+def projector(known: Class, stack: ExitStack, open_at: Callable[[str], Page], language: Language = ENGLISH) -> Page:
     """The vote is on."""
     _vote(known, stack, (0, 1, 0, 1, 1))
     page = _on_stage(open_at(f"class/{known.id}/projector#viewer={known.projector}"))
-    expect(page.locator(".poll-note")).to_contain_text("5 of 6 answered")
+    expect(page.locator(".poll-note")).to_contain_text(sentence("poll.answered", {"votes": 5, "all": 6}, language))
     return page
 
 
-def student(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> Page:
+def student(known: Class, stack: ExitStack, open_at: Callable[[str], Page], language: Language = ENGLISH) -> Page:
     """A student has voted."""
     _vote(known, stack, ())
     page = _on_stage(open_at(f"class/{known.id}/live#student={known.join('Gwen')}"))
     page.locator("#poll .choice").nth(1).click()
-    expect(page.locator(".poll-note")).to_contain_text("Your answer is in")
+    expect(page.locator(".poll-note")).to_contain_text(language.words["poll.note.sent"])
     return page
