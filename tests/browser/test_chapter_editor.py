@@ -91,7 +91,8 @@ def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, 
     assigned = page.locator(".assignment-items a")
     address = str(assigned.get_attribute("href"))
     page.goto(f"{page.url}/live")
-    expect(page.locator("#cover a")).to_have_attribute("href", re.sub(r"\?assignment=[^#]+", "", address))
+    link = page.get_by_role("link", name="Open the exercise")
+    expect(link).to_have_attribute("href", re.sub(r"\?assignment=[^#]+", "", address))
     page.goto(address)
     expect(page.get_by_role("heading", level=1)).to_contain_text("My register")
     page.locator(".cm-content").press("ControlOrMeta+End")
@@ -150,7 +151,7 @@ def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     check_pages(subtests, "a question with a picture", hall.projector, hall.phone)
     hall.go_to("Small quorums")
     for screen in hall.pages:
-        expect(screen.locator("#cover")).to_contain_text("Small quorums")
+        expect(screen.get_by_text("Small quorums").filter(visible=True).first).to_be_visible()
     hall.press("Show the best solution", f"Next: {lesson}")
     for step in (hall.phone.locator(".step:visible"), hall.projector.locator("#projector-step")):
         expect(step).to_contain_text(hall.teacher.locator(".step:visible p").first.inner_text())
