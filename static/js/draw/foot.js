@@ -163,6 +163,9 @@ function slotsOf({ state, replies, needed, have, decision, rounds, round }, coor
       path: kind === "value" && value && hasOneValue ? shapeOf(value.style) : ICONS.ok,
     };
   });
+  // A question may hide how many answers it needs, but not that it's still waiting.
+  if (needed === null && decision === "pending" && filled.length > 0)
+    return [...filled, { status: "open", wordings: ["…"] }];
   const missingCount = decision === "ok" || needed === null ? 0 : Math.max(0, needed - have);
   /** @type {Slot} */
   const missing =

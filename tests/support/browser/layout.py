@@ -1,6 +1,6 @@
 """Find faults in the layout of a page with a cluster, in windows of the sizes that people have.
 
-    python -m tests.support.browser.layout /es/lessons/deletes --sizes 360x640 --pictures /tmp/pictures
+    python -m tests.support.browser.layout /es/lessons/deletes --sizes 360x640 --pictures dist/layout
 
 A lesson is measured at each of its steps. Tasks are skipped, and predictions get their first choice.
 

@@ -131,7 +131,8 @@ def test_no_text_of_a_request_can_have_hidden_characters() -> None:
 
 def test_codes_can_be_typed_in_any_usual_way() -> None:
     drawn = {admission.new_code() for _ in range(500)}
-    assert len(drawn) == 500
+    # Codes are random, so about one run in 1,000 draws the same one twice. Three such pairs would be a fault.
+    assert len(drawn) >= 498
     assert all(len(code) == admission.CODE_LENGTH and set(code) <= set(admission.CODE_LETTERS) for code in drawn)
     assert not set(admission.CODE_LETTERS) & set("0O1IL5S2Z8BAEU")
     for typed in ("CDF-GHJ", " cdf ghj\n", "cdfghj", "C.D.F.G.H.J"):

@@ -58,13 +58,21 @@ export function addCaption(view, name) {
 /** @param {HTMLElement} box @param {Pick<Caption, "headline" | "detail">} caption */
 export function drawCaption(box, { headline, detail }) {
   // Errors and notices replace the whole text of the box, so the template needs its own element.
-  if (!box.firstElementChild) box.replaceChildren(createElement("span", "caption-text"));
+  if (!box.firstElementChild) {
+    box.replaceChildren(createElement("span", "caption-text"));
+    new ResizeObserver(() => fitCaption(box)).observe(box);
+  }
   const parts = headline.map((part) => (typeof part === "string" ? part : valueChip(part)));
   const text = /** @type {HTMLElement} */ (box.firstElementChild);
   const before = box.textContent;
   show(html`<span class="headline">${parts}</span> <span class="detail">${detail}</span>`, text);
-  if (box.textContent === before) return;
-  // The box keeps its height, so that the stage never moves. A text that's too long for it gets smaller.
+  if (box.textContent !== before) fitCaption(box);
+}
+
+/** The box keeps its height, so that the stage never moves. A text that's too long for it gets smaller. @param {HTMLElement} box */
+function fitCaption(box) {
+  const text = box.firstElementChild;
+  if (!(text instanceof HTMLElement)) return;
   for (const zoom of ["1", "0.92", "0.85", "0.78"]) {
     text.style.setProperty("--zoom", zoom);
     if (text.getBoundingClientRect().height <= box.getBoundingClientRect().height + 1) break;
