@@ -15,23 +15,28 @@ import { ChallengeMaker } from "./maker.js";
 const { challenges } = startReadingPage();
 await openAssignment();
 
+/** Each view gets a new element, so that a late answer or frame of the previous view changes nothing on screen. */
+function newRoot() {
+  const root = createElement("main");
+  byId("challenges").replaceWith(root);
+  root.id = "challenges";
+  return root;
+}
+
 async function open() {
   // Links from version 1.0 have the name in their fragment.
   const { play, solution } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   const fragment = solution ? `#${new URLSearchParams({ solution })}` : "";
   if (play && /^\w+$/.test(play)) return location.replace(urlOf(`challenges/${play}${fragment}`));
-  // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.
-  const root = createElement("main");
-  byId("challenges").replaceWith(root);
-  root.id = "challenges";
+  let root = newRoot();
   try {
     const { challenge, solution, cluster } = readLink(challenges);
     if (challenge) await new Game(root, challenge).open(solution);
     else if (cluster) new ChallengeMaker(root, cluster);
     else location.replace(listLink());
   } catch {
-    root.className = "";
-    root.replaceChildren();
+    if (!root.isConnected) return;
+    root = newRoot();
     show(
       html`<div class="reading">${backLink()}<h1 tabindex="-1">${t("challenges.title")}</h1>
         <p class="problem" role="alert">${t("challenges.bad_link")}</p></div>`,
