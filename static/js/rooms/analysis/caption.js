@@ -71,8 +71,8 @@ export function drawCaption(box, { headline, detail }) {
 
 /** The box keeps its height, so that the stage never moves. A text that's too long for it gets smaller. @param {HTMLElement} box */
 function fitCaption(box) {
-  const text = box.firstElementChild;
-  if (!(text instanceof HTMLElement)) return;
+  const text = /** @type {HTMLElement | null} */ (box.firstElementChild);
+  if (!text) return;
   for (const zoom of ["1", "0.92", "0.85", "0.78"]) {
     text.style.setProperty("--zoom", zoom);
     if (text.getBoundingClientRect().height <= box.getBoundingClientRect().height + 1) break;
