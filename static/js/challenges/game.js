@@ -20,7 +20,7 @@ import { backLink, linkField, linkToCourse, scoreText } from "./labels.js";
 import { challengeLink } from "./links.js";
 import { bestScoreOf, judge, saveScore, textOf } from "./model.js";
 
-/** The slider ends where the learner has got to. There, Play lets the attempt go on. */
+/** The slider ends where the learner has got to. There, Play lets the attempt continue. */
 class AttemptTravel extends Travel {
   /** @param {App} app @param {Game} game */
   constructor(app, game) {

@@ -9,7 +9,7 @@ const VIEWS = ".stage, .spacetime, .ring";
 const CARDS = ".stage .node, .stage .client";
 const TARGETS = "a[href], button, input, select, summary, textarea, [role=button], [role=switch], [role=slider]";
 const MAIN_TARGETS = ".frame-actions :is(a, button), .choice, .play, .stage-actions button";
-/** What the learner needs in order to go on, besides the first open task. */
+/** What the learner needs in order to continue, besides the first open task. */
 const NEEDED = [
   ".world [data-next-move]",
   ".choice",
@@ -212,7 +212,7 @@ export function momentsInFlight(selector, count, from_us) {
   return moments.length ? [...new Set(picks)] : [];
 }
 
-/** Show a moment; null: the present. Return the moment that was on screen, in the same form. */
+/** Show a moment; null: live time. Return the moment that was on screen, in the same form. */
 export function seek(selector, at_us) {
   const { playhead } = appOf(rootOf(selector));
   const before_us = playhead.isLive ? null : playhead.now();

@@ -20,7 +20,7 @@ import { sideNames } from "./comparison_titles.js";
 export function captionIn(view, setting) {
   if (view.question) {
     const picture = pictureOf(view);
-    // What has happened before is no help, and only the last of it would fit.
+    // Earlier events don't help with the question, and only the last one would fit.
     const detail = picture.operation?.outcome === "pending" ? withPeriod(headlineText(captionOf(picture))) : "";
     return { headline: [view.question], detail, staleRead: null };
   }

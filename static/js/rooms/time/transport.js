@@ -1,5 +1,5 @@
 /**
- * What a room adds to the time control: single steps, the speed, and the way back to the present.
+ * What a room adds to the time control: single steps, the speed, and the button that goes back to live.
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Travel } from "./time.js"
