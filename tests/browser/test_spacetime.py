@@ -8,6 +8,8 @@ from playwright.sync_api import Page, expect
 
 from engine.model.commands import Configure, Crash, Heal, Partition, Read, Write
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.layout import lesson_steps, window
+from tests.support.browser.learner import ready
 from tests.support.browser.pages import PHONE, Open, arrived, faster, in_scheme, reveal
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.server import Server
@@ -149,6 +151,21 @@ def test_a_phone_shows_both_reads_that_prove_a_violation(server: Server, open_pa
     reads = [box.bounding_box() for box in page.locator(".st-op.witness .st-box").all()]
     assert [box["x"] > LABELS and box["x"] + box["width"] < PHONE["width"] for box in reads] == [True, True]
     expect(page.locator("[data-op=op2]")).to_contain_text("resends")
+
+
+@pytest.mark.slow
+def test_no_arrow_runs_through_a_word_that_has_room_elsewhere(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lessons/new-old-inversion", viewport=window("360x640"), ready=ready)
+    assert "count" in lesson_steps(page)
+    expect(page.locator(".st-stored").first).to_have_text("pear v1")
+    expect(page.locator(".st-word", has_text="2 lost")).to_be_visible()
+    painted(page)
+    crossed = """words => words.filter((word) => {
+      const { x, y, width, height } = word.getBBox();
+      const row = Array.from({ length: width }, (_, i) => new DOMPoint(x + i, y + height / 2));
+      return [...document.querySelectorAll(".st-line")].some((line) => row.some((at) => line.isPointInStroke(at)));
+    }).map((word) => word.textContent)"""
+    assert page.locator(".st-stored, .st-word").evaluate_all(crossed) == []
 
 
 @pytest.mark.long

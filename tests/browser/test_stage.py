@@ -32,6 +32,7 @@ from engine.model.commands import (
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
 from tests.support import ROOT
+from tests.support.browser.layout import lesson_steps, window
 from tests.support.browser.learner import ready
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
@@ -146,6 +147,27 @@ def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open,
 def test_nothing_overlaps_with_coordinators_leaders_paxos_or_sessions(server: Server, open_page: Open) -> None:
     runs = {kind: run_of(5, 2, kind) for kind in ("coordinator", "leader", "paxos", "sessions")}
     check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[0], SCREENS[-1]])
+
+
+@pytest.mark.slow
+def test_a_comparison_that_is_hidden_takes_no_room_from_a_foot(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lessons/who-fans-out", viewport=window("360x640"), ready=ready)
+    assert "price" in lesson_steps(page)
+    expect(node(page, "n3").locator(".foot [data-slot]")).to_have_count(3)
+
+
+@pytest.mark.slow
+def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lessons/one-leader", viewport=window("360x640"), ready=ready)
+    assert "away" in lesson_steps(page)
+    page.evaluate("""() => {
+      const reply = quorumscope.timeline.flights.find(({ versions }) => versions[0].fields.target === "A");
+      quorumscope.playhead.seek((reply.from_us + reply.until_us) / 2);
+    }""")
+    label = page.locator(".message[data-target=A][data-look=words] .pill").bounding_box()
+    arrowhead = page.locator(".paths .lane .arrowhead").bounding_box()
+    assert label and arrowhead
+    assert label["x"] > arrowhead["x"] + arrowhead["width"]
 
 
 def random_run(seed: int) -> dict[str, Any]:

@@ -375,7 +375,9 @@ def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder:
         before = list(host.sent)
         # When this tab is loaded, nothing has been saved yet.
         other = page.context.new_page()
-        other.goto(f"{host.address}zh-Hans/glossary/", wait_until="networkidle")
+        other.goto(f"{host.address}zh-Hans/glossary/")
+        # On a busy machine, the network can be idle before the page has loaded.
+        other.wait_for_load_state("networkidle")
         host.sent.clear()
         save(page, "es")
         sent = [str(file.relative_to(folder)) for file in (*before, *host.sent)]

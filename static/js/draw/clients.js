@@ -23,12 +23,11 @@ import {
   chipWidth,
   fitted,
   ICONS,
-  icon,
   label,
   paragraph,
   pill,
   plate,
-  rect,
+  replyBox,
   rowOf,
   SMALLEST,
   valueBox,
@@ -450,7 +449,6 @@ function onlySocket(operation, place, layout) {
 /** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box @param {Layout} layout */
 function socket(id, reply, box, layout) {
   const { width, height } = box;
-  const { x, y } = center(box);
   const [wordings, path] = socketText(id, reply, box);
   const size = socketLetter(box);
   const isHighEnough = height > SMALLEST;
@@ -459,17 +457,10 @@ function socket(id, reply, box, layout) {
   const name = layout.places.has(id) ? nodeName(id, layout, textRoom) : id;
   const texts = wordings.map((wording) => (wording === id ? name : wording));
   const fit = fitted([...texts, ""], { size, weight: 600, width: isHighEnough ? textRoom : 0 });
-
-  // Together, the icon and the text are centered.
-  const iconX = fit.text ? x - (fit.width / 2 + 0.5) : x;
-  const textX = hasIcon ? x + size * 0.45 : x;
-  const iconClass = path === ICONS.ok || path === ICONS.no ? "icon" : "shape";
-  const symbol = hasIcon ? icon(iconClass, path, { x: iconX, y }, size * 0.85) : nothing;
-  const text = label("", fit.text, { x: textX, y }, { size: fit.size, weight: 600 });
   const hasOneValue = reply && reply.kind !== "version" && reply.count <= 1;
   return svg`<g class=${classes("socket", { thin: width < 12 })} data-socket=${id}
     data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
-    data-color=${colorOf(hasOneValue ? reply.value : null)}>${rect("", box, height * 0.33)}${symbol}${text}</g>`;
+    data-color=${colorOf(hasOneValue ? reply.value : null)}>${replyBox(box, fit, hasIcon ? path : undefined, size)}</g>`;
 }
 
 /** Return the font size in a socket. @param {Box} box */

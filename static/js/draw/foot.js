@@ -28,7 +28,7 @@ import { clientName, listed, sampleText, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { typeOf } from "../model/operations.js";
 import { center, sum } from "./geometry.js";
-import { fitted, ICONS, icon, label, rect, widthOf } from "./labels.js";
+import { fitted, ICONS, label, replyBox, widthOf } from "./labels.js";
 import { px } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
@@ -275,12 +275,8 @@ function drawSlots(slots, row, { letter, gap }) {
 
 /** Draw a slot. Its icon is left out before its text is. @param {Slot} slot @param {Box} box @param {number} size of its letters */
 function drawSlot({ status, wordings, node, color, path }, box, size) {
-  const { x, y } = center(box);
   const text = fitted([...wordings, ""], { size, weight: 600, width: box.width - 2 });
-  const hasIcon = path && text.width + size + (text.text ? 8 : 0) <= box.width;
-  const iconAt = { x: text.text ? x - text.width / 2 - 1 : x, y };
-  const isStroked = path === ICONS.ok || path === ICONS.no;
+  const hasIcon = text.width + size + (text.text ? 8 : 0) <= box.width;
   return svg`<g class="slot" data-slot=${node ?? nothing} data-status=${status} data-color=${color ?? nothing}>
-    ${rect("", box, box.height / 3)}${hasIcon ? icon(isStroked ? "icon" : "shape", path, iconAt, size * 0.85) : nothing}
-    ${label("", text.text, { x: hasIcon ? x + size / 2 : x, y }, { size: text.size, weight: 600 })}</g>`;
+    ${replyBox(box, text, hasIcon ? path : undefined, size)}</g>`;
 }

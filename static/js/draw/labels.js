@@ -168,6 +168,20 @@ export function icon(name, path, { x, y }, size) {
 }
 
 /**
+ * Draw the box of a reply, in a foot or on a card. Together, its icon and its text are centered.
+ * @param {Box} box @param {ReturnType<typeof fitted>} text @param {string | undefined} path the icon
+ * @param {number} size the font size that the icon goes with
+ */
+export function replyBox(box, text, path, size) {
+  const { x, y } = center(box);
+  const iconAt = { x: text.text ? x - text.width / 2 - 1 : x, y };
+  const isStroked = path === ICONS.ok || path === ICONS.no;
+  const symbol = path ? icon(isStroked ? "icon" : "shape", path, iconAt, size * 0.85) : nothing;
+  const words = label("", text.text, { x: path ? x + size / 2 : x, y }, { size: text.size, weight: 600 });
+  return svg`${rect("", box, box.height / 3)}${symbol}${words}`;
+}
+
+/**
  * Return a rounded label with an optional icon, and its width.
  * @param {string} name its CSS class @param {string | string[]} wordings
  * @param {Lettering & { height: number, path?: string }} lettering path: the icon

@@ -84,6 +84,8 @@ const STACKED = { band: 70, height: 31 };
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
 const LABEL_GAP = 5;
 const MARGIN = 4;
+/** The space between a path and the words next to it. */
+const BESIDE = 8;
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
 const ORIGIN = { x: 0, y: 0 };
@@ -466,7 +468,14 @@ function labelOf(dot, view, layout) {
   view.words ??= wordsOf(dot, layout);
   const room = roomOf(dot.route.band, layout);
   if (room.bottom - room.top < view.words.height + 2) return null;
-  return { ...around(dot.at, view.words.width, view.words.height), home: dot.at, ...room };
+  const { width, height } = view.words;
+  const { from, to } = dot.route;
+  // On a short path, the words would hide where the message is going. So they're next to it.
+  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
+  const side = dot.at.x < layout.width / 2 ? 1 : -1;
+  const isBeside = dot.route.band === "lane" && wouldHidePath;
+  const home = isBeside ? { ...dot.at, x: dot.at.x + side * (width / 2 + BESIDE) } : dot.at;
+  return { ...around(home, width, height), home, ...room };
 }
 
 /**

@@ -25,6 +25,9 @@ import { colorOf } from "./values.js";
 const BEAMS_MAX = 3;
 /** The height of the line with the names. */
 const NAME_LINE = { least: 13, most: 26 };
+/** The room that an area's shortest name needs, and that it keeps from the other area's nodes. */
+const NAME_WIDTH_MIN = 60;
+const OUTLINE_CLEARANCE = 6;
 /** How far an area reaches beyond its nodes at most. A write's is larger, so that both outlines stay visible. */
 const MARGIN = { write: 9, read: 5 };
 
@@ -132,14 +135,16 @@ function spansOf({ operation: { counted } }, { picture: { coordinators, trails }
 /**
  * Return the part of a span that's left if it shares what it overlaps with another area's.
  * @param {Span} span @param {Span[]} others @param {boolean} winsTies whether it gets the left half of an equal span
+ * @param {number} enough a span that has this much of its own leaves the overlap free
  */
-function withoutOverlap(span, others, winsTies) {
+function withoutOverlap(span, others, winsTies, enough) {
   let { left, right } = span;
   for (const other of others.filter((candidate) => candidate.left < span.right && span.left < candidate.right)) {
     const middle = (Math.max(span.left, other.left) + Math.min(span.right, other.right)) / 2;
     const offset = span.left - other.left + (span.right - other.right);
-    if (offset < 0 || (offset === 0 && winsTies)) right = Math.min(right, middle);
-    else left = Math.max(left, middle);
+    const isLeft = offset < 0 || (offset === 0 && winsTies);
+    if (isLeft) right = Math.min(right, other.left - left >= enough ? other.left - OUTLINE_CLEARANCE : middle);
+    else left = Math.max(left, right - other.right >= enough ? other.right + OUTLINE_CLEARANCE : middle);
   }
   return { left, right };
 }
@@ -158,7 +163,9 @@ function drawNames(area, drawing) {
   const y = picture.coordinators ? layout.bottom - line / 2 + 1.5 : layout.top - line / 2;
 
   const others = picture.areas.flatMap((other) => (other === area ? [] : spansOf(other, drawing)));
-  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, isWrite(area)));
+  // In a tray, there's nothing but the names, and an outline through one would stand out.
+  const enough = picture.coordinators ? NAME_WIDTH_MIN : Infinity;
+  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, isWrite(area), enough));
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {

@@ -26,6 +26,8 @@ const HEADROOM = 13;
 const ARCH = { heightMax: 130, lowest: 0.42 };
 /** With less room than this above the nodes, arches would be too close to tell apart, so they merge. */
 const NESTING_MIN = 36;
+/** The distance between a node's ports for arches, and that between the outermost ones at most, as parts of its width. */
+const PORTS = { pitch: 0.2, spreadMax: 0.6 };
 
 /**
  * Return the path between two nodes, or a node and a client.
@@ -101,7 +103,9 @@ function arch({ ceiling, top, nodes, density }, a, b, aside) {
   const crest = Math.min(y - 1, top - lowest - (highest - lowest) * span + aside);
 
   const direction = Math.sign(b.index - a.index);
-  const inward = direction * ((isMerged ? 0 : a.width * (0.3 - 0.6 * span)) + aside);
+  // Few arches need few ports, so these stay near the middle. That leaves the shortest arch room for a label.
+  const spread = isMerged ? 0 : Math.min(PORTS.spreadMax, PORTS.pitch * (nodes.length - 2));
+  const inward = direction * (a.width * spread * (0.5 - span) + aside);
   const x0 = center(a).x + inward;
   const x1 = center(b).x - inward;
   const cornerWidth = Math.min(Math.abs(x1 - x0) * 0.49, (top - crest) * 1.3);

@@ -15,7 +15,7 @@ import { mark, px, set } from "../svg.js";
 import { isMessageIn, pastOf, sent } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
 import { COLUMN, layLanes, TimeScale, ticks } from "./layout.js";
-import { MessageMarks } from "./messages.js";
+import { arrowsOf, MessageMarks } from "./messages.js";
 import { Boxes, OperationMarks } from "./operations.js";
 
 /** Space for the lanes' names, and for the axis. */
@@ -79,15 +79,14 @@ export class Diagram {
       violation: scene.verdict?.word === "violated" ? scene.verdict : null,
       key: `${from} ${to} ${lanes.key}`,
     };
-    const viewport = { ...withoutCuts, cuts: this.conditions.cuts(withoutCuts) };
+    const withCuts = { ...withoutCuts, cuts: this.conditions.cuts(withoutCuts) };
+    const flights = timeline
+      .flightsBetween(scale.time(from) + 1, to > scale.width ? Infinity : scale.time(to))
+      .filter((flight) => !isRefusal(sent(flight)));
+    const viewport = { ...withCuts, arrows: arrowsOf(flights, withCuts) };
     const wordBoxes = this.conditions.draw(viewport);
     this.operations.draw(this.boxes, viewport);
-    const flights = timeline.flightsBetween(scale.time(from) + 1, to > scale.width ? Infinity : scale.time(to));
-    this.messages.draw(
-      flights.filter((flight) => !isRefusal(sent(flight))),
-      viewport,
-      wordBoxes,
-    );
+    this.messages.draw(flights, viewport, wordBoxes);
     this.scale = scale;
     if (this.traced) this.light();
   }

@@ -28,6 +28,7 @@ import { ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
 import { shapeOf } from "../values.js";
 import { eventsOn } from "./causality.js";
+import { crossingsAt } from "./messages.js";
 
 /** The font size of the words between lanes, and the width of a tooth of a cut. */
 const SIZE = 12;
@@ -38,6 +39,9 @@ export const NOTES_MAX = 200;
 const TEXT_HEIGHT = 14;
 /** How much higher the mark of a crash is than its band. */
 const CRASH_OVERHANG = 4;
+/** The room for a value's shape before its word, and that between an arrow and the shape. */
+const SHAPE_WIDTH = 19;
+const ARROW_CLEARANCE = 3;
 
 export class ConditionMarks {
   /**
@@ -71,7 +75,7 @@ export class ConditionMarks {
     return [...laneMarks, ...shapes].filter(isWord).map(boxOfWord);
   }
 
-  /** Return the lines of the cuts. @param {Omit<Viewport, "cuts">} viewport */
+  /** Return the lines of the cuts. @param {Omit<Viewport, "cuts" | "arrows">} viewport */
   cuts(viewport) {
     const { timeline } = viewport;
     const count = timeline.ids("link").reduce((sum, id) => sum + timeline.versions("link", id).length, 0);
@@ -187,13 +191,17 @@ function crashShapes(x, lane, { visibleTo }) {
   ];
 }
 
+/** Return the font size in a lane's band. @param {Lane} lane */
+const bandLetter = ({ half }) => (half > 8 ? 13 : 11);
+
 /**
  * Return the first wording that fits into a band between two positions, if any.
  * @param {string} name its CSS class @param {string[]} wordings @param {Lane} lane
  * @param {number} left @param {number} right @returns {Shape[]}
  */
-function bandText(name, wordings, { y, half }, left, right, attributes = {}) {
-  const size = half > 8 ? 13 : 11;
+function bandText(name, wordings, lane, left, right, attributes = {}) {
+  const { y, half } = lane;
+  const size = bandLetter(lane);
   const text = wordings.find((wording) => widthOf(wording, 600) * size <= right - left - 4);
   if (!text || 2 * half < TEXT_HEIGHT) return [];
   return [["text", { class: name, x: px(left), y: px(y + size * 0.36), "font-size": size, ...attributes }, text]];
@@ -239,13 +247,26 @@ function valueBands(lane, outages, viewport) {
     }
     const nextOutage = outages.find((outage) => outage.from > left);
     const right = Math.min(to, nextOutage?.from ?? to);
+    const nameWidth = SHAPE_WIDTH + widthOf(label, 600) * bandLetter(lane) + 4;
+    left = uncrossedStart(left, Math.min(right, viewport.visibleTo), nameWidth, crossingsAt(viewport.arrows, lane.y));
 
     const shape = shapeOf(value?.style ?? "none");
     if (right - left > 18)
       shapes.push(symbol("st-shape", shape, left + 5, lane.y, Math.min(10, 2 * lane.half - 1), color));
     const wordings = [label, value && !sibling ? wordOf(value) : "", value?.version ?? ""].filter(Boolean);
-    return [...shapes, ...bandText("st-stored", wordings, lane, left + 19, right, color)];
+    return [...shapes, ...bandText("st-stored", wordings, lane, left + SHAPE_WIDTH, right, color)];
   });
+}
+
+/**
+ * Return where the first stretch of a band starts that's wide enough, and that no arrow crosses. If there's none, it's `left`.
+ * @param {number} left @param {number} right @param {number} width @param {number[]} crossings from left to right
+ */
+function uncrossedStart(left, right, width, crossings) {
+  const starts = [left, ...crossings.filter((x) => left < x && x < right).map((x) => x + ARROW_CLEARANCE)];
+  const isFree = (/** @type {number} */ start) =>
+    start + width <= right && !crossings.some((x) => start < x && x < start + width);
+  return starts.find(isFree) ?? left;
 }
 
 /** @param {string} name its CSS class @param {Lane} lane @param {number} from @param {number} to @returns {Shape} */
@@ -295,7 +316,7 @@ function spansOf(versions, labelOf, { scale, from, to, now_us }) {
   return spans.filter((span) => span.label && span.from <= to && span.from <= scale.x(now_us));
 }
 
-/** Return a line for each gap between two lanes that a cut runs through. @param {Cut} cut @param {Omit<Viewport, "cuts">} viewport */
+/** Return a line for each gap between two lanes that a cut runs through. @param {Cut} cut @param {Omit<Viewport, "cuts" | "arrows">} viewport */
 function linesOf(cut, viewport) {
   const { scale, lanes, now_us } = viewport;
   const from = Math.max(viewport.from, scale.x(cut.from_us));

@@ -6,6 +6,7 @@
  * @import { Thing } from "../../model/selection.js"
  * @import { Timeline } from "../../model/timeline.js"
  * @import { OperationState, VerdictState } from "../../wire.js"
+ * @import { Point } from "../geometry.js"
  *
  * @typedef {object} Lane
  * @property {string} id
@@ -37,6 +38,7 @@
  * @property {Thing | null} selected
  * @property {VerdictState | null} violation
  * @property {{ from: number, to: number, y: number, text: string }[]} cuts the lines that show cuts in the network
+ * @property {Point[][]} arrows the corners of the messages' lines, which words avoid; empty: there are too many
  * @property {Timeline} timeline
  * @property {string} key identifies the window: if it's the same, so is the window
  */

@@ -102,23 +102,28 @@ export class MessageMarks {
    */
   countLost(flights, viewport, obstacles) {
     const lost = flights.filter(({ versions }) => versions.at(-1)?.fields?.fate === "lost");
-    const crosses = lost.flatMap((flight) => pathOf(flight, viewport).points.slice(-1));
+    const lossMarks = lost.flatMap((flight) => pathOf(flight, viewport).points.slice(-1));
     const bands = viewport.lanes.list.map(({ y, half }) => ({ x: 0, y: y - half, width: Infinity, height: 2 * half }));
-    const taken = [...obstacles, ...bands, ...crosses.map((at) => around(at, 2 * CROSS, 2 * CROSS))];
+    const taken = [...obstacles, ...bands, ...lossMarks.map((at) => around(at, 2 * CROSS, 2 * CROSS))];
     // The line of a cut has its own words.
-    const unexplained = crosses.filter(({ y }) => !viewport.cuts.some((cut) => cut.y === y));
+    const unexplained = lossMarks.filter(({ y }) => !viewport.cuts.some((cut) => cut.y === y));
+    /** @type {Set<string>} */
+    const counted = new Set();
     return unexplained.flatMap((at) => {
-      const text = t("spacetime.lost_count", {}, crosses.filter((other) => xy(other) === xy(at)).length);
-      const box = {
-        x: at.x + CROSS + 3,
-        y: at.y - LABEL.size / 2,
-        width: widthOf(text, 600) * LABEL.size,
-        height: LABEL.size,
-      };
-      if (taken.some((other) => overlaps(other, box))) return [];
+      const text = t("spacetime.lost_count", {}, lossMarks.filter((other) => xy(other) === xy(at)).length);
+      const width = widthOf(text, 600) * LABEL.size;
+      const distance = CROSS + 3 + width / 2;
+      // To the right, to the left, or beyond a line that passes close by.
+      const boxes = [distance, -distance, distance + 2 * CROSS]
+        .map((dx) => around({ ...at, x: at.x + dx }, width, LABEL.size))
+        .filter((candidate) => candidate.x > 0 && !taken.some((other) => overlaps(other, candidate)));
+      const box = boxes.find((candidate) => !viewport.arrows.some((line) => crosses(line, candidate))) ?? boxes[0];
+      if (!box || counted.has(xy(at))) return [];
+      counted.add(xy(at));
       taken.push(box);
       const lettering = /** @type {const} */ ({ size: LABEL.size, anchor: "start" });
-      this.labels.show(`lost ${xy(at)}`, text, () => label("st-word cut", text, { x: box.x, y: at.y }, lettering));
+      const draw = () => label("st-word cut", text, { x: box.x, y: at.y }, lettering);
+      this.labels.show(`lost ${xy(at)}`, `${text} ${box.x}`, draw);
       return box;
     });
   }
@@ -232,7 +237,7 @@ function isSelected(flight, selected) {
 /**
  * Return true if a tight diagram leaves a message out: a reply that came too late, or a client's request
  * for a value, unless its fate explains a failure.
- * @param {Flight} flight @param {boolean} isLate @param {Viewport} viewport
+ * @param {Flight} flight @param {boolean} isLate @param {Pick<Viewport, "selected" | "timeline">} viewport
  */
 function isMinor(flight, isLate, { selected, timeline }) {
   const { type, source, operation } = sent(flight);
@@ -241,7 +246,7 @@ function isMinor(flight, isLate, { selected, timeline }) {
   return (isLate || onlyAsks) && selected?.id !== flight.id;
 }
 
-/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Viewport} viewport */
+/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Pick<Viewport, "timeline">} viewport */
 function cameLate(flight, { timeline }) {
   const { operation, role, target } = sent(flight);
   if (role !== "reply" || !operation || flight.until_us === Infinity) return false;
@@ -251,7 +256,7 @@ function cameLate(flight, { timeline }) {
   return request !== null && request.outcome !== "pending";
 }
 
-/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Viewport} viewport */
+/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Omit<Viewport, "arrows">} viewport */
 function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const { turns, ending } = courseOf(flight, now_us);
   const source = lanes.of.get(sent(flight).source);
@@ -269,6 +274,20 @@ function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
     end.y = crossed.sort((a, b) => (a.y - b.y) * direction)[0]?.y ?? from + (direction * source.gap) / 2;
   }
   return { points, ending };
+}
+
+/** Return the lines that are drawn as arrows. @param {Flight[]} flights @param {Omit<Viewport, "arrows">} viewport */
+export function arrowsOf(flights, viewport) {
+  if (flights.length > HAIRS) return [];
+  const isShown = (/** @type {Flight} */ flight) =>
+    !viewport.isTight || !isMinor(flight, cameLate(flight, viewport), viewport);
+  return flights.filter(isShown).map((flight) => pathOf(flight, viewport).points);
+}
+
+/** Return where lines pass through a height, from left to right. @param {Point[][]} lines @param {number} y */
+export function crossingsAt(lines, y) {
+  const passing = lines.filter(([from, to]) => from && to && isBetween(y, from.y, to.y));
+  return passing.map(([from, to]) => xAt(from, to, y)).sort((a, b) => a - b);
 }
 
 /** Return where a line has room for a label between two lanes, starting near its source. @param {Point[]} points @param {Viewport} viewport */
