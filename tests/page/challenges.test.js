@@ -103,6 +103,8 @@ test("Undo takes back a miss, which then doesn't count", async () => {
   await page.shows(RESULT, "The cluster held");
   await page.press(`${UNDO}.primary`);
   await page.gone(RESULT);
+  await page.shows(USED, "1 of");
+  await page.press(UNDO);
   await until(() => dotCount(page) === 0);
   await pick(page, "n4", 1);
   await operate(page, "B");
@@ -110,6 +112,28 @@ test("Undo takes back a miss, which then doesn't count", async () => {
   assert.equal(page.localStorage.getItem("quorumscope.challenge.amnesia"), "1");
   assert.ok(page.one(".challenge-onward:not([hidden])").href.endsWith("course/quorums"));
 });
+
+for (const slug of ["beyond_repair", "undead", "coup"]) {
+  test(`Undo retraces ${slug} move by move, from its result to its start`, async () => {
+    const page = await open(`challenges/${slug}`);
+    const state = () => `${page.text(USED)} until ${rangeOf(page).to_us}`;
+    /** @type {string[]} */
+    const earlier = [];
+    const move = async (/** @type {string} */ selector) => {
+      earlier.push(state());
+      page.all(selector)[0].click();
+      await until(() => state() !== earlier.at(-1) && shownAt(page) === rangeOf(page).to_us);
+    };
+    await move(`${OPTION}, [data-switch], [data-tool]`);
+    while (!page.all(RESULT).length) await move(".play");
+    for (const expected of earlier.toReversed()) {
+      await page.press(UNDO);
+      await until(() => state() === expected);
+      await page.gone(RESULT);
+    }
+    await page.shows(`${UNDO}[aria-disabled=true]`, "Undo");
+  });
+}
 
 test("faults run out, and Undo returns to where the last one was picked", async () => {
   const page = await open(HALVES);
@@ -119,8 +143,7 @@ test("faults run out, and Undo returns to where the last one was picked", async 
   await pick(page, "n1", 4);
   await page.press("[data-switch=n2]");
   await page.shows(".toast", "used all your faults");
-  await page.press(UNDO);
-  await page.press(UNDO);
+  for (let i = 0; i < 3; i++) await page.press(UNDO);
   await page.shows(USED, "2 of 4");
   assert.deepEqual(movesOf(page), ["Crash n1 during step 1", "Crash n2 during step 1"]);
   assert.equal(rangeOf(page).to_us, first_us);

@@ -32,8 +32,8 @@ export class AttackBoard {
     this.result = null;
     /** The run so far. The space-time view would give the rest away. */
     this.timeline = new Timeline();
-    /** The index of the choice point that the learner has got to. After the last one, it's their number. */
-    this.reached = 0;
+    /** The indices of the choice points at which the learner has paused. The end is one past the last. */
+    this.pauses = [0];
     /** The choice point that the last frame offered. @type {ChoicePoint | undefined} */
     this.last_drawn = undefined;
     /** The kind of fault that the learner has chosen, if a point has several. */
@@ -52,6 +52,11 @@ export class AttackBoard {
 
   get points() {
     return this.result?.points ?? [];
+  }
+
+  /** The index of the furthest choice point so far. */
+  get reached() {
+    return this.pauses.at(-1) ?? 0;
   }
 
   /** Return the index of the choice point that offers a fault. @param {InjectedFault} fault */
@@ -74,7 +79,7 @@ export class AttackBoard {
     return this.run([], 0);
   }
 
-  /** Have the engine run these faults, and pause at a choice point. @param {InjectedFault[]} faults @param {number} place */
+  /** Have the engine run these faults, and pause at a choice point. @param {readonly InjectedFault[]} faults @param {number} place */
   async run(faults, place) {
     this.result = await judge(this.challenge, faults);
     this.faults = faults;
@@ -85,7 +90,7 @@ export class AttackBoard {
   /** Let the slider end at a choice point, and show a moment. @param {number} place @param {number} at_us */
   reach(place, at_us) {
     const to_us = this.timeOf(place);
-    this.reached = place;
+    this.pauses = [...this.pauses.filter((earlier) => earlier < place), place];
     this.timeline = Timeline.of(this.result?.changes ?? [], to_us);
     this.game.playback.show({ timeline: this.timeline }, { to_us }, at_us);
   }
@@ -126,15 +131,16 @@ export class AttackBoard {
   /** Play to the end. Pressing again skips the animation. */
   submit() {
     const { playhead } = this.game.playback;
-    const isOnItsWay = this.reached === this.points.length && playhead.isMoving;
+    const isPlayingToEnd = this.reached === this.points.length && playhead.isMoving;
     this.playTo(this.points.length);
-    if (isOnItsWay) playhead.goLive();
+    if (isPlayingToEnd) playhead.goLive();
   }
 
   /** @param {readonly InjectedFault[]} faults @param {AttackResult} result */
   async replay(faults, result) {
     this.result = result;
     this.faults = faults.toSorted((a, b) => this.placeOf(a) - this.placeOf(b));
+    this.pauses = [0];
     this.reach(this.points.length, 0);
     playToResult(this.game.playback, result);
   }
@@ -145,10 +151,13 @@ export class AttackBoard {
     return this.faults.length > 0 || this.reached > 0;
   }
 
-  /** Take back the last fault, and return to where it was picked. Without any, return to the first choice. */
+  /** Take back the last move: a fault that was picked here, or else playing on from the previous pause. */
   undo() {
-    const last = this.faults.at(-1);
-    return this.run(this.faults.slice(0, -1), last ? this.placeOf(last) : 0);
+    const { faults, pauses, reached } = this;
+    const last = faults.at(-1);
+    const pickedAt = last ? this.placeOf(last) : 0;
+    if (last && pickedAt === reached) return this.run(faults.slice(0, -1), reached);
+    return this.run(faults, Math.max(pickedAt, pauses.at(-2) ?? 0));
   }
 
   /** @param {InjectedFault} option */

@@ -107,7 +107,8 @@ export class DesignBoard {
     const { packed, steps } = result.walkthrough;
     const recording = await history("history", { method: "POST", body: packed });
     if (!recording) throw new Error(t("challenges.offline"));
-    if (design !== this.design) this.earlier.push(this.design);
+    const isChange = Object.keys(design).some((name) => design[name] !== this.design[name]);
+    if (isChange) this.earlier.push(this.design);
     this.design = design;
     playback.show(recording, { to_us: steps.at(-1)?.until_us });
     playToResult(playback, result);

@@ -18,9 +18,10 @@ import { AttackBoard } from "./attack_board.js";
 import { DesignBoard } from "./design_board.js";
 import { backLink, linkField, linkToCourse, scoreText } from "./labels.js";
 import { challengeLink } from "./links.js";
-import { bestScoreOf, judge, saveScore, textOf } from "./model.js";
+import { bestScoreOf, judge, textOf } from "./model.js";
+import { saveScore } from "./scores.js";
 
-/** The slider ends where the learner has got to. There, Play lets the attempt continue. */
+/** The slider ends at the furthest moment so far. There, Play lets the attempt continue. */
 class AttemptTravel extends Travel {
   /** @param {App} app @param {Game} game */
   constructor(app, game) {
@@ -71,7 +72,7 @@ export class Game {
     this.onClick("challenge-undo", () => this.undo());
     this.onClick("challenge-hint", () => this.toggleHint());
     this.onClick("challenge-forward", () => (this.shown ? this.retry() : this.board.submit()));
-    // A click that should skip the animation may come just after its end. It must not put the result away.
+    // A click that should skip the animation may come just after its end. It must not dismiss the result.
     const protectResult = (/** @type {MouseEvent} */ event) => {
       const isForward = /** @type {Element} */ (event.target).closest(".challenge-forward, .challenge-onward");
       if (!isForward || event.detail < 2 || !this.shown) return;
@@ -107,7 +108,7 @@ export class Game {
       .then(() => this.draw());
   }
 
-  /** Put the result away, because the learner is playing again. */
+  /** Hide the result, because the learner is playing again. */
   resume() {
     this.shown = null;
     this.compared = [];
@@ -136,7 +137,7 @@ export class Game {
     this.attempts.push(attempt);
     if (result.won) {
       void assignment?.handIn({ type: "solution", solution });
-      saveScore(this.challenge, result.score);
+      if (this.challenge.slug) saveScore(this.challenge.slug, result.score);
     }
     this.showResult(attempt);
   }

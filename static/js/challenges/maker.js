@@ -80,32 +80,24 @@ export class ChallengeMaker {
     };
   }
 
-  /** Search for the best solution, and show the progress and then the link. @param {HTMLFormElement} form */
+  /** Show the search's progress and then the link, unless the form changes first. @param {HTMLFormElement} form */
   async create(form) {
     const revision = ++this.revision;
-    const challenge = this.challengeFrom(new FormData(form));
-    this.draw(t("challenges.make.searching", { runs: 0 }));
-    const withoutFaults = await judge(challenge, []);
-    if (withoutFaults.won) return this.draw(t("challenges.make.trivial"));
-
-    const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX });
-    for await (const line of lines("search", { method: "POST", body })) {
-      if (line.error) throw new Error(line.error.sentence);
-      // A solution that was found by chance may not have the fewest faults, so it can't be the best.
-      if (line.faults && line.faults.length > line.depth + 1) return this.draw(t("challenges.make.out_of_runs"));
-      // Make sure that the solution's run isn't too long to play.
-      const best = line.faults ? (await judge(challenge, line.faults)).score : 0;
-      if (revision !== this.revision || !this.root.isConnected) return;
-      const link = line.faults && best ? challengeLink({ ...challenge, best: line.faults }) : "";
-      const facts = { runs: line.runs, depth: line.depth, score: scoreText(challenge, best) };
-      this.draw(t(`challenges.make.${line.status ?? "searching"}`, facts), link);
+    const isOutdated = () => revision !== this.revision || !this.root.isConnected;
+    try {
+      for await (const { status, link } of search(this.challengeFrom(new FormData(form)))) {
+        if (isOutdated()) return;
+        this.draw(status, link);
+      }
+    } catch (error) {
+      if (!isOutdated()) this.draw(/** @type {Error} */ (error).message);
     }
   }
 
   draw(status = "", link = "") {
     const submit = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      this.create(/** @type {HTMLFormElement} */ (event.target)).catch((error) => this.draw(error.message));
+      void this.create(/** @type {HTMLFormElement} */ (event.target));
     };
     const edit = () => {
       this.revision += 1;
@@ -145,6 +137,29 @@ export class ChallengeMaker {
     </form>`,
       this.root,
     );
+  }
+}
+
+/**
+ * Search for a challenge's best solution. Throws an error with a sentence if the server refuses.
+ * @param {BreakChallenge} challenge
+ * @returns {AsyncGenerator<{ status: string, link?: string }>} the last one has the link, if there's a solution
+ */
+async function* search(challenge) {
+  yield { status: t("challenges.make.searching", { runs: 0 }) };
+  const withoutFaults = await judge(challenge, []);
+  if (withoutFaults.won) return yield { status: t("challenges.make.trivial") };
+
+  const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX });
+  for await (const line of lines("search", { method: "POST", body })) {
+    if (line.error) throw new Error(line.error.sentence);
+    // A solution that was found by chance may not have the fewest faults, so it can't be the best.
+    if (line.faults && line.faults.length > line.depth + 1) return yield { status: t("challenges.make.out_of_runs") };
+    // Make sure that the solution's run isn't too long to play.
+    const best = line.faults ? (await judge(challenge, line.faults)).score : 0;
+    const link = line.faults && best ? challengeLink({ ...challenge, best: line.faults }) : "";
+    const facts = { runs: line.runs, depth: line.depth, score: scoreText(challenge, best) };
+    yield { status: t(`challenges.make.${line.status ?? "searching"}`, facts), link };
   }
 }
 

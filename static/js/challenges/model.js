@@ -1,5 +1,5 @@
 /**
- * Challenges, their scores, and the learner's progress.
+ * Challenges, their texts and best scores, and how an attempt is judged.
  *
  * @import { Handlers } from "../draw/stage_types.js"
  * @import { Timeline } from "../model/timeline.js"
@@ -20,10 +20,10 @@
  *
  * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: AttemptResult }} Attempt
  *
- * @typedef {object} Board where the learner makes an attempt. It passes it to `BoardHost.finish`
+ * @typedef {object} Board the rules and controls of one kind of challenge. It reports each result to `BoardHost.finish`
  * @property {Handlers} handlers its controls on the stage
  * @property {() => Promise<void>} start begins an attempt
- * @property {() => unknown} playOn lets the attempt go on from the slider's end
+ * @property {() => unknown} playOn continues the attempt from the slider's end
  * @property {() => unknown} submit ends the attempt
  * @property {boolean} canUndo
  * @property {() => Promise<void>} undo takes back the last move
@@ -43,14 +43,12 @@
  * @property {Attempt | null} shown the finished attempt on screen; null: the learner is playing
  * @property {(action: () => unknown) => void} act handles input in order, and then draws
  * @property {(solution: Solution, result: AttemptResult) => void} finish records an attempt, and shows its result
- * @property {() => void} resume puts the result away
+ * @property {() => void} resume hides the result
  * @property {() => void} focusUndo
  * @property {() => void} draw
  */
 import { send } from "../lib/http.js";
-import { readStored, writeStored } from "../lib/storage.js";
 import { t, textOr } from "../lib/words.js";
-import { SCORE } from "./scores.js";
 
 /** The longest time for watching a run to its end. */
 const RUN_MS = 8000;
@@ -102,11 +100,4 @@ export function priceOf({ prices }, design) {
 export function bestScoreOf(challenge) {
   if (!challenge.best) return Number(challenge.par);
   return challenge.kind === "break" ? challenge.best.length : priceOf(challenge, challenge.best);
-}
-
-/** @param {Challenge} challenge @param {number} score */
-export function saveScore({ slug }, score) {
-  if (!slug) return;
-  const best = Number(readStored(SCORE + slug)) || Infinity;
-  if (score < best) writeStored(SCORE + slug, String(score));
 }

@@ -17,11 +17,14 @@ export function exportScores() {
   }
 }
 
-/** Keep the valid scores that are better than this browser's. @param {any} scores */
+/** Store a score, if it's better than this browser's best. @param {string} slug @param {number} score */
+export function saveScore(slug, score) {
+  const best = Number(readStored(SCORE + slug)) || Infinity;
+  if (score < best) writeStored(SCORE + slug, String(score));
+}
+
+/** Save the valid scores from a file. @param {any} scores */
 export function importScores(scores) {
-  for (const [slug, score] of Object.entries(scores ?? {}).slice(0, SCORES_MAX)) {
-    const best = Number(readStored(SCORE + slug)) || Infinity;
-    if (/^[\w-]{1,64}$/.test(slug) && typeof score === "number" && score > 0 && score < best)
-      writeStored(SCORE + slug, String(score));
-  }
+  for (const [slug, score] of Object.entries(scores ?? {}).slice(0, SCORES_MAX))
+    if (/^[\w-]{1,64}$/.test(slug) && typeof score === "number" && score > 0) saveScore(slug, score);
 }
