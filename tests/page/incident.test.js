@@ -16,11 +16,13 @@ test("Next plays a step to its end, and Back rewinds the cluster with the text",
   await page.shows("#caption", "n2 is down");
   assert.deepEqual([playhead.now(), playhead.isMoving], [5000, false]);
   assert.deepEqual([...app.timeline.ids("operation")], ["op1"], "the next step's write is still unknown");
+  await page.gone("#report .feedback");
 
   await page.press(".step-next");
   await until(() => page.one("#scrub").max === "9000");
   await page.fill("#scrub", "9000");
   await page.shows("g[data-client=A]", "Unavailable");
+  await page.shows("#report .feedback", "From a report on Grafana Mimir");
   await page.press(".step-next", "Try a fix");
   await page.shows("#fix h2", "The fix");
 

@@ -16,6 +16,8 @@ import { StepPlayer } from "../rooms/step_player.js";
 /** @type {{ broken: IncidentRun, fixed: IncidentRun, step_ends_us: number[], is_fixed: boolean }} */
 const { broken, fixed, step_ends_us, is_fixed } = startReadingPage();
 const sentences = /** @type {HTMLElement[]} */ ([...byId("steps").children]);
+/** The report gives the ending away, so only the incident's last step shows it. */
+const source = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-source]")]);
 
 const steps = [...stepsOfIncident(), stepOfFix()];
 const player = new StepPlayer(byId("main"));
@@ -24,14 +26,16 @@ requestAnimationFrame(() => player.start(steps, is_fixed ? steps.length - 1 : 0)
 
 /** @returns {Step[]} */
 function stepsOfIncident() {
+  const last = step_ends_us.length - 1;
   return step_ends_us.map((until_us, place) => ({
     changes: broken.changes,
     from_us: step_ends_us[place - 1] ?? 0,
     until_us,
-    nextLabel: place === step_ends_us.length - 1 ? t("incidents.try_fix") : undefined,
+    nextLabel: place === last ? t("incidents.try_fix") : undefined,
     showText() {
       showRun(broken);
       for (const [i, sentence] of sentences.entries()) sentence.hidden = i !== place;
+      for (const paragraph of source) paragraph.hidden = place !== last;
     },
   }));
 }
