@@ -150,12 +150,12 @@ export class Following {
     this.isExploring = false;
     /** What the page followed last: the teacher's view, in a room and a mode. @type {TeacherView | null} */
     this.followed = null;
-    this.where = "";
+    this.lastSituation = "";
     /** The moment that following has set. If the page shows another one, the student chose it. */
     this.past = app.playhead.past;
     this.isApplying = false;
     app.selection.onChange((thing) => {
-      if (!this.isApplying && !thing?.isOffered && this.isAtHome) this.explore(true);
+      if (!this.isApplying && !thing?.isOffered && this.isInCurrentRoom) this.explore(true);
     });
     document.getElementById("views")?.addEventListener("change", () => {
       if (this.isOn) this.explore(true);
@@ -171,12 +171,12 @@ export class Following {
    * Whether the page shows the class's current room. On the way to it, the page clears what belongs to the previous
    * room.
    */
-  get isAtHome() {
-    return this.isOn && this.where === this.whereabouts() && this.app.run.room === this.app.connection.room;
+  get isInCurrentRoom() {
+    return this.isOn && this.lastSituation === this.situation() && this.app.run.room === this.app.connection.room;
   }
 
   /** Return a text that changes with the mode or the room. It starts with the student's mode. */
-  whereabouts() {
+  situation() {
     const { classView, ownView } = this.classroom;
     return `${ownView?.mode} ${classView?.mode} ${classView?.stage} ${this.app.run.room}`;
   }
@@ -195,17 +195,17 @@ export class Following {
   }
 
   move() {
-    const where = this.whereabouts();
-    if (where !== this.where) this.arrive(where);
+    const situation = this.situation();
+    if (situation !== this.lastSituation) this.arrive(situation);
     if (!this.isOn) return;
     if (this.hasGoneElsewhere()) this.explore(true);
     if (!this.isExploring && this.classroom.teacherView !== this.followed) this.follow(false);
   }
 
-  /** Start in another room or mode, at the teacher's moment or live. @param {string} where */
-  arrive(where) {
-    const wasOn = this.where.startsWith("watch");
-    this.where = where;
+  /** Start in another room or mode, at the teacher's moment or live. @param {string} situation */
+  arrive(situation) {
+    const wasOn = this.lastSituation.startsWith("watch");
+    this.lastSituation = situation;
     this.explore(false);
     if (this.isOn) this.follow(true);
     else if (wasOn) this.app.playhead.goLive();

@@ -36,7 +36,7 @@ function start() {
   if (document.getElementById("link")) void startPython(engine);
 }
 
-/** Return the engine of the page around this frame, such as that of the examples. @returns {LocalEngine | undefined} */
+/** In an iframe, return the parent page's engine. The examples page shares one that way. @returns {LocalEngine | undefined} */
 function parentEngine() {
   return /** @type {any} */ (frameElement?.ownerDocument.defaultView)?.quorumscopeEngine;
 }
