@@ -1,7 +1,8 @@
 """The clusters that the sandbox offers. None has a script."""
 
-from typing import Any
+from typing import Any, Literal
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.model.scenario import Scenario
@@ -10,13 +11,29 @@ from engine.scenarios.presets import PRESETS, for_watching
 from engine.scenarios.quorums import FIVE_NODES
 
 
-def _start(name: str, title: str, claim: str, text: str, nodes: int = 5, **settings: Any) -> Scenario:
+class Start(Struct, frozen=True):
+    """A starting point. ``view`` is the view that shows its subject; ``None``: the user's own choice stays."""
+
+    scenario: Scenario
+    view: Literal["ring"] | None = None
+
+
+def _start(
+    name: str,
+    title: str,
+    claim: str,
+    text: str,
+    *,
+    nodes: int = 5,
+    view: Literal["ring"] | None = None,
+    **settings: Any,
+) -> Start:
     changed = replace(FIVE_NODES.settings, **settings)
-    return Scenario(name=name, title=title, claim=claim, text=text, nodes=nodes, settings=changed)
+    return Start(Scenario(name=name, title=title, claim=claim, text=text, nodes=nodes, settings=changed), view)
 
 
 STARTS = (
-    FIVE_NODES,
+    Start(FIVE_NODES),
     _start(
         "coordinator",
         "A coordinator",
@@ -39,6 +56,7 @@ STARTS = (
         "A key’s replicas are the three nodes that follow it on the ring. Write a few keys, and then add a node.",
         nodes=8,
         n=3,
+        view="ring",
     ),
     _start(
         "sixteen-nodes",
@@ -51,17 +69,19 @@ STARTS = (
         write_to="exact",
         gossip_mode="push_pull",
     ),
-    replace(
-        THREE_DATACENTERS,
-        name="data-centers",
-        title="Three data centers",
-        claim="With LOCAL_QUORUM, a write doesn’t wait for the other side of the ocean.",
-        text=(
-            "Ada is in Virginia, and Ben is in Tokyo. Write as Ada, and read as Ben right after her OK. Unlike in"
-            " Cassandra, read repair is off."
-        ),
-        script=(),
-        ends_us=0,
+    Start(
+        replace(
+            THREE_DATACENTERS,
+            name="data-centers",
+            title="Three data centers",
+            claim="With LOCAL_QUORUM, a write doesn’t wait for the other side of the ocean.",
+            text=(
+                "Ada is in Virginia, and Ben is in Tokyo. Write as Ada, and read as Ben right after her OK. Unlike in"
+                " Cassandra, read repair is off."
+            ),
+            script=(),
+            ends_us=0,
+        )
     ),
-    *(for_watching(PRESETS[name]) for name in ("dynamo", "cassandra", "riak")),
+    *(Start(for_watching(PRESETS[name])) for name in ("dynamo", "cassandra", "riak")),
 )

@@ -19,7 +19,7 @@
  * @property {string} scenario
  * @property {number | null} seed
  * @property {string | null} run
- * @property {{ name: string, title: string, claim: string, text: string, ends_us: number, is_start: boolean, strategy: string, n: number | null, view: string | null }[]} scenarios
+ * @property {{ name: string, title: string, claim: string, text: string, ends_us: number, is_start: boolean, relies_on: Record<string, unknown>, view: string | null }[]} scenarios
  * @property {{ name: string, group: string, is_fixed: boolean, needs: string, choices?: string[], min?: number,
  *   max?: number, switch?: boolean }[]} settings as they're declared (engine/model/settings.py)
  * @property {{ min: number, max: number, default: number }} speed

@@ -342,6 +342,14 @@ def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page:
     check_accessible(phone)
 
 
+def go_to_first_step(page: Page) -> None:
+    page.get_by_role("slider").press("Home")
+    expect(page.locator(".player-where")).to_contain_text("Step 0 ")
+    press(page, "Next step")
+    expect(page.locator(".player-where")).to_contain_text("Step 1 ")
+    expect(page.locator(".player-bar .play")).to_have_text("Play")
+
+
 @pytest.mark.deploy
 def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
@@ -352,20 +360,20 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     # All in one task, so that Python can't answer in between.
     write.evaluate("button => { button.click(); button.click() }")
     expect(caption).not_to_contain_text("Your protocol is running")
-    page.get_by_role("slider").fill("1")
+    go_to_first_step(page)
     expect(write).to_contain_text("plum")
     # This message is the next one to arrive.
     page.locator("[data-message=m3]").press("Enter")
     page.locator("[data-do=hold]").press("Enter")
     expect(page.locator("[data-do=release]")).to_be_focused()
-    expect(page.locator("[data-do=replay]")).to_be_visible()
+    expect(page.locator(".player-bar .play")).to_have_text("Play")
     check_accessible(page)
     page.keyboard.press("Enter")
     expect(caption).to_contain_text("Ada’s write ends")
     expect(page.locator(".player-bar button").first).to_be_focused()
 
     # A move that was stopped doesn't come back with a later one.
-    page.get_by_role("slider").fill("1")
+    go_to_first_step(page)
     page.get_by_role("switch", name="n3").evaluate(
         "toggle => { toggle.click(); document.getElementById('break').click() }"
     )

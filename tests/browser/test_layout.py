@@ -254,7 +254,7 @@ def test_show_me(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([start.name for start in STARTS], sample="cassandra")
+@each([start.scenario.name for start in STARTS], sample="cassandra")
 def test_the_sandbox(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"scenario/{name}")
     live(page)

@@ -1,6 +1,7 @@
 """A chapter's questions with the keyboard, and the run of an answer. tests/page/contents.test.js has the rest."""
 
 import re
+from collections.abc import Sequence
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -8,8 +9,20 @@ from playwright.sync_api import Page, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.server import Server
+from webapp.course.question_kinds import KINDS
 
 pytestmark = pytest.mark.browser
+
+
+# Opens the first question again, with another kind and seed. Returns how many pixels of its story are out of sight.
+HIDDEN_HEIGHT = """async query => {
+  window.realFetch ??= window.fetch;
+  window.fetch = (url, options) => realFetch(String(url).replace(/kind=.*/, query), options);
+  document.querySelector(".frame-steps button").click();
+  do await new Promise(requestAnimationFrame); while (!document.querySelector("#choices"));
+  const story = document.querySelector(".frame-story");
+  return story.scrollHeight - story.clientHeight;
+}"""
 
 
 def expect_question(page: Page) -> None:
@@ -38,3 +51,19 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     page.keyboard.press("Enter")
     expect(page.locator(".frame-count")).to_have_text("2 of 3")
     expect(page.locator("#asks")).to_be_focused()
+
+
+@pytest.mark.parametrize(
+    ("language", "seeds"),
+    [
+        pytest.param("", [0], marks=pytest.mark.slow),
+        *(pytest.param(language, range(1, 6), marks=pytest.mark.long) for language in ("", "es/", "zh-Hans/")),
+    ],
+)
+def test_a_small_phone_shows_every_fact_that_the_answer_needs(
+    server: Server, open_page: Open, language: str, seeds: Sequence[int]
+) -> None:
+    address = f"{server.address}{language}course/replication/questions"
+    page = open_page(address, {"width": 360, "height": 640}, ready=expect_question)
+    queries = [f"kind={kind}&seed={seed}" for kind in KINDS for seed in seeds]
+    assert [query for query in queries if page.evaluate(HIDDEN_HEIGHT, query) > 1] == []

@@ -169,6 +169,17 @@ test("the slider has the whole run until the question, and only gets the rest wi
   await until(() => Number(slider.max) > asked_us);
 });
 
+test("the fine print has the usual rules and the earlier events, until the answer", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  await page.gone(".hint");
+  await page.press("#fine-print");
+  await page.shows(".hint", /There are n copies.*How the cluster got here:.*Ada writes/);
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await page.shows("#verdict", /./);
+  await page.gone(".hint");
+});
+
 test("Back shows an earlier question with its answer, which can't be changed", async () => {
   const page = await openPage(QUESTIONS, { isReady: isAsked });
   page.all("#choices input")[0].click();

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { VALUES } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
 /** @import { Page } from "../support/page/page.js" */
@@ -109,4 +110,13 @@ test("the lesson on sloppy quorums shows the replicas and the neighbors that its
   const page = await openRing("lessons/sloppy-quorums");
   assert.deepEqual(stops(page, ".replica").sort(), ["n1", "n2", "n4"]);
   assert.deepEqual(stops(page, ":not(.replica)").sort(), ["n3", "n5"]);
+});
+
+test("the ring's starting point opens on the ring, where a button writes one key after another", async () => {
+  const page = await openPage("scenario/ring");
+  await page.press(".ring-write", "Write key x");
+  await page.press(".ring-write", "Write key y");
+  await page.shows(SENTENCE, "the key y");
+  await until(() => page.texts(".ring-keys tbody th").join() === "x,y");
+  await page.shows("#ring .stop.replica", VALUES[1]);
 });

@@ -132,7 +132,7 @@ test("a switch that would change n asks before it starts over", async () => {
   await until(() => ring.scene.cluster.strategy === "leader");
   assert.deepEqual([ring.scene.cluster.n, ring.scene.operations.length], [8, 0]);
   await ring.shows("#caption", "All disks are empty.");
-  await ring.shows("#about-claim", "Its settings have changed.");
+  await ring.shows("#about-claim", "It started as “A ring”.");
   await ring.expand("#about details");
   await ring.shows("#about-text", "This is how it began: Of eight nodes");
 });
@@ -141,7 +141,23 @@ test("a scenario's card only describes its own n", async () => {
   const ring = await openPage("scenario/ring");
   await ring.shows("#about-claim", "only three store each key");
   await ring.command({ type: "configure", n: 4 });
-  await ring.shows("#about-claim", "Its settings have changed.");
+  await ring.shows("#about-claim", "It started as “A ring”.");
+});
+
+test("a scenario's title and texts only describe the cluster that they're about", async () => {
+  for (const [path, title, change] of /** @type {const} */ ([
+    ["sandbox", "Five nodes", { type: "add_node" }],
+    ["scenario/ring", "A ring", { type: "add_node" }],
+    ["scenario/dynamo", "Dynamo", { type: "configure", w: 3 }],
+    ["scenario/cassandra", "Cassandra", { type: "configure", read_repair: "off" }],
+  ])) {
+    const page = await openPage(path);
+    await page.reads("#scenario-name", title);
+    await page.command(change);
+    await page.reads("#scenario-name", "Your cluster");
+    await page.goto("course", (course) => course.all("#saved:not([hidden])").length > 0);
+    assert.equal(page.one("#sandboxes a").textContent, "Your cluster");
+  }
 });
 
 test("a run that begins with data offers a new sandbox instead", async () => {

@@ -13,8 +13,10 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import SCENARIOS
 from engine.cluster import PROTOCOLS, declared_settings, first_settings
 from engine.kernel.latency import PROFILES
+from engine.model.commands import AddNode, Configure, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
+from engine.model.settings import named
 from engine.scenarios import STARTS
 from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
@@ -157,13 +159,21 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
 
 
 def _setup(scenario: Scenario) -> dict[str, Any]:
-    """Return whether the sandbox offers a scenario, the settings that its texts rely on, and its view if it has one."""
-    return {
-        "is_start": scenario in STARTS,
-        "strategy": first_settings(scenario).strategy,
-        "n": scenario.settings.n,
-        "view": "ring" if scenario.name == "ring" else None,
-    }
+    """Return whether the sandbox offers a scenario, its view if it has one, and the settings that its texts rely on."""
+    start = next((start for start in STARTS if start.scenario == scenario), None)
+    return {"is_start": start is not None, "view": start and start.view, "relies_on": _lasting_settings(scenario)}
+
+
+def _lasting_settings(scenario: Scenario) -> dict[str, Any]:
+    """Return a scenario's size, quorums, strategy, and own settings, except for those that its script changes."""
+    sizes = {"nodes", "n", "w", "r", "datacenters"}
+    names = {"strategy", *sizes, *named(scenario.settings)}
+    for step in scenario.script:
+        if isinstance(step.command, Configure):
+            names -= named(step.command).keys()
+        elif isinstance(step.command, AddNode | RemoveNode):
+            names -= sizes
+    return {name: value for name, value in msgspec.to_builtins(first_settings(scenario)).items() if name in names}
 
 
 def scenario_summary(scenario: Scenario) -> dict[str, Any]:

@@ -3,10 +3,10 @@
  *
  * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { PollView, VoteCounts } from "../wire.js"
+ * @import { PollView, QuestionCard, VoteCounts } from "../wire.js"
  */
 import { html, nothing } from "lit";
-import { story, textOf } from "../course/story.js";
+import { finePrint, hasStory, story, textOf } from "../course/story.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
@@ -51,7 +51,13 @@ export function setting({ card, text }, { classView, item }) {
   const picture = classView?.item?.kind === "question" && item?.picture;
   return html`${card && text ? html`<p>${text}</p>` : nothing}
     ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
-    ${card ? html`<div class="poll-story">${story(card)}</div>` : nothing}`;
+    ${card ? html`<div class="poll-story">${story(card)}${foldedFinePrint(card)}</div>` : nothing}`;
+}
+
+/** @param {QuestionCard} card */
+function foldedFinePrint(card) {
+  if (!hasStory(card)) return nothing;
+  return html`<details class="question-details"><summary>${t("question.fine_print")}</summary>${finePrint(card)}</details>`;
 }
 
 /**

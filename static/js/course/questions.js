@@ -17,7 +17,7 @@ import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../rooms/framed_playback.js";
-import { reason, story, textOf } from "./story.js";
+import { finePrint, hasStory, reason, story, textOf } from "./story.js";
 
 /** The longest time for watching a run. */
 const RUN_MS = 7000;
@@ -28,7 +28,7 @@ export function startQuestions(source) {
   const form = byId("question");
   const forward = byId("go", HTMLButtonElement);
   const playback = new FramedPlayback(root);
-  /** @type {{ place: number, question?: Question, chosen?: string, problem?: string }} */
+  /** @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean }} */
   let current = { place: -1 };
 
   const open = oneAtATime(async (/** @type {number} */ place) => {
@@ -90,19 +90,22 @@ export function startQuestions(source) {
     playback.frame.showSteps({ place, count: source.count, reached, go: open });
     show(keyed(place, text()), form);
     byId("back").setAttribute("aria-disabled", String(place === 0));
+    byId("fine-print").hidden = !question || !hasStory(question.card);
+    byId("fine-print").setAttribute("aria-pressed", String(Boolean(current.showsFinePrint)));
     forward.disabled = !question?.choice && !chosen;
     const onward = upcoming < 0 ? "question.finish" : "lesson.next";
     setLabel(forward, t(question?.choice ? onward : "question.answer"));
   }
 
   function text() {
-    const { question, problem } = current;
+    const { question, problem, showsFinePrint } = current;
     const trouble = html`<p class="problem">${problem}</p>
       <button class="button" id="retry" type="button" @click=${advance}>${t("question.again")}</button>`;
     const placeholder = problem ? nothing : html`<p class="soft">${t("question.loading")}</p>`;
     return html`${question ? html`<h2 id="asks" tabindex="-1">${textOf(question.card.asks)}</h2>` : nothing}
       <div class="frame-story">
         <div role="alert">${problem ? trouble : nothing}</div>
+        <div class=${showsFinePrint ? "hint" : ""} role="status">${question && showsFinePrint ? finePrint(question.card) : nothing}</div>
         <div id="verdict" role="status">${question?.choice ? feedback(question) : nothing}</div>
         ${question ? situation(question) : placeholder}
       </div>
@@ -128,13 +131,19 @@ export function startQuestions(source) {
       return html`<label class="card small choice" data-judged=${judged || nothing}><input type="radio" name="choice"
         value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span></label>`;
     };
-    return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks">${card.choices.map(item)}</div>`;
+    return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks"
+      ?data-brief=${hasStory(card)}>${card.choices.map(item)}</div>`;
   }
 
   onSubmit(form, advance);
   // Ignore the second click of a double click, or it would skip the explanation.
   onClick("go", (event) => event.detail > 1 && event.preventDefault());
   onClick("back", () => current.place > 0 && open(current.place - 1));
+  onClick("fine-print", () => {
+    current.showsFinePrint = !current.showsFinePrint;
+    draw();
+    playback.frame.part("story").scrollTop = 0;
+  });
   const openUpcoming = () => open(source.upcoming());
   void openUpcoming();
   return openUpcoming;

@@ -33,10 +33,10 @@ const DELAYS = ["question.event.slow", "question.event.far"];
 
 /**
  * Return true for a rule that nearly every question has. Next to a delay, the usual latency matters for the answer.
- * @param {Sentence} rule @param {readonly StoryEvent[]} events
+ * @param {Sentence} rule @param {QuestionCard} card
  */
-function isFinePrint({ facts }, events) {
-  const hasDelay = events.some(({ sentence }) => DELAYS.includes(sentence.code));
+function isFinePrint({ facts }, { past, then }) {
+  const hasDelay = [...past, ...then].some(({ sentence }) => DELAYS.includes(sentence.code));
   return facts.versions === "counter" || (facts.latency === "EVEN" && !hasDelay);
 }
 
@@ -53,20 +53,26 @@ function eventList(events) {
   return html`<ol class="question-events">${items}</ol>`;
 }
 
-/** The quorums, the next events, and the unusual rules. The rest is folded. @param {QuestionCard} card */
-export function story({ quorums, rules, past, then }) {
-  const sizes = Object.entries(quorums).map(([name, value]) => `${name} = ${value}`);
+/** The quorums, the next events, and the unusual rules. @param {QuestionCard} card */
+export function story(card) {
+  const sizes = Object.entries(card.quorums).map(([name, value]) => `${name} = ${value}`);
   const settings = sizes.join(t("language.comma"));
-  // A teacher's own question has neither events nor rules.
-  if (!then.length) return html`<p>${settings}</p>`;
-  const usual = rules.filter((rule) => isFinePrint(rule, [...past, ...then]));
-  const unusual = rules.filter((rule) => !usual.includes(rule));
-  return html`<div class="question-story"><p>${t("question.next_up", { settings })}</p>${eventList(then)}
-    ${unusual.length ? html`<p>${joinSentences(unusual.map(textOf))}</p>` : nothing}
-    <details class="question-details"><summary>${t("question.fine_print")}</summary>
-      <p>${joinSentences([t("question.quorums"), ...usual.map(textOf), t("question.defaults")])}</p>
-      <p>${t("question.so_far")}</p>${eventList(past)}</details></div>`;
+  if (!hasStory(card)) return html`<p>${settings}</p>`;
+  const unusual = card.rules.filter((rule) => !isFinePrint(rule, card));
+  return html`<div class="question-story"><p>${t("question.next_up", { settings })}</p>${eventList(card.then)}
+    ${unusual.length ? html`<p class="question-rules">${joinSentences(unusual.map(textOf))}</p>` : nothing}</div>`;
 }
+
+/** The usual rules, and the events before the question. @param {QuestionCard} card */
+export function finePrint(card) {
+  const usual = card.rules.filter((rule) => isFinePrint(rule, card));
+  return html`<div class="question-story">
+    <p>${joinSentences([t("question.quorums"), ...usual.map(textOf), t("question.defaults")])}</p>
+    ${card.past.length ? html`<p>${t("question.so_far")}</p>${eventList(card.past)}` : nothing}</div>`;
+}
+
+/** Return false for a teacher's own question, which has neither events nor rules. @param {QuestionCard} card */
+export const hasStory = (card) => card.then.length > 0;
 
 /**
  * Why an answer is right. If it's that it depends, the results that can happen follow.

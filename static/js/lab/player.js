@@ -21,6 +21,7 @@ import { t } from "../lib/words.js";
 import { actorsOf } from "../model/scene.js";
 import { VALUES } from "../model/values.js";
 import { Playback } from "../rooms/playback.js";
+import { TimeControl } from "../rooms/time/time.js";
 import { sentence, withCode, withData } from "./answers.js";
 import { describerOf, timelineOf } from "./picture.js";
 
@@ -36,18 +37,11 @@ export class RunPlayer {
   everyMs = 0;
 
   /**
-   * @param {HTMLElement} card
+   * @param {HTMLElement} card `#player` in templates/lab/lab.html
    * @param {{ onMarks: (marks: LineMark[]) => void, run: (moves: LiveMove[]) => Promise<LabReport | null> }} page
    */
   constructor(card, page) {
     this.page = page;
-    this.caption = createElement("div", "player-caption");
-    this.box = createElement("div", "stage");
-    this.notes = createElement("div", "player-notes");
-    this.bar = createElement("div", "row player-bar");
-    const stages = createElement("div", "stages");
-    stages.append(this.box);
-    card.append(this.caption, stages, this.bar);
     /** @type {Handlers} */
     const handlers = {
       onStroke: (groups) => this.act({ type: "partition", groups }),
@@ -58,8 +52,12 @@ export class RunPlayer {
     this.playback = new Playback(card, { handlers });
     this.app = this.playback.app;
     this.app.hidesThreshold = true;
+    this.caption = this.app.element("player-caption");
+    this.box = this.app.element("stage");
+    this.buttons = this.app.element("player-buttons");
+    this.notes = this.box.appendChild(createElement("div", "player-notes"));
     this.app.add(this);
-    this.box.append(this.notes);
+    this.app.add(new TimeControl(this.app, undefined, () => this.moves.map(({ at_us }) => at_us)));
     this.selection = this.app.selection;
     this.selection.onChange(() => this.playback.stop());
     /** @type {LabRecording | null} */
@@ -157,13 +155,6 @@ export class RunPlayer {
     this.app.redraw();
   }
 
-  /** Pause, or play to the end. At the end, start over. */
-  toggle() {
-    const { playhead } = this.app;
-    if (playhead.isMoving) playhead.pauseHere();
-    else playhead.play();
-  }
-
   // Moves
 
   /** Make a move at the time on screen, let Python run all moves, and play on from here. @param {LiveMove["command"]} command */
@@ -224,7 +215,7 @@ export class RunPlayer {
     if (!recording || !moment) return;
     const simultaneous = recording.moments.filter((other) => other.at_us === moment.at_us).slice(-TOGETHER_MAX);
     show(this.captionOf(recording, simultaneous), this.caption);
-    show(this.barOf(recording, scene.links.length > 0), this.bar);
+    show(this.buttonsOf(recording, scene.links.length > 0), this.buttons);
     show([this.printedOf(recording), this.detailsOf(recording, moment, actorsOf(scene))], this.notes);
     this.mark(this.marksOf(recording, moment));
   }
@@ -234,7 +225,7 @@ export class RunPlayer {
     if (this.step !== this.drawnStep) this.app.redraw();
     // Messages and some buttons disappear, and the keyboard shouldn't have to start over.
     if (this.focused?.isConnected === false && document.activeElement === document.body)
-      this.bar.querySelector("button")?.focus({ preventScroll: true });
+      this.app.element("play").focus({ preventScroll: true });
     this.focused = this.app.root.querySelector(":focus");
   }
 
@@ -255,24 +246,12 @@ export class RunPlayer {
         ${headline ? details : t(`${intro}_more`)}</p>`;
   }
 
-  /** Draw the controls for time, and the moves for the whole cluster. @param {LabRecording} recording @param {boolean} isCut */
-  barOf({ has_timer, moments }, isCut) {
-    const { at_us, step, stepEnds, isLive } = this;
-    const isAtEnd = at_us >= this.end_us;
-    let toggleName = "play";
-    if (this.app.playhead.isMoving) toggleName = "pause";
-    else if (isAtEnd) toggleName = "replay";
-
-    const last = moments.length - 1;
-    const position = t("exercise.theater.step", { step, last });
-    const onSlide = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
-      this.seek(stepEnds[Number(target.value)] ?? 0);
+  /** Return the buttons for single steps, and the moves for the whole cluster. @param {LabRecording} recording @param {boolean} isCut */
+  buttonsOf({ has_timer, moments }, isCut) {
+    const { at_us, step, isLive } = this;
     const back = button("back", () => this.back(), step === 0, "‹");
-    const forward = button("forward", () => this.forward(), isAtEnd, "›");
-    return html`${button(toggleName, () => this.toggle(), last === 0)}
-      <input type="range" max=${last} .value=${String(step)} aria-label=${t("exercise.theater.steps")}
-        aria-valuetext=${position} @input=${onSlide}>
-      <span class="player-where">${position}</span>
+    const forward = button("forward", () => this.forward(), at_us >= this.end_us, "›");
+    return html`<span class="player-where">${t("exercise.theater.step", { step, last: moments.length - 1 })}</span>
       ${back}${forward}
       ${isLive && has_timer ? button("timers", () => this.act({ type: "gossip" })) : nothing}
       ${isLive && isCut ? button("heal", () => this.act({ type: "partition", groups: [] })) : nothing}`;
@@ -366,7 +345,7 @@ export class RunPlayer {
 /** @param {string} name @param {() => unknown} run @param {boolean} [isDisabled] @param {string} [sign] in place of its name */
 function button(name, run, isDisabled = false, sign = "") {
   const label = t(`exercise.theater.do.${name}`);
-  return html`<button class="button" type="button" data-do=${name} aria-label=${label} aria-disabled=${isDisabled}
+  return html`<button class="button ${sign ? "square" : ""}" type="button" data-do=${name} aria-label=${label} aria-disabled=${isDisabled}
     @click=${() => isDisabled || run()}>${sign || label}</button>`;
 }
 

@@ -60,3 +60,12 @@ export function addRecentRoom({ id, title, opened_ms }) {
   const others = recentRooms().filter((room) => room.id !== id);
   writeStored(NAME, JSON.stringify([{ id, title, opened_ms }, ...others].slice(0, ROOMS_MAX)));
 }
+
+/** Change a room's title, if it's in the list. @param {string} id @param {string} title */
+export function renameRecentRoom(id, title) {
+  const rooms = recentRooms();
+  const room = rooms.find((candidate) => candidate.id === id);
+  if (!room || room.title === title) return;
+  room.title = title;
+  writeStored(NAME, JSON.stringify(rooms));
+}

@@ -106,8 +106,8 @@ export class Frame {
   }
 
   /**
-   * A text that doesn't fit first loses its title, unless that asks for a choice. Then its story scrolls. If even its
-   * task or its choices are too long, the whole panel does.
+   * A text that doesn't fit is first marked as crowded, and the styles make it more compact. Then its story scrolls. If
+   * even its task or its choices are too long, the whole panel does.
    */
   fitText() {
     const { panel } = this;
@@ -118,7 +118,7 @@ export class Frame {
       const scrolled = [story.scrollTop, panel.scrollTop];
       panel.toggleAttribute("data-scrolls", false);
       text.toggleAttribute("data-crowded", false);
-      text.toggleAttribute("data-crowded", overflows(story) && !text.querySelector(".choices"));
+      text.toggleAttribute("data-crowded", overflows(story));
       panel.toggleAttribute("data-scrolls", overflows(text));
       [story.scrollTop, panel.scrollTop] = scrolled;
       // The keyboard has to reach what scrolls.

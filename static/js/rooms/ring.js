@@ -6,7 +6,7 @@
  * @import { App, Part, View } from "../app.js"
  * @import { Box, Point } from "../draw/geometry.js"
  * @import { Picture } from "../model/picture_types.js"
- * @import { KeyPlacement, RingWalk } from "../wire.js"
+ * @import { KeyPlacement, RingWalk, RoomCommand } from "../wire.js"
  *
  * @typedef {{ radius: number, card: typeof CARDS.roomy }} Sizes in pixels
  */
@@ -16,9 +16,10 @@ import { around, grown, label, pill, plate, rect, valueBox, widthOf } from "../d
 import { createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { joinSentences, listed, sampleText, t, withPeriod } from "../lib/words.js";
+import { changeCommands } from "../model/operations.js";
 import { pictureOf } from "../model/picture.js";
 import { inOrder } from "../model/quorums.js";
-import { colorOf } from "../model/values.js";
+import { colorOf, VALUES } from "../model/values.js";
 import { addCaption, drawCaption } from "./analysis/caption.js";
 import { Lookup } from "./lookup.js";
 
@@ -37,6 +38,8 @@ const TO_SCALE_MAX = 8;
 const NAME_OFFSETS = [0, 1.2, 2.4].flatMap((inward) => [0, -12, 12].map((degrees) => ({ degrees, inward })));
 /** How often overlapping cards move a degree apart, at most. */
 const SPREAD_ROUNDS = 90;
+/** The keys that the button writes, in order. */
+const KEYS = [..."xyzuvtspqhjk"];
 
 /** @implements {Part} */
 export class Ring {
@@ -86,7 +89,22 @@ export class Ring {
     const remark = html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`;
     drawCaption(this.caption, captionOf(walk, picture));
     show(drawRing(walk, picture, isToScale, this.size), this.drawing);
-    show([table(walk, picture, choose), isToScale ? nothing : remark], this.keys);
+    show([this.writeButton(view), table(walk, picture, choose), isToScale ? nothing : remark], this.keys);
+  }
+
+  /** This view has no clients, so a button writes the next unused key. A lesson has its own buttons. @param {View} view */
+  writeButton({ scene: { cluster, clients, operations, records } }) {
+    const { app } = this;
+    if (app.boot.lesson || !app.can("operate") || app.held !== null) return nothing;
+    const used = new Set([...records, ...operations.map(([, operation]) => operation)].map(({ key }) => key));
+    const key = [app.key, ...KEYS].find((candidate) => !used.has(candidate)) ?? app.key;
+    const [command] = changeCommands(cluster, app.own ?? clients[0].id, key, VALUES[used.size % VALUES.length]);
+    const write = () => {
+      app.key = key;
+      void app.actions.send(/** @type {RoomCommand} */ (command));
+    };
+    return html`<button class="button primary needs-connection ring-write" type="button" @click=${write}
+      >${t("ring.write", { key: sampleText(key) })}</button>`;
   }
 }
 

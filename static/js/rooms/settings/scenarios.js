@@ -6,6 +6,7 @@
 import { html } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
+import { renameRecentRoom } from "../../lib/storage.js";
 import { show } from "../../lib/templates.js";
 import { joinSentences, t } from "../../lib/words.js";
 
@@ -16,6 +17,8 @@ export class Scenarios {
     this.app = app;
     /** @type {Boot["scenarios"][number] | undefined} */
     this.shown = undefined;
+    /** The visit to a room that got a title last. @type {{ joined: App["joined"], title: string } | null} */
+    this.named = null;
     this.dialog = startDialog("scenarios", "scenario", () =>
       show(
         app.boot.scenarios.filter(({ is_start }) => is_start).map((scenario) => this.item(scenario)),
@@ -45,26 +48,34 @@ export class Scenarios {
   }
 
   /** @param {View} view */
-  draw({ scene }) {
+  draw({ scene, isLive }) {
     const { boot, joined } = this.app;
     const currentName = joined?.scenario ?? (boot.first_frame && boot.scenario);
     const scenario = boot.scenarios.find(({ name }) => name === currentName);
     if (scenario !== this.shown) this.showView(scenario);
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
     const { title, claim, text } = scenario ?? { title: joined?.title ?? "", claim: "", text: "" };
-    setText(byId("scenario-name", HTMLElement), title);
     // The card stays, or else a slider below it would jump while it's being dragged.
-    const isOutdated = scenario && !fits(scenario, scene.cluster);
+    const isOutdated = scenario && !matches(scene.cluster, scenario.relies_on);
     const details = isOutdated ? joinSentences([t("scenario.at_first"), claim, text]) : text;
-    setText(byId("about-claim", HTMLElement), isOutdated ? t("scenario.changed") : claim);
+    const currentTitle = isOutdated ? t("scenario.custom") : title;
+    if (isLive) this.renameRoom(currentTitle);
+    setText(byId("scenario-name", HTMLElement), currentTitle);
+    setText(byId("about-claim", HTMLElement), isOutdated ? t("scenario.changed", { title }) : claim);
     setText(byId("about-text", HTMLElement), details);
+  }
+
+  /** Keep the room's title in the list of recent sandboxes up to date. @param {string} title */
+  renameRoom(title) {
+    const { joined } = this.app;
+    if (!joined || (joined === this.named?.joined && title === this.named.title)) return;
+    this.named = { joined, title };
+    renameRecentRoom(joined.room, title);
   }
 }
 
-/**
- * Return true if a cluster still has a scenario's strategy, and its n if it sets one.
- * @param {Boot["scenarios"][number]} scenario @param {View["scene"]["cluster"]} cluster
- */
-function fits({ strategy, n }, cluster) {
-  return strategy === cluster.strategy && (n === null || n === cluster.n);
+/** Return true if `actual` has all the values of `expected`, at any depth. @param {any} actual @param {any} expected @returns {boolean} */
+function matches(actual, expected) {
+  if (typeof expected !== "object" || expected === null) return actual === expected;
+  return Object.keys(expected).every((name) => matches(actual?.[name], expected[name]));
 }
