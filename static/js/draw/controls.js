@@ -139,10 +139,24 @@ function leastWidthOf({ label, shortLabel = label, value }) {
   return Math.max(FINGER, wordWidth + PADDING, value ? VALUE_WIDTH : 0);
 }
 
-/** Divide a row among its buttons. If it's too narrow, the first one gives way. @param {Action[]} row @param {number} width */
+/** Split a consistency level where it may wrap, which is after its underscore. @param {Action} action */
+const levelPartsOf = ({ level }) => level?.split(/(?<=_)/) ?? [];
+
+/** Return the width that a button needs for its consistency level. @param {Action} action */
+function levelWidthOf(action) {
+  const ems = Math.max(0, ...levelPartsOf(action).map((part) => widthOf(part, 500)));
+  return Math.ceil(ems * SMALLEST) + PADDING;
+}
+
+/**
+ * Divide a row among its buttons. If it's too narrow, the levels give way, and then the first button.
+ * @param {Action[]} row @param {number} width
+ */
 function widthsOf(row, width) {
-  const leastWidths = row.map(leastWidthOf);
-  const rest = width - BUTTON.gap * (row.length - 1) - sum(leastWidths);
+  const room = width - BUTTON.gap * (row.length - 1);
+  const widthsWithLevels = row.map((action) => Math.max(leastWidthOf(action), levelWidthOf(action)));
+  const leastWidths = sum(widthsWithLevels) <= room ? widthsWithLevels : row.map(leastWidthOf);
+  const rest = room - sum(leastWidths);
   const shares = row.map(({ value, level }, i) => {
     if (rest < 0) return i === 0 ? 1 : 0;
     return value || level ? VALUE_SHARE : 1;
@@ -165,15 +179,13 @@ function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
   const ems = room / size;
 
   const lineEms = widthOf(`${text} ${word}`, 600);
-  const levelParts = level?.split(/(?<=_)/) ?? [];
-  const showsLevel = level && levelParts.every((part) => widthOf(part, 500) * SMALLEST <= room);
+  const showsLevel = level && levelWidthOf(action) <= width;
   const isOneLine = lineEms <= ems;
   const showsShape = (isOneLine ? lineEms : widthOf(word, 600)) + SHAPE_EMS <= ems;
   const shape = value && showsShape ? valueShape(picture.toValue(value, null).style) : nothing;
   const valueClass = classes("next-value", { unseen: showsLevel && !isOneLine });
   const valueTag = value ? html` <span class=${valueClass}>${shape}${shortened(word, ems, 600)}</span>` : nothing;
-  // A level may wrap after its underscore.
-  const levelText = levelParts.map((part, i) => (i ? html`<wbr>${part}` : part));
+  const levelText = levelPartsOf(action).map((part, i) => (i ? html`<wbr>${part}` : part));
   const levelTag = level ? html` <small class=${showsLevel ? "" : "unseen"}>${levelText}</small>` : nothing;
   // Operations may overlap, so a busy client's buttons still work. But the one in progress is what matters now.
   const className = classes("button fitted", isBusy ? { sunk: true } : { primary: isPrimary, tinted: !isPrimary });
