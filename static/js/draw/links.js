@@ -155,8 +155,8 @@ function refusedRoute(route) {
   const shift = backwardAtEnd(route) * (BAR[band] + 3);
   const back = (/** @type {Point} */ { x, y }) => ({ x, y: y + shift });
   const [start, first, second, end] = curves[curves.length - 1];
-  // A low arch has no room to move its corner up.
-  const hasRoom = band === "lane" || end.y + shift > start.y;
+  // A low arch or lane has no room to move its curve back.
+  const hasRoom = Math.abs(shift) < Math.abs(end.y - start.y);
   /** @type {Curve} */
   const last = hasRoom ? [start, first, back(second), back(end)] : [start, first, second, end];
   return { ...route, curves: [...curves.slice(0, -1), last], to: back(to) };
@@ -165,14 +165,15 @@ function refusedRoute(route) {
 /** Return 1 if a route arrives from below, and -1 if it arrives from above. @param {Route} route */
 const backwardAtEnd = (route) => Math.sign(pointAt(route, 1).y - route.to.y);
 
-/** Draw the bar at the end of a refused request's route. @param {Route} route @param {Drawing["layout"]} layout */
-function refusedMark(route, layout) {
+/** Draw the bar at the end of a refused request's route. @param {Trail} trail @param {Route} route @param {Drawing} drawing */
+function refusedMark({ source }, route, { picture, layout }) {
   const [{ width }] = layout.nodes;
   const { x } = route.to;
   const y = route.to.y - backwardAtEnd(route) * 3;
   const half = Math.min(BAR.width, width * 0.7) / 2;
-  // Below coordinators, the lane is low, and other paths run across it.
-  const hasWords = route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
+  // Other paths would cross the words in the low lane below coordinators, and while another client waits.
+  const isOtherWaiting = picture.clients.some(({ id, operation }) => id !== source && operation?.outcome === "pending");
+  const hasWords = route.band === "lane" && !layout.footHeight && !isOtherWaiting && width >= BAR_LABEL_ROOM;
   const words = label(
     "",
     hasWords ? [t("stage.refused"), ""] : "",
@@ -207,11 +208,12 @@ export function lostMark(at, layout) {
   return svg`<g class="lost"><circle cx=${at.x} cy=${at.y} r=${radius}></circle>${icon("icon", ICONS.no, at, radius * 1.3)}</g>`;
 }
 
-/** @param {Trail} trail @param {Route} route @param {Drawing["layout"]} layout */
-function refusedTrail({ source, target }, route, layout) {
+/** @param {Trail} trail @param {Route} route @param {Drawing} drawing */
+function refusedTrail(trail, route, drawing) {
+  const { source, target } = trail;
   return svg`<g class="trail broken refused" data-trail=${`${source}>${target}`} data-color="fail">
-    <path class="wire" d=${pathOf(route)}></path><path class="arrowhead" d=${arrowhead(route, layout)}></path>
-    ${refusedMark(route, layout)}</g>`;
+    <path class="wire" d=${pathOf(route)}></path><path class="arrowhead" d=${arrowhead(route, drawing.layout)}></path>
+    ${refusedMark(trail, route, drawing)}</g>`;
 }
 
 /** @type {Mark} */
@@ -228,7 +230,7 @@ export function drawTrails(drawing) {
     const route = routeOf(drawing, trail.source, trail.target);
     const isToCoordinator = picture.coordinators && route?.band === "lane";
     if (!route || (areAreasEnough && !isToCoordinator)) return nothing;
-    if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), layout);
+    if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), drawing);
     const isLost = trail.lostAt !== null;
     if (!isLost && trail.operation === beamed) return nothing;
     // At 1, the path would go on to its target.

@@ -45,7 +45,9 @@ const URGENT_TAGS = ["time-left", "slow", "clock-skew"];
 function sizesOf({ density, detail, nodes }) {
   if (detail === "bar") return BAR;
   if (detail === "slim") return SLIM;
-  const sizes = density === "roomy" && nodes[0].width < 76 ? SIZES.tight : SIZES[density];
+  // A name such as n10 needs more room next to the switch.
+  const roomyWidth = nodes.some(({ id }) => id.length > 2) ? 86 : 76;
+  const sizes = density === "roomy" && nodes[0].width < roomyWidth ? SIZES.tight : SIZES[density];
   // The longest usual word, "tombstone", needs every pixel of a narrow disk.
   return nodes[0].width < 68 ? { ...sizes, padding: 2 } : sizes;
 }

@@ -115,14 +115,17 @@ function outlineOf(area, drawing) {
 }
 
 /** Return where an area has room for its name. @param {Area} area @param {Drawing} drawing @returns {Span[]} */
-function spansOf({ operation: { counted } }, { picture: { coordinators, trails }, layout }) {
+function spansOf({ operation: { counted } }, { picture: { clients, coordinators, trails }, layout }) {
   // Below a node, there may be its foot, or the path to a client.
   const toClients = trails.filter(({ source, target }) =>
     [source, target].some((id) => layout.places.get(id)?.isClient),
   );
-  const taken = coordinators
-    ? [...coordinators.map(({ node }) => node), ...toClients.flatMap(({ source, target }) => [source, target])]
-    : [];
+  const operations = clients.flatMap(({ operation, earlier }) => [operation, earlier]);
+  const withPaths = [
+    ...toClients.flatMap(({ source, target }) => [source, target]),
+    ...operations.flatMap((operation) => (operation?.outcome === "pending" ? operation.state.via : [])),
+  ];
+  const taken = coordinators ? [...coordinators.map(({ node }) => node), ...withPaths] : [];
   const runs = runsOf(
     counted.filter((id) => !taken.includes(id)),
     layout,
