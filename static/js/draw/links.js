@@ -28,6 +28,8 @@ const BAR = { lane: 9, arches: 4, width: 24 };
 /** The words next to that bar. They need a node of at least this width. */
 const BAR_LABEL = { size: 12, weight: 600, anchor: /** @type {const} */ ("start") };
 const BAR_LABEL_ROOM = 130;
+/** The space between a path and a label next to it. A lost message's cross fits there. */
+const BESIDE = 12;
 /** The label of a link with faults. */
 const TAG = { size: 11, weight: 600, height: 17 };
 
@@ -122,13 +124,19 @@ function faultTag(state, route, { picture, layout }, tagBoxes) {
   const { x, y } = pointAt(route, part);
   // In a short lane, the cross of a lost message would cover a label that's on the line.
   const isBeside = !state.cut && route.band === "lane";
-  const aside = isBeside ? (x < layout.width / 2 ? 1 : -1) * (tag.width / 2 + 12) : 0;
-  const at = { x: clamp(x + aside, tag.width / 2, layout.width - tag.width / 2), y };
+  const middle = isBeside ? besidePath(x, tag.width, layout) : x;
+  const at = { x: clamp(middle, tag.width / 2, layout.width - tag.width / 2), y };
   const box = around(at, tag.width, TAG.height);
   if (tagBoxes.some((other) => overlaps(box, other))) return nothing;
   tagBoxes.push(box);
   return svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>`;
 }
+
+/**
+ * Return the middle of a label next to a path, on the side with more room.
+ * @param {number} x the path's @param {number} width the label's @param {Drawing["layout"]} layout
+ */
+export const besidePath = (x, width, layout) => x + (x < layout.width / 2 ? 1 : -1) * (width / 2 + BESIDE);
 
 /** @param {LinkState} state */
 function faults({ cut, loss, duplicate, reorder }) {

@@ -58,7 +58,7 @@ import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
-import { lostMark, lostRoute, reachOf } from "./links.js";
+import { besidePath, lostMark, lostRoute, reachOf } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -84,8 +84,6 @@ const STACKED = { band: 70, height: 31 };
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
 const LABEL_GAP = 5;
 const MARGIN = 4;
-/** The space between a path and the words next to it. */
-const BESIDE = 8;
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
 const ORIGIN = { x: 0, y: 0 };
@@ -472,9 +470,8 @@ function labelOf(dot, view, layout) {
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
   const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
-  const side = dot.at.x < layout.width / 2 ? 1 : -1;
   const isBeside = dot.route.band === "lane" && wouldHidePath;
-  const home = isBeside ? { ...dot.at, x: dot.at.x + side * (width / 2 + BESIDE) } : dot.at;
+  const home = isBeside ? { ...dot.at, x: besidePath(dot.at.x, width, layout) } : dot.at;
   return { ...around(home, width, height), home, ...room };
 }
 
