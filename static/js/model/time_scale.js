@@ -9,6 +9,8 @@ import { countUntil } from "./timeline.js";
 
 /** A wait gets as much room as this many slow messages. */
 const WAIT_FLIGHTS = 1.5;
+/** The first messages are enough to know how long a slow one takes. Sorting all of a workload's would delay a frame. */
+const FLIGHTS_MAX = 500;
 
 /** Positions have the same range as moments. If nothing is shortened, they're equal. */
 export class TimeScale {
@@ -18,7 +20,8 @@ export class TimeScale {
    * @param {number} [longest_us] a longer wait between two events gets only this much room
    */
   constructor({ from_us, to_us }, events_us = [], longest_us = Infinity) {
-    this.moments = [...new Set([from_us, ...events_us.filter((at_us) => at_us > from_us && at_us < to_us), to_us])];
+    const inner_us = events_us.filter((at_us, i) => at_us > from_us && at_us < to_us && at_us !== events_us[i - 1]);
+    this.moments = [from_us].concat(inner_us, to_us);
     let length = 0;
     const lengths = this.moments.map((at_us, i) => {
       length += Math.min(at_us - (this.moments[i - 1] ?? at_us), longest_us);
@@ -30,7 +33,8 @@ export class TimeScale {
 
   /** Return the scale that shortens the waits between a run's notes. @param {Range} range @param {Timeline} timeline */
   static withShortWaits(range, timeline) {
-    const ended = timeline.flights.filter(({ from_us, until_us }) => until_us > from_us && until_us < Infinity);
+    const sample = timeline.flights.slice(0, FLIGHTS_MAX);
+    const ended = sample.filter(({ from_us, until_us }) => until_us > from_us && until_us < Infinity);
     const flights_us = ended.map(({ from_us, until_us }) => until_us - from_us).sort((a, b) => a - b);
     const slow_us = flights_us[Math.floor(0.9 * flights_us.length)] ?? Infinity;
     const events_us = timeline.notes.map(({ at_us }) => at_us);
