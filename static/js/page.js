@@ -127,8 +127,16 @@ function setConnected(on) {
   focused = null;
 }
 
+/** Say whether a button with several uses now needs the connection. @param {HTMLButtonElement} button @param {boolean} on */
+export function setNeedsConnection(button, on) {
+  button.classList.toggle("needs-connection", on);
+  button.disabled = on && isBlocked();
+}
+
+const isBlocked = () => !isConnected || isHeld;
+
 function updateControls() {
   for (const control of document.querySelectorAll(".needs-connection, .needs-connection :is(button, input, select)")) {
-    /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = !isConnected || isHeld;
+    /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = isBlocked();
   }
 }

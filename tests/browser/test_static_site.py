@@ -211,6 +211,12 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     expect(learner.task("sent")).not_to_have_class(re.compile(r"\bmet\b"))
     stored = learner.page.evaluate(STORED_ROOMS)
     assert (replaced in stored, learner.room in stored) == (False, True)
+    # The move before it can still be undone after a reload.
+    learner.page.reload()
+    learner.ready()
+    expect(learner.task("two-down")).to_have_class(re.compile(r"\bmet\b"))
+    undo(learner.page)
+    expect(learner.task("two-down")).not_to_have_class(re.compile(r"\bmet\b"))
 
 
 def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:

@@ -170,6 +170,23 @@ test("going back needs a new room only if something has happened since", () => {
   assert.deepEqual(coach.tell(back), ["begin"]);
 });
 
+test("going back copies the run up to the step's start, and falls back on the script", () => {
+  const back = { type: "entered", isForward: false, isAhead: true };
+  for (const failure of [null, { error: { code: "unknown_room" } }]) {
+    const coach = start();
+    coach.tell(NEXT, { now_us: 100, seq: 1 });
+    coach.tell(NEXT, { step: STOPPED, now_us: 200, seq: 2, isHeld: true });
+    coach.tell(NEXT, { step: RESULT, now_us: 200, seq: 2 });
+    coach.tell(back, { step: STOPPED });
+    assert.deepEqual(coach.last.start, { at_us: 200, seq: 2, running: false });
+    coach.answer(coach.ids.begin, { room: "two" }, { step: STOPPED, room: "two" });
+    coach.tell(back, { room: "two" });
+    assert.deepEqual(coach.last.start, { at_us: 100, seq: 1, running: true });
+    assert.deepEqual(coach.answer(coach.ids.begin, failure, { room: "two" }), ["begin"]);
+    assert.equal(coach.last.start, undefined);
+  }
+});
+
 test("the learner's pause lasts until their next move or step, but doesn't end a stop", () => {
   const coach = start();
   coach.tell({ type: "paused" }, { step: RESULT });

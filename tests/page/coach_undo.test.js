@@ -96,6 +96,33 @@ test("Undo takes back moves with their check marks and feedback, also after a re
   assert.deepEqual([await logged(page), coachOf(page).canUndo], [[], false]);
 });
 
+test("without a connection, Undo and the other moves are disabled, and Back isn't", async () => {
+  const page = await openAt("five-masters", "write");
+  const { socket } = page.app.connection;
+  const disabled = () => ["#lesson-back", "#lesson-do"].map((button) => page.one(button).disabled);
+  await act(page, write("apple"));
+  socket.disconnect();
+  assert.deepEqual(disabled(), [true, true]);
+  await coachOf(page).undo();
+  await page.shows("#toasts", "The server didn’t answer");
+
+  socket.connect();
+  await page.press("#lesson-back", "Undo");
+  await page.reads("#lesson-back", "Back");
+  assert.deepEqual(await logged(page), []);
+  socket.disconnect();
+  assert.deepEqual(disabled(), [false, true]);
+});
+
+test("Undo takes back a setting, and its slider follows", async () => {
+  const page = await openAt("version-numbers", "change");
+  await page.fill("#set-r", "1");
+  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
+  await page.press("#lesson-back", "Undo");
+  await page.reads("#show-r", "3");
+  assert.deepEqual([page.one("#set-r").value, await logged(page)], ["3", []]);
+});
+
 test("Undo drops a queued move first, and then the one whose messages are in flight", async () => {
   const page = await openAt("five-masters", "write");
   await page.command({ type: "set_speed", speed: 0.0001 });
@@ -122,12 +149,15 @@ test("a puzzle gets its actions back, and a solution after Undo is the learner's
   const page = await openAt("five-masters", "puzzle");
   await act(page, crash("n1"), crash("n2"), READ, READ);
   await until(() => coachOf(page).hasMissed);
+  await page.reads("#lesson-on", "Leave unfinished");
   await page.goto("lessons/five-masters");
   await Promise.all([coachOf(page).undo(), coachOf(page).undo()]);
   assert.equal(coachOf(page).state.sent.length, 2);
   await act(page, crash("n3"), write("fig"));
   await page.shows(".solved", "You solved it");
-  assert(!coachOf(page).canUndo);
+  await page.reads("#lesson-on.primary", "Continue");
+  await page.reads("#lesson-back", "Back");
+  await coachOf(page).undo();
   assert.equal((await logged(page)).length, 4);
 });
 
@@ -170,6 +200,29 @@ test("Back rewinds the cluster to the question, where Play only replays the past
   await page.shows("[data-number=acks]", "3");
 });
 
+test("Back returns to the learner's own run, also after a reload", async () => {
+  const page = await openAt("five-masters", "write");
+  // The script crashes them in the other order, and sooner.
+  await act(page, write("apple"), crash("n2"), crash("n1"));
+  await page.app.actions.send(write("pear"));
+  await page.command({ type: "run" });
+  await until(() => page.app.lessonClock.isHeld);
+  const moves = await logged(page);
+  await open(page, "guess");
+  await open(page, "count");
+  await until(() => lastOperation(page).outcome === "ok");
+  await open(page, "change");
+  await act(page, { type: "restart", node: "n1" });
+
+  await page.goto("lessons/five-masters");
+  await open(page, "count");
+  await page.shows("[data-number=acks]", "3");
+  assert.deepEqual(await logged(page), moves);
+  await open(page, "guess");
+  assert.deepEqual([await logged(page), lastOperation(page).outcome], [moves, "pending"]);
+  assert(page.app.lessonClock.isHeld);
+});
+
 test("a move or the next step ends the learner's pause, and nothing else does", async () => {
   const page = await openAt("five-masters", "guess");
   const { playhead } = page.app;
@@ -205,13 +258,17 @@ test("Play after a pause continues time with one request", async () => {
   assert.deepEqual([sent, page.texts("#toasts > *"), coachOf(page).state.isPaused], [["run"], [], false]);
 });
 
-test("a learner isn't asked to repeat an early move that's still in effect", async () => {
+test("after an early move that's still in effect, a learner is asked neither to repeat nor to undo it", async () => {
   const page = await openAt("five-masters", "write");
   await page.command({ type: "set_speed", speed: 0.0001 });
   await page.app.actions.send(write("apple"));
   await act(page, crash("n1"));
   await until(() => page.document.querySelector("[data-task=first].met"));
   await page.gone("#lesson-detour");
+  await page.reads("#lesson-back:not(.primary)", "Undo");
+  await act(page, READ);
+  await page.shows("#lesson-detour", "Press “Undo”");
+  await page.reads("#lesson-back.primary", "Undo");
 });
 
 test("Undo passes the focus on if it disappears", async () => {
@@ -255,6 +312,8 @@ async function walk(slug, seed, gestures) {
   /** The log's moves from earlier steps, and this step's moves as lists of log positions. */
   let earlier = /** @type {number[]} */ ([]);
   let moves = /** @type {{ seq: number, at_us: number }[][]} */ ([]);
+  /** What `earlier` was when the learner entered each step of this run. */
+  const earlierAt = new Map();
   const told = /** @type {string[]} */ ([]);
 
   const move = async () => {
@@ -281,7 +340,13 @@ async function walk(slug, seed, gestures) {
     course.save(() => ({ reached: course.steps.length - 1 }));
     await open(page, step.id);
     const kept = [...earlier, ...moves.flat().map(({ seq }) => seq)];
-    earlier = app.run.room === room ? kept : [];
+    if (app.run.room === room) earlier = kept;
+    else if (by < 0 && earlierAt.has(step.id)) earlier = earlierAt.get(step.id);
+    else {
+      earlier = [];
+      earlierAt.clear();
+    }
+    if (by > 0 && app.run.room === room) earlierAt.set(step.id, earlier);
     moves = [];
     if (by < 0)
       assert(

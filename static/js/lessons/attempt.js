@@ -1,8 +1,9 @@
 /**
- * The learner's moves in the current step. The tab stores them, so that they can still be undone after a reload.
+ * The learner's moves in the current step, and where each step began. The tab stores them, so that Undo and Back still
+ * work after a reload.
  *
  * @import { CoachState } from "./coach.js"
- * @typedef {Pick<CoachState, "phase" | "room" | "step" | "began_us" | "sent" | "isPaused" | "hasStrayed">} Attempt
+ * @typedef {Pick<CoachState, "phase" | "room" | "step" | "began_us" | "sent" | "starts" | "isPaused" | "hasStrayed">} Attempt
  */
 import { readJson, writeStored } from "../lib/storage.js";
 
@@ -19,17 +20,19 @@ export function loadAttempt(slug, step) {
 
 /** @param {string} slug @param {CoachState | null} state null: there's nothing to return to */
 export function storeAttempt(slug, state) {
-  writeStored(KEY, state && JSON.stringify({ slug, attempt: attemptOf(state) }), true);
+  const hasAttempt = state && (state.sent.length > 0 || state.starts.length > 0 || state.isPaused);
+  writeStored(KEY, hasAttempt ? JSON.stringify({ slug, attempt: attemptOf(state) }) : null, true);
 }
 
 /** Leave out the requests in progress, because a new page gets no answers to them. @param {CoachState} state @returns {Attempt} */
-function attemptOf({ phase, room, step, began_us, sent, isPaused, hasStrayed }) {
+function attemptOf({ phase, room, step, began_us, sent, starts, isPaused, hasStrayed }) {
   return {
     phase: { name: phase.name === "holding" ? "holding" : "unchecked" },
     room,
     step,
     began_us,
     sent: sent.filter(({ id }) => id === null),
+    starts,
     isPaused,
     hasStrayed,
   };

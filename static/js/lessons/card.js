@@ -9,6 +9,7 @@ import { isAssigned } from "../lib/assignment.js";
 import { byId, setLabel, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
+import { setNeedsConnection } from "../page.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { CoachView } from "./coach_view.js";
 import { largeFigures } from "./figures.js";
@@ -124,9 +125,8 @@ export class Card {
   }
 
   show() {
-    const { course } = this;
+    const { course, isWaiting } = this;
     const { place, step, steps } = course;
-    const { isWaiting } = this;
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
     const wasWaiting = document.activeElement === this.waiting;
     this.waiting.hidden = !isWaiting;
@@ -168,7 +168,7 @@ export class Card {
     this.exitLink.hidden = !isLast;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
-    setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.skip"));
+    setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.leave"));
   }
 
   /** One button takes back the step's moves, and then leads to the step before. */
@@ -179,6 +179,7 @@ export class Card {
     this.back.hidden = !isNeeded;
     this.back.toggleAttribute("data-undoes", canUndo);
     this.back.classList.toggle("primary", hasMissed);
+    setNeedsConnection(this.back, canUndo);
     setLabel(this.back, t(canUndo ? "frame.undo" : "lesson.back"));
   }
 

@@ -4,7 +4,8 @@
  * coach_view.js reports the events and carries out the commands.
  *
  * To take moves back, the page continues in a copy of the room whose log ends before them. So they leave no trace, not
- * even in a hand-in.
+ * even in a hand-in. Going back to an earlier step works the same way, so the learner sees their own run again. If the
+ * room doesn't go back that far, the server plays the lesson's script up to the step.
  *
  * Each request has a new ID, and its answer only reaches the part of the state that holds this ID. A new step or room
  * replaces those parts, so a late answer has no effect.
@@ -33,6 +34,7 @@
  * @property {string} step
  * @property {number} began_us when that step began in that room. No move goes further back
  * @property {SentCommand[]} sent the learner's commands since then
+ * @property {{ step: string, at: RewindRequest }[]} starts where the learner entered each step of this run, in order
  * @property {boolean} isPaused whether the learner has paused time. Their next move or step continues it
  * @property {boolean} hasStrayed whether the room has had a command that the lesson didn't ask for
  * @property {boolean} wasReset whether the step began with a new room because of that
@@ -49,11 +51,12 @@
  *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
  *   step's start; returned: the learner is about to move in the past; paused, ran: the time control has sent that to
  *   the room; played: a replay has reached the present; an answer is null if it was lost
- * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean }
+ * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean, start?: RewindRequest }
  *   | { type: "rewind", id: number, to: RewindRequest }
  *   | { type: "run" | "pause" | "count" | "send", id: number }
  *   | { type: "forget_room" | "announce_start" | "announce_script" | "announce_undo" }
- *   | { type: "close_card", node: string }} CoachCommand those with an ID get an answer
+ *   | { type: "close_card", node: string }} CoachCommand those with an ID get an answer; start: begin in a
+ *   copy of this room as it was then
  * @typedef {{ state: CoachState, commands: CoachCommand[] }} Transition
  */
 import { isOperation } from "../model/operations.js";
@@ -66,6 +69,7 @@ export const START = {
   step: "",
   began_us: 0,
   sent: [],
+  starts: [],
   isPaused: false,
   hasStrayed: false,
   wasReset: false,
@@ -100,7 +104,7 @@ export function transition(state, event) {
   if (event.type !== "entered") follow(next, event.facts);
   if (event.type === "changed") watch(next, event.facts);
   else if (event.type === "entered") enter(next, event.facts, event);
-  else if (event.type === "restarted") begin(next, event.show, "isNeeded" in state.phase && state.phase.isNeeded);
+  else if (event.type === "restarted") restart(next, event.show);
   else if (event.type === "acted") act(next, event.facts, event);
   else if (event.type === "undone") undo(next, event.facts);
   else if (event.type === "returned") returnTo(next, event.facts, event.at_us);
@@ -120,6 +124,7 @@ function follow({ state }, { room, step, now_us }) {
   if (state.room && room !== state.room) {
     state.hasStrayed = false;
     state.isPaused = false;
+    state.starts = [];
     if (state.phase.name === "holding") state.phase = { name: "acting" };
   }
   state.room = room;
@@ -194,9 +199,27 @@ function enter(next, facts, { isForward, isFromPuzzle, isAhead }) {
   state.paced = null;
   state.counted = "";
   follow(next, facts);
-  if (facts.leads && (hasLeftStory || mustRewind || involvesPuzzle || isBeginning)) begin(next);
-  else play(next, facts);
+  state.starts = isForward ? withStart(state.starts, facts) : startsUpTo(state.starts, facts.step.id);
+  const needsRoom = facts.leads && (hasLeftStory || mustRewind || involvesPuzzle || isBeginning);
+  if (!needsRoom) play(next, facts);
+  else if (isForward) begin(next);
+  else begin(next, { starts: state.starts });
   state.wasReset = facts.leads && hasLeftStory && state.hasStrayed && !involvesPuzzle;
+}
+
+/** Add the present as the start of a step. @param {CoachState["starts"]} starts @param {CoachFacts} facts */
+const withStart = (starts, { step, now_us, seq, isHeld }) => [
+  ...starts,
+  { step: step.id, at: { at_us: now_us, seq, running: !isHeld } },
+];
+
+/** Drop the starts after a step's, or all if it has none. @param {CoachState["starts"]} starts @param {string} step */
+const startsUpTo = (starts, step) => starts.slice(0, starts.findLastIndex((start) => start.step === step) + 1);
+
+/** Start the step over, as the learner has asked. @param {Transition} next @param {boolean} show */
+function restart(next, show) {
+  const { phase } = next.state;
+  begin(next, { show, isNeeded: phase.name === "beginning" && phase.isNeeded });
 }
 
 /**
@@ -290,9 +313,12 @@ function receive(next, facts, { id, answer }) {
  */
 function receiveRoom(next, facts, phase, answer) {
   const { state, commands } = next;
+  const { starts } = state;
+  // Without a copy of the learner's run, the script has to do.
+  if (starts.length > 0 && (!answer || answer.error)) return begin(next);
   if (answer?.error) {
     state.phase = { name: phase.before };
-    if (phase.isNeeded && answer.error.retry_s && facts.leads) begin(next, phase.show);
+    if (phase.isNeeded && answer.error.retry_s && facts.leads) begin(next, { show: phase.show });
     return;
   }
   state.phase = { name: answer && phase.show ? "showing" : "acting" };
@@ -301,6 +327,7 @@ function receiveRoom(next, facts, phase, answer) {
   state.isPaused = false;
   dropSent(next);
   follow(next, facts);
+  state.starts = starts;
   // After a reload, the page would offer the commands that the script is about to send.
   if (phase.show) commands.push({ type: "forget_room" });
   if (answer) commands.push({ type: phase.show ? "announce_script" : "announce_start" });
@@ -360,14 +387,17 @@ function receiveCommandAnswer(next, facts, entry, answer) {
 /**
  * Request a room at the beginning of the step.
  * @param {Transition} next
- * @param {boolean} [show] whether to play the puzzle's solution
- * @param {boolean} [isNeeded] whether the step can't work in the current room. Then try again after a rate limit
+ * @param {object} [options]
+ * @param {boolean} [options.show] whether to play the puzzle's solution
+ * @param {boolean} [options.isNeeded] whether the step can't work in the current room. Then try again after a rate limit
+ * @param {CoachState["starts"]} [options.starts] copy the learner's run up to the last of these; none: play the script
  */
-function begin({ state, commands }, show = false, isNeeded = true) {
+function begin({ state, commands }, { show = false, isNeeded = true, starts = [] } = {}) {
   if (state.phase.name === "counting") state.counted = "";
   state.phase = { name: "beginning", id: ++state.lastId, before: activityOf(state), show, isNeeded };
   state.wasReset = false;
-  commands.push({ type: "begin", id: state.lastId, show, isNeeded });
+  state.starts = starts;
+  commands.push({ type: "begin", id: state.lastId, show, isNeeded, start: starts.at(-1)?.at });
 }
 
 /**

@@ -15,6 +15,7 @@ import { isOperation } from "../model/operations.js";
 import { loadAttempt, storeAttempt } from "./attempt.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
+import { detourOf, needsUndo } from "./detours.js";
 import { factsOf, isMet } from "./facts.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
@@ -90,20 +91,26 @@ export class CoachView {
     return mayRewind(this.state, this.facts) && this.state.sent.length + this.turns.queued.length > 0;
   }
 
-  /** Whether the last moves didn't lead to the goal, so that `undo` is the way on. */
+  /** Whether the page says that the last moves missed the goal, and `undo` is the way on. */
   get hasMissed() {
     const { facts, state } = this;
     if (!this.canUndo || !facts.task) return false;
     if (facts.nearMiss) return true;
-    if (facts.step.kind !== "puzzle") return state.hasStrayed;
+    if (facts.step.kind !== "puzzle") return needsUndo(detourOf(state, facts));
     return state.sent.length >= facts.step.actions && !this.isPuzzleBusy(facts);
   }
 
   /** Take back the learner's last move in this step. Resolves once the page is in the room without it. */
   async undo() {
-    if (this.turns.dropLast()) return;
-    this.answered = this.answered.then(() => this.dispatch({ type: "undone" }));
+    if (!this.turns.dropLast()) await this.rewind({ type: "undone" });
+  }
+
+  /** Take moves back once the earlier requests are answered, and return whether that worked. @param {CoachEvent} event */
+  async rewind(event) {
+    const { room } = this.state;
+    this.answered = this.answered.then(() => this.dispatch(event));
     await this.answered;
+    return this.state.room !== room;
   }
 
   /**
@@ -114,8 +121,7 @@ export class CoachView {
     const { state, commands } = transition(this.state, { ...event, facts: this.facts });
     this.state = state;
     this.app.wake();
-    const hasAttempt = (state.sent.length > 0 || state.isPaused) && mayRewind(state, this.facts);
-    storeAttempt(this.course.slug, hasAttempt ? state : null);
+    storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null);
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);
       if ("id" in command) void this.dispatch({ type: "answered", id: command.id, answer });
@@ -137,19 +143,10 @@ export class CoachView {
       this.turns.clear();
       const answer = await app.connection.join("rewind", command.to);
       app.leave();
+      if (!answer) toast(t("lesson.no_answer"));
       return answer;
     }
-    if (type === "begin") {
-      app.leave();
-      this.turns.clear();
-      // The log of a solution may not have been handed in yet.
-      const replaces = app.run.room !== this.puzzle.solution.room;
-      const { show } = command;
-      const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show, replaces });
-      const wait_s = command.isNeeded && answer?.error?.retry_s;
-      if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
-      return answer;
-    }
+    if (type === "begin") return this.begin(command);
     if (type === "forget_room") course.forgetRoom();
     if (type === "announce_start") this.status.textContent = t("lesson.begun");
     if (type === "announce_undo") this.status.textContent = t("lesson.undone");
@@ -157,6 +154,21 @@ export class CoachView {
     // On a phone, a node's card would cover the next task.
     if (type === "close_card" && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
       byId("inspector-close", HTMLElement).click();
+  }
+
+  /** Join a room at the start of the step, and return the server's answer. @param {CoachCommand & { type: "begin" }} command */
+  async begin({ show, isNeeded, start }) {
+    const { app, course } = this;
+    app.leave();
+    this.turns.clear();
+    // The log of a solution may not have been handed in yet.
+    const replaces = app.run.room !== this.puzzle.solution.room;
+    const answer = start
+      ? await app.connection.join("rewind", start)
+      : await app.connection.begin({ slug: course.slug, step: course.step.id, show, replaces });
+    const wait_s = isNeeded && answer?.error?.retry_s;
+    if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
+    return answer;
   }
 
   /** The learner has opened a step. @param {number} from the step that they came from */
@@ -180,8 +192,8 @@ export class CoachView {
   /** Send a move whose turn it is, and report "changed" if the run, the step, or the room has changed. */
   move() {
     const { app, course, turns } = this;
-    const { timeline, comparison, room } = app.run;
-    const { playhead } = app;
+    const { playhead, run } = app;
+    const { timeline, comparison, room } = run;
     const { running, stops_left } = playhead.pace;
     if (!this.state.isPaused) turns.move();
     // A replay doesn't end where the learner had paused.
@@ -210,10 +222,8 @@ export class CoachView {
     const at_us = this.moment_us;
     const command = changesOf(sent, app.run.timeline, at_us);
     if (!this.leads() || this.refusal(command)) return this.supervise(command, send);
-    if (at_us < Infinity) {
-      this.answered = this.answered.then(() => this.dispatch({ type: "returned", at_us }));
-      await this.answered;
-    }
+    // A move that was meant for the past must not be made in the present.
+    if (at_us < Infinity && !(await this.rewind({ type: "returned", at_us }))) return null;
     if (place !== course.place) return null;
     return this.turns.take([command], () => this.supervise(command, send));
   }
@@ -291,18 +301,11 @@ export class CoachView {
   }
 
   /** Return the answer to a mistake that the lesson has no text for. @param {CoachFacts} facts */
-  remark({ step: { moves, kind, tasks }, task, isBusy, movesLeft }) {
+  detourText(facts) {
     const last = this.state.sent.at(-1);
-    if (this.state.wasReset && !last) return t("lesson.reset");
-    if (!task || !last || !this.state.hasStrayed || kind === "puzzle") return "";
-    const fitsTask = (/** @type {string} */ taskId) =>
-      moves[taskId]?.flat().some((expected) => matches(last.command, expected));
-    const move = labelOf([last.command]);
-    // A move that's still in effect, such as a crash, can't be made again.
-    const isDue = movesLeft.flat().some((expected) => matches(last.command, expected));
-    if (last.task !== task) return !last.isAsked && isDue ? t("lesson.was_early", { move }) : "";
-    if (fitsTask(task)) return isBusy || movesLeft.length > 0 ? "" : t("lesson.stuck");
-    return t(tasks.slice(tasks.indexOf(task)).some(fitsTask) ? "lesson.too_early" : "lesson.other_move", { move });
+    if (!last) return this.state.wasReset ? t("lesson.reset") : "";
+    const detour = detourOf(this.state, facts);
+    return detour ? t(`lesson.${detour}`, { move: labelOf([last.command]) }) : "";
   }
 
   draw() {
@@ -315,11 +318,16 @@ export class CoachView {
     else this.puzzle.ending.show(false, false);
     this.showOffer(facts, mayAct);
     for (const answer of this.nearMissTexts) this.reveal(answer, answer.dataset.near === nearMiss);
-    const remark = nearMiss ? "" : this.remark(facts);
-    if (remark !== this.detour.textContent) this.detour.hidden = true;
-    setText(this.detour, remark);
-    this.reveal(this.detour, remark !== "");
+    this.showDetour(nearMiss ? "" : this.detourText(facts));
     this.onDraw();
+  }
+
+  /** @param {string} text "": there's nothing to say */
+  showDetour(text) {
+    // Another text is announced like a new one.
+    if (text !== this.detour.textContent) this.detour.hidden = true;
+    setText(this.detour, text);
+    this.reveal(this.detour, text !== "");
   }
 
   /** @param {CoachFacts} facts @param {boolean} mayAct */

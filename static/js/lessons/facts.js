@@ -63,7 +63,7 @@ function latestNearMiss(step, timeline) {
  */
 export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
   const { step, steps } = course;
-  const { room, timeline, now_us } = app.run;
+  const { room, timeline, now_us, seq } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
   // These steps have the same cluster. A puzzle has its own.
   const story = steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle"));
@@ -90,6 +90,7 @@ export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
   return {
     room,
     now_us,
+    seq,
     step,
     task,
     movesLeft,

@@ -147,7 +147,8 @@ export class Puzzle {
     const canChoose = mayAct && !isDone;
     const offStage = canChoose ? step.allowed.filter((row) => !row.every(stageControl)) : [];
     const rows = offStage.map((row) => this.row(row, queued.length > 0));
-    const options = html`<div class="frame-controls options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>`;
+    const options = html`<div class="frame-controls options needs-connection" role="group"
+      aria-label=${t("puzzle.options")}>${rows}</div>`;
     return html`${rows.length ? options : nothing}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>`;
   }

@@ -8,10 +8,9 @@ import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 
 /**
+ * Draw a dot for each read that the goal `until` needs, from the goal `after` on.
  * @param {HTMLElement} box
- *
  * @param {DOMStringMap} options
- *
  * @param {{ timeline: Timeline, comparison: Timeline | null }} run
  */
 export function draw(box, { after = "", until = "", side }, { timeline, comparison }) {
