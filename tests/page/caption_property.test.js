@@ -112,7 +112,11 @@ test("nothing is drawn leaving a node that was down, and its refused requests st
   for (const { seed, changes } of RUNS) {
     const timeline = new Timeline();
     timeline.append(changes);
-    const wasDown = (node, at_us) => [at_us - 1, at_us].every((us) => timeline.at("node", node, us)?.status === "down");
+    // A node can restart, send a message, and crash again in one moment.
+    const restarts = timeline.notes.filter(({ note }) => note.code === "node_up");
+    const wasDown = (node, at_us) =>
+      [at_us - 1, at_us].every((us) => timeline.at("node", node, us)?.status === "down") &&
+      !restarts.some((line) => line.at_us === at_us && line.note.facts.node === node);
     const fromDown = timeline.flights.filter((flight) => wasDown(sent(flight).source, flight.from_us));
     const stage = new Stage(document.createElement("div"), null);
     const shownAt = (at_us) => ({ scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection() });

@@ -937,8 +937,9 @@ function restartCaption(picture, note, suggests) {
 
 /** Return true if an operation is an OK write of these values. @param {Operation} operation @param {Value[]} values */
 function hasWritten(operation, values) {
-  const { type, applied, value } = operation.state;
-  const isWrite = !reads(type) && applied !== false && value !== TOMBSTONE;
+  const { type, value } = operation.state;
+  // A node can help to choose the value of a compare-and-set, and still miss the commit.
+  const isWrite = !reads(type) && !typeOf(type).compares && value !== TOMBSTONE;
   return isWrite && operation.outcome === "ok" && valuesText(operation.values) === valuesText(values);
 }
 

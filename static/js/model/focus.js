@@ -62,8 +62,8 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
     return isByHand(line) || askTogether(line, lines[i - 1]);
   };
   const latest = lines.findLastIndex(matters);
-  const rejection = lines.findLastIndex((other) => outranks(other, lines[latest]));
-  const index = rejection < 0 ? latest : rejection;
+  const biggerNews = lines.findLastIndex((other) => outranks(other, lines[latest]));
+  const index = biggerNews < 0 ? latest : biggerNews;
   const line = lines[index];
   if (!line) return { line: null, notes: [], isGossiping: false };
 
@@ -78,9 +78,15 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
 }
 
-/** Return true if a line is a rejected ballot, which is bigger news than its rival's next round. @param {LogLine} line @param {LogLine} [other] */
+/**
+ * Return true if a line is bigger news than another of the same moment: a rejected ballot than its rival's next round,
+ * and a write's OK than the older write that it replaces.
+ * @param {LogLine} line @param {LogLine} [other]
+ */
 function outranks({ note, at_us }, other) {
-  return note.facts.step === "back_off" && other?.note.code === note.code && other.at_us === at_us;
+  if (other?.at_us !== at_us) return false;
+  if (other.note.code === "write_lost") return note.code === "result_ok";
+  return note.facts.step === "back_off" && other.note.code === note.code;
 }
 
 /** Return true if a line only follows from another one of the same moment. @param {LogLine} line @param {LogLine[]} lines */

@@ -385,6 +385,12 @@ const CLAIMS = {
   "caption.tie.writer": isTie,
   "caption.tie.later": isTie,
   "caption.tie.cassandra": isTie,
+  // If the rival gets a sentence, the caption has no room to name the client.
+  "caption.paxos.back_off": ({ hub, ballot }, seen) =>
+    (seen.card ? [seen.hub] : seen.coordinators).some(
+      ({ id, title, summary }) => id === hub && title.includes(ballot) && summary.startsWith("Rejected"),
+    ),
+  "caption.paxos.back_off.detail": pending,
   "caption.paxos.rejected": ({ nodes, ballot }, seen) => {
     const { summary } = seen.coordinators.find(({ title }) => title.includes(ballot));
     // The names are left out if they don't fit.
@@ -535,12 +541,10 @@ const CLAIMS = {
   "note.steps_down": (facts, seen) => !leads(facts, seen) && inTerm(facts, seen),
   "note.client_joins": (_, seen) => seen.card !== undefined,
 };
-for (const step of "prepare read propose commit finish catch_up repair back_off".split(" ")) {
-  CLAIMS[`caption.paxos.${step}`] = ({ hub, ballot = "" }, { hub: { id, title, phases, summary } }) => {
+for (const step of "prepare read propose commit finish catch_up repair".split(" ")) {
+  CLAIMS[`caption.paxos.${step}`] = ({ hub, ballot = "" }, { hub: { id, title, phases } }) => {
     const [current] = Object.keys(phases).filter((phase) => phases[phase] === "current");
-    const isShown =
-      step === "back_off" ? summary.startsWith("Rejected") : current.toLowerCase() === step.replace("_", " ");
-    return id === hub && title.includes(ballot) && isShown;
+    return id === hub && title.includes(ballot) && current.toLowerCase() === step.replace("_", " ");
   };
   CLAIMS[`caption.paxos.${step}.detail`] = pending;
 }

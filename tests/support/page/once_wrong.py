@@ -64,6 +64,11 @@ ONCE_WRONG = {
             Restart("n3"),
         ],
     ),
+    "a compare-and-set that a node has missed": Script(
+        nodes=3,
+        settings={"strategy": "cassandra", "versions": "clock", "hint_window_us": 0},
+        steps=[Crash("n3"), CompareAndSet("A", "x", "apple", via="n1"), 20 * MS, Restart("n3")],
+    ),
     "a reply that the client never used": Script(
         nodes=5,
         settings={"strategy": "leader", "follower_reads": True},
