@@ -10,8 +10,8 @@
 import { setLabel, setText } from "../../lib/dom.js";
 import { clockText, milliseconds, t } from "../../lib/words.js";
 import { movesOf } from "../../model/moves.js";
+import { SliderScale } from "../../model/slider_scale.js";
 import { talliesOf } from "../../model/statistics.js";
-import { TimeScale } from "../../model/time_scale.js";
 
 /** How often to update the slider's range, in ms of wall-clock time. */
 const EXTEND_MS = 250;
@@ -45,7 +45,7 @@ export class TimeControl {
     this.scrub = /** @type {HTMLInputElement} */ (this.track.querySelector("input"));
     /** A frame's slider is about its moves. The sandbox's is about time, as in a workload. */
     this.shortensWaits = this.track.closest(".frame") !== null;
-    this.scale = new TimeScale({ from_us: 0, to_us: 1 });
+    this.scale = new SliderScale({ from_us: 0, to_us: 1 });
     this.now_us = -1;
     this.skipped_us = 0;
     this.clockDrawn_ms = -Infinity;
@@ -137,7 +137,7 @@ export class TimeControl {
     if (isNew) {
       this.last_drawn = { timeline, signature };
       const range = { from_us, to_us };
-      this.scale = this.shortensWaits ? TimeScale.withShortWaits(range, timeline) : new TimeScale(range);
+      this.scale = this.shortensWaits ? SliderScale.withShortWaits(range, timeline) : new SliderScale(range);
       Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
       this.drawMarks(timeline, from_us, to_us);
     }

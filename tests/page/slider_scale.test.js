@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { movesOf } from "../../static/js/model/moves.js";
-import { TimeScale } from "../../static/js/model/time_scale.js";
+import { SliderScale } from "../../static/js/model/slider_scale.js";
 import { timelineOf } from "../support/page/runs.js";
 
 test("a long wait gets no more room than a short one, and every moment can still be reached", () => {
-  const scale = new TimeScale({ from_us: 1000, to_us: 61_000 }, [0, 3000, 59_000], 2000);
+  const scale = new SliderScale({ from_us: 1000, to_us: 61_000 }, [0, 3000, 59_000], 2000);
   assert.deepEqual(
     [1000, 3000, 31_000, 59_000, 61_000].map((at_us) => scale.positionOf(at_us)),
     [1000, 21_000, 31_000, 41_000, 61_000],
@@ -18,6 +18,6 @@ test("a long wait gets no more room than a short one, and every moment can still
 test("after a minute of reading, the moves still fill most of the slider", () => {
   const timeline = timelineOf("partition");
   const range = { from_us: 0, to_us: 60_000_000 };
-  const scale = TimeScale.withShortWaits(range, timeline);
+  const scale = SliderScale.withShortWaits(range, timeline);
   assert(scale.positionOf(movesOf(timeline).at(-1) ?? 0) > range.to_us / 2);
 });

@@ -13,7 +13,7 @@ const WAIT_FLIGHTS = 1.5;
 const FLIGHTS_MAX = 500;
 
 /** Positions have the same range as moments. If nothing is shortened, they're equal. */
-export class TimeScale {
+export class SliderScale {
   /**
    * @param {Range} range
    * @param {number[]} [events_us] in order
@@ -38,7 +38,7 @@ export class TimeScale {
     const flights_us = ended.map(({ from_us, until_us }) => until_us - from_us).sort((a, b) => a - b);
     const slow_us = flights_us[Math.floor(0.9 * flights_us.length)] ?? Infinity;
     const events_us = timeline.notes.map(({ at_us }) => at_us);
-    return new TimeScale(range, events_us, WAIT_FLIGHTS * slow_us);
+    return new SliderScale(range, events_us, WAIT_FLIGHTS * slow_us);
   }
 
   /** @param {number} at_us */
