@@ -55,6 +55,9 @@ export class CoachView {
     this.detour = byId("lesson-detour", HTMLElement);
     this.status = byId("lesson-status", HTMLElement);
     this.nearMissTexts = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
+    // The task below an answer may grow later, and take its room.
+    const observer = new ResizeObserver(() => this.scrollToAnswer());
+    for (const story of document.querySelectorAll("#prose .frame-story")) observer.observe(story);
     this.puzzle = new Puzzle(app, course);
     this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
@@ -406,6 +409,13 @@ export class CoachView {
     answer.hidden = !isShown;
     if (!isNew) return;
     this.status.textContent = answer.textContent;
-    if (this.state.sent.length > 0) answer.scrollIntoView({ block: "nearest" });
+    this.scrollToAnswer();
+  }
+
+  /** Bring the answer to the learner's mistake into sight, if there's one. */
+  scrollToAnswer() {
+    if (!this.state.sent.length) return;
+    const answers = [...this.nearMissTexts, this.detour].filter(({ hidden }) => !hidden);
+    for (const answer of answers) answer.scrollIntoView({ block: "nearest" });
   }
 }
