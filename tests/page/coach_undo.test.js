@@ -223,6 +223,20 @@ test("Back returns to the learner's own run, also after a reload", async () => {
   assert(page.app.lessonClock.isHeld);
 });
 
+test("after Back, time still waits for a move that has to come while messages are in flight", async () => {
+  const page = await openAt("who-fans-out", "order");
+  const { lessonClock, actions, playhead } = page.app;
+  await actions.send({ ...write("plum"), via: "n1" });
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await until(() => lessonClock.isHeld);
+  await open(page, "fuse");
+  await actions.send(crash("n1"));
+  await until(() => coachOf(page).course.isDone);
+  await open(page, "guess");
+  await open(page, "fuse");
+  assert.deepEqual([playhead.pace.running, down(page), lastOperation(page).outcome], [false, "", "pending"]);
+});
+
 test("a move or the next step ends the learner's pause, and nothing else does", async () => {
   const page = await openAt("five-masters", "guess");
   const { playhead } = page.app;

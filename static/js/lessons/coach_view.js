@@ -121,7 +121,9 @@ export class CoachView {
    *  @param {CoachEvent} event  @param {SendToRoom} [send]
    */
   async dispatch(event, send) {
-    const { state, commands } = transition(this.state, { ...event, facts: this.facts });
+    // The moves of the step that the learner has just left say nothing about the new one.
+    const facts = event.type === "entered" ? factsOf(this, []) : this.facts;
+    const { state, commands } = transition(this.state, { ...event, facts });
     this.state = state;
     this.app.wake();
     storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null);
