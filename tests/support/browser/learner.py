@@ -265,7 +265,7 @@ class Learner:
             painted(self.page)
             if self.step.kind == "puzzle":
                 self.gestures.give(cue.command, self._option(cue))
-            elif self._is_offered(cue):
+            elif self._is_offered(cue, is_first=cue is script[0]):
                 self.gestures.give(cue.command, self.page.locator("#lesson-do"))
             else:
                 self.gestures.give(cue.command)
@@ -297,9 +297,10 @@ class Learner:
             self.device.press(button.locator("xpath=ancestor::details/summary"))
         return button
 
-    def _is_offered(self, cue: Cue) -> bool:
-        """Return True if only the task's button can give this command."""
-        is_scripted = any(cue.command == scripted.command for scripted in self.step.script)
+    def _is_offered(self, cue: Cue, *, is_first: bool) -> bool:
+        """Return True if only the task's button can give this command. At first, it only offers the first task's."""
+        offers = self.step.script[:1] if is_first else self.step.script
+        is_scripted = any(cue.command == scripted.command for scripted in offers)
         return is_scripted and (self._is_off_stage(cue) or getattr(cue.command, "via", None) is not None)
 
     def start_over(self) -> None:
