@@ -223,6 +223,20 @@ test("Back returns to the learner's own run, also after a reload", async () => {
   assert(page.app.lessonClock.isHeld);
 });
 
+test("Back doesn't return to a run that another tab had already taken further", async () => {
+  const page = await openAt("five-masters", "claim");
+  // The coach doesn't know about these commands, as if they came from another tab.
+  for (const command of [write("apple"), crash("n1"), crash("n2"), write("pear")]) {
+    await page.command(command);
+    await pass(page.app, command.value === "pear" ? 1.5 : 4);
+  }
+  await open(page, "write");
+  await until(() => coachOf(page).course.isDone);
+  await open(page, "guess");
+  await open(page, "write");
+  assert.deepEqual([await logged(page), down(page)], [[], ""]);
+});
+
 test("after Back, time still waits for a move that has to come while messages are in flight", async () => {
   const page = await openAt("who-fans-out", "order");
   const { lessonClock, actions, playhead } = page.app;

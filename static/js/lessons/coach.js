@@ -199,7 +199,9 @@ function enter(next, facts, { isForward, isFromPuzzle, isAhead }) {
   state.paced = null;
   state.counted = "";
   follow(next, facts);
-  state.starts = isForward ? withStart(state.starts, facts) : startsUpTo(state.starts, facts.step.id);
+  if (!isForward) state.starts = startsUpTo(state.starts, facts.step.id);
+  // Another tab may have taken the room further. Then the present isn't the step's start.
+  else if (!isAhead) state.starts = withStart(state.starts, facts);
   const needsRoom = facts.leads && (hasLeftStory || mustRewind || involvesPuzzle || isBeginning);
   if (!needsRoom) play(next, facts);
   else if (isForward) begin(next);

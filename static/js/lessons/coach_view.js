@@ -181,16 +181,16 @@ export class CoachView {
     const { steps, place } = this.course;
     const { run, playhead } = this.app;
     const isFromPuzzle = steps[from]?.kind === "puzzle";
-    const passed = steps.slice(place, from + 1);
-    const hasMetTask = passed.some(({ tasks }) => tasks.some((task) => isMet(run.timeline, task)));
-    const hasRunToResult = passed.slice(1).some(({ awaits }) => awaits);
+    const hasMetTask = steps.slice(place).some(({ tasks }) => tasks.some((task) => isMet(run.timeline, task)));
+    const hasRunToResult = steps.slice(place + 1, from + 1).some(({ awaits }) => awaits);
+    const hasLaterResult = steps.slice(place + 1).some(({ awaits }) => isMet(run.timeline, awaits));
     this.turns.clear();
     playhead.goLive();
     void this.dispatch({
       type: "entered",
       isForward: place > from,
       isFromPuzzle,
-      isAhead: hasMetTask || hasRunToResult,
+      isAhead: hasMetTask || hasRunToResult || hasLaterResult,
     });
   }
 
