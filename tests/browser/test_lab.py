@@ -372,6 +372,13 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     expect(caption).to_contain_text("Ada’s write ends")
     expect(page.locator(".player-bar button").first).to_be_focused()
 
+    # The slider keeps its size when the step's number gets another digit.
+    page.locator("[data-do=read]").last.click()
+    expect(page.locator(".player-where")).to_have_text(re.compile(r"Step (\d\d) of \1"))
+    slider = page.get_by_role("slider").bounding_box()
+    go_to_first_step(page)
+    assert page.get_by_role("slider").bounding_box() == slider
+
     # A move that was stopped doesn't come back with a later one.
     go_to_first_step(page)
     page.get_by_role("switch", name="n3").evaluate(

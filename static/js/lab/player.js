@@ -251,7 +251,9 @@ export class RunPlayer {
     const { at_us, step, isLive } = this;
     const back = button("back", () => this.back(), step === 0, "‹");
     const forward = button("forward", () => this.forward(), at_us >= this.end_us, "›");
-    return html`<span class="player-where">${t("exercise.theater.step", { step, last: moments.length - 1 })}</span>
+    const last = moments.length - 1;
+    const position = (/** @type {number} */ step) => t("exercise.theater.step", { step, last });
+    return html`<span class="player-where" data-widest=${position(last)}>${position(step)}</span>
       ${back}${forward}
       ${isLive && has_timer ? button("timers", () => this.act({ type: "gossip" })) : nothing}
       ${isLive && isCut ? button("heal", () => this.act({ type: "partition", groups: [] })) : nothing}`;
