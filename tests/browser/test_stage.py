@@ -153,7 +153,7 @@ def test_nothing_overlaps_with_coordinators_leaders_paxos_or_sessions(server: Se
 def test_a_comparison_that_is_hidden_takes_no_room_from_a_foot(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/who-fans-out", viewport=window("360x640"), ready=ready)
     assert "price" in lesson_steps(page)
-    expect(node(page, "n3").locator(".foot [data-slot]")).to_have_count(3)
+    expect(node(page, "n5").locator(".foot [data-slot]")).to_have_count(3)
 
 
 @pytest.mark.slow

@@ -91,7 +91,7 @@ test("time stops for the prediction, and the text tells the result only after th
 test("time also stops if the learner has gone on to the next task a moment earlier", async () => {
   const page = await openAt("order", 2, "who-fans-out");
   const { playhead, run } = page.app;
-  await act(page, { ...write("A", "plum"), via: "n1" }, 1);
+  await act(page, { ...write("A", "plum"), via: "n3" }, 1);
   await page.shows("#lesson-next.primary", "Next");
   const from_us = playhead.limit_us;
   await page.press("#lesson-next");

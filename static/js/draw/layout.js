@@ -296,7 +296,7 @@ export function socketStep({ nodes, card: size }, { width }) {
  */
 export function socketX(layout, card, index) {
   if (layout.footHeight) {
-    const inset = Math.min(card.width / 2, layout.socketHeight * 1.5);
+    const inset = Math.min(card.width / 2, layout.socketHeight * 1.25);
     return clamp(center(layout.nodes[index]).x, card.x + inset, card.x + card.width - inset);
   }
   const shares = layout.socketShares?.[card.index];

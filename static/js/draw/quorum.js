@@ -152,7 +152,7 @@ function withoutOverlap(span, others, winsTies, enough) {
   return { left, right };
 }
 
-/** Name each run of an area. Only the widest gets more than a word. @param {Area} area @param {Drawing} drawing */
+/** Name each run of an area. Only the widest gets more than the name. @param {Area} area @param {Drawing} drawing */
 function drawNames(area, drawing) {
   const { picture, layout } = drawing;
   const { kind, operation } = area;
@@ -160,6 +160,9 @@ function drawNames(area, drawing) {
   const name = !isWrite(area) && counted.length === 1 ? "read_one" : kind;
   const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
   const shortNames = [t(`area.${kind}.short`), ""];
+  const fullName = t(`area.${name}.name`);
+  // Next to the full name, a single word would seem to name something else. Beams show what belongs together.
+  const otherNames = hasBeams(area, drawing) ? [""] : shortNames;
   const line = nameLineOf(drawing);
   if (line < NAME_LINE.least) return nothing;
   const size = line >= 24 ? 13 : 11;
@@ -172,7 +175,7 @@ function drawNames(area, drawing) {
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {
-    const wordings = i === widest ? [longName, t(`area.${name}.name`), ...shortNames] : shortNames;
+    const wordings = i === widest ? [longName, fullName, ...shortNames] : [fullName, ...otherNames];
     const { width, draw } = pill("area-label", wordings, { size, weight: 650, height: size + 3, width: widths[i] });
     // A name is at the end that's farther from the other area, where no outline crosses it.
     const rivalMiddle = others.length ? (others[0].left + others[others.length - 1].right) / 2 : Infinity;

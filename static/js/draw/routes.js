@@ -55,7 +55,8 @@ export function routeOf({ layout, picture }, source, target, aside = 0) {
 function portX(layout, node, card) {
   const { x } = center(node);
   // A card's only path is as straight as possible. Otherwise, each card has its own port.
-  if (layout.footHeight) return clamp(socketX(layout, card, node.index), x - node.width / 3, x + node.width / 3);
+  const reach = node.width * 0.4;
+  if (layout.footHeight) return clamp(socketX(layout, card, node.index), x - reach, x + reach);
   return x + node.width * 0.5 * ((card.index + 0.5) / layout.cards.length - 0.5);
 }
 

@@ -29,7 +29,8 @@ export class Card {
     this.exitLink = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
     /** What any step's story may end with. */
-    this.remarks = ["lesson-detour", "lesson-note", "lesson-details"].map((id) => byId(id, HTMLElement));
+    this.remarks = ["lesson-detour", "lesson-note"].map((id) => byId(id, HTMLElement));
+    this.details = byId("lesson-details", HTMLButtonElement);
     /** Figures that take the stage's place, each with its step. */
     this.largeFigures = this.sections.flatMap((section) =>
       largeFigures(section).map((figure) => /** @type {const} */ ([figure, section])),
@@ -133,7 +134,7 @@ export class Card {
     if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
-    if (!this.story?.contains(this.note)) this.story?.append(...this.remarks);
+    if (!this.story?.contains(this.note)) this.placeRemarks();
     const titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
     this.frame.showSteps({ place, count: steps.length, reached: this.furthest, titles, go: (i) => this.go(i) });
     this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
@@ -169,6 +170,16 @@ export class Card {
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
     setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.leave"));
+  }
+
+  /** Move the remarks to the step's story. If the row of actions has room, the button for details saves a line there. */
+  placeRemarks() {
+    const { tasks, choices } = this.course.step;
+    const isAction = !tasks.length && !choices.length;
+    this.story?.append(...this.remarks);
+    this.details.className = isAction ? "button wraps" : "button link-button";
+    if (isAction) this.next.before(this.details);
+    else this.story?.append(this.details);
   }
 
   /** One button takes back the step's moves, and then leads to the step before. */

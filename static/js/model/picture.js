@@ -334,13 +334,13 @@ function trailsOf(shown, focused, { clients, sides }) {
     // A leader's OK is only surprising if you see that the other side never got the write.
     const showsLosses = hasTwoLeaders || (operation === focused && outcome !== "ok");
     const lost = showsLosses ? lostTrails(shown, operation) : [];
-    const delivered = outcome === "pending" ? [] : deliveredTrails(shown, operation);
+    const delivered = outcome === "pending" ? rejectedTrails(shown, operation) : deliveredTrails(shown, operation);
     // An arrow through a cut would say that messages cross it.
     return lastOfEachLink([...lost, ...delivered]).filter((trail) => trail.lostAt !== null || !cut.has(linkOf(trail)));
   });
 }
 
-/** @param {Trail} trail */
+/** @param {{ source: string, target: string }} ends */
 const linkOf = ({ source, target }) => `${source}>${target}`;
 
 /** @param {Trail[]} trails */
@@ -398,6 +398,21 @@ function deliveredTrails(shown, operation) {
   if (answeringNode) trails.push(trail(answeringNode, state.client, "reply"));
   if (by && operation.isUnavailable) trails.push({ ...trail(by, state.client, "reply"), isFailure: true });
   return trails;
+}
+
+/**
+ * Return the trails of the rejections that have made a proposer give up its ballot.
+ * @param {Shown} shown @param {Operation} operation @returns {Trail[]}
+ */
+function rejectedTrails({ timeline, scene }, { id, by, steps, replies }) {
+  if (!by || steps?.at(-1) !== "back_off") return [];
+  // On the same path, a trail would seem to belong to the message.
+  const busyLinks = timeline.inFlight(scene.at_us).map(([, message]) => linkOf(message));
+  const rejection = /** @type {const} */ ({ operation: id, role: "reply", value: null, lostAt: null, isFailure: true });
+  return replies
+    .filter(({ node, status }) => status === "rejected" && node !== by)
+    .map(({ node }) => ({ ...rejection, source: node, target: by }))
+    .filter((trail) => !busyLinks.includes(linkOf(trail)));
 }
 
 /** Return true if a reply gets an arrow. @param {Shown} shown @param {Operation} operation @param {Reply} reply */

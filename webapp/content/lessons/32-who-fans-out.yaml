@@ -22,23 +22,23 @@ steps:
       - {id: ben-writes, kind: operation, where: {type: write, client: B}, until: calm,
          example: [{command: {type: write, client: B, key: x, value: pear}}]}
     script:
-      - {at_ms: 0, task: calm, command: {type: write, client: A, key: x, value: pear, via: n1}}
+      - {at_ms: 0, task: calm, command: {type: write, client: A, key: x, value: pear, via: n3}}
     lasts_ms: 5
 
   - id: order
     kind: do
     cluster: first
     tasks:
-      - {id: sent, kind: coordination, where: {node: n1, type: write, value: plum, outcome: pending}, after: ordered}
+      - {id: sent, kind: coordination, where: {node: n3, type: write, value: plum, outcome: pending}, after: ordered}
     proofs:
-      - {id: ordered, kind: operation, where: {type: write, client: A, value: plum, via: n1}, after: calm}
+      - {id: ordered, kind: operation, where: {type: write, client: A, value: plum, via: n3}, after: calm}
     near:
       - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: calm, until: sent,
          example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: other-node, kind: operation, where: {type: write, value: plum, via: {not: n1}}, after: calm, until: sent,
+      - {id: other-node, kind: operation, where: {type: write, value: plum, via: {not: n3}}, after: calm, until: sent,
          example: [{command: {type: read, client: A, key: x}}, {at_ms: 5, command: {type: write, client: A, key: x, value: plum}}]}
     script:
-      - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum, via: n1}}
+      - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum, via: n3}}
     lasts_ms: 1.3
     stops: true
 
@@ -47,12 +47,12 @@ steps:
     cluster: first
     controls: [nodes]
     tasks:
-      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: sent}
+      - {id: down, kind: node, where: {id: n3, status: down}, together: true, after: sent}
     near:
-      - {id: wrong-node, kind: node, where: {id: {not: n1}, status: down}, after: sent, until: down,
+      - {id: wrong-node, kind: node, where: {id: {not: n3}, status: down}, after: sent, until: down,
          example: [{command: {type: crash, node: n2}}]}
     script:
-      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
+      - {at_ms: 0, task: down, command: {type: crash, node: n3}}
     lasts_ms: 0
     stops: true
 
@@ -80,12 +80,12 @@ steps:
     tasks:
       - {id: there, kind: operation, where: {type: read, client: B, outcome: ok, value: plum, saw: unknown}, after: unheard}
     near:
-      - {id: restarted, kind: node, where: {id: n1, status: up}, together: true, after: unheard, until: there,
-         example: [{command: {type: restart, node: n1}}]}
+      - {id: restarted, kind: node, where: {id: n3, status: up}, together: true, after: unheard, until: there,
+         example: [{command: {type: restart, node: n3}}]}
       - {id: rewrites, kind: operation, where: {type: write}, after: unheard, until: there,
          example: [{command: {type: write, client: A, key: x, value: plum}}]}
     script:
-      - {at_ms: 0, task: there, command: {type: read, client: B, key: x, via: n3}}
+      - {at_ms: 0, task: there, command: {type: read, client: B, key: x, via: n5}}
     lasts_ms: 5
 
   - id: price
