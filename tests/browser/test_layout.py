@@ -149,6 +149,17 @@ def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: st
     visitor.check()
 
 
+@each(["who-fans-out"], sample=None)
+def test_a_puzzle_without_its_stage(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"lessons/{name}")
+    ready(page)
+    *_, puzzle = lesson_steps(page)
+    page.click("label.view:has([value=spacetime])")
+    page.wait_for_selector(".spacetime svg")
+    visitor.survey.measure(page, puzzle)
+    visitor.check(has_messages=False)
+
+
 @pytest.mark.slow
 def test_a_lesson_fits_with_a_language_offer_and_in_a_narrow_panel(browser: Browser, server: Server) -> None:
     with browser.new_context(viewport=window("360x640"), locale="zh-CN") as context:

@@ -63,7 +63,7 @@ test("any other command gets an answer, too, and the next step starts with the s
   await act(page, read("B"));
   await page.shows("#lesson-next", "Next");
   await begin(page, "#lesson-next");
-  await page.shows("#lesson-detour", "back where the story needs it");
+  await page.shows("#lesson-detour", "back on the story’s path");
   assert.equal(page.app.run.timeline.at("node", "n3", Infinity).slow, 1);
 });
 
@@ -371,4 +371,11 @@ test("a solution ends when the learner reloads or leaves the step (long)", async
   assert.notEqual(page.app.joined.room, room);
   await begin(page, "#lesson-show");
   await begin(page, "#lesson-back");
+});
+
+test("the question about a rejected ballot shows the rejection, except on a path that a message is using", async () => {
+  const page = await openAt("loser", 6, "compare-and-set");
+  await page.shows("#caption .headline", "n2’s ballot #1 is rejected");
+  const rejections = page.all("#stage .trail[data-color=fail]").map(({ dataset }) => dataset.trail);
+  assert.deepEqual(rejections, ["n1>n2"]);
 });

@@ -240,11 +240,11 @@ test("Back doesn't return to a run that another tab had already taken further", 
 test("after Back, time still waits for a move that has to come while messages are in flight", async () => {
   const page = await openAt("who-fans-out", "order");
   const { lessonClock, actions, playhead } = page.app;
-  await actions.send({ ...write("plum"), via: "n1" });
+  await actions.send({ ...write("plum"), via: "n3" });
   await page.command({ type: "set_speed", speed: 0.1 });
   await until(() => lessonClock.isHeld);
   await open(page, "fuse");
-  await actions.send(crash("n1"));
+  await actions.send(crash("n3"));
   await until(() => coachOf(page).course.isDone);
   await open(page, "guess");
   await open(page, "fuse");
@@ -423,4 +423,12 @@ test("after any gestures, the run is that of the moves that survive", () => walk
 test("after any gestures in any kind of lesson, the run is that of the moves that survive (long)", async () => {
   for (const slug of ["two-writers", "who-is-down", "one-random-node", "who-fans-out", "deletes"])
     await walk(slug, 2, 40);
+});
+
+test("a pause says how to continue, instead of asking to watch", async () => {
+  const page = await openAt("one-leader", "order");
+  await page.command({ type: "set_speed", speed: 0.0002 });
+  await page.app.actions.send(write("pear"));
+  await page.press("#run");
+  await until(() => coachOf(page).label === "Paused. Press Play to continue.");
 });

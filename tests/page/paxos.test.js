@@ -66,8 +66,6 @@ test("a rejected ballot is the headline, and the loser's cost counts its tries",
   await until(() => page.app.timeline.from_us === 0);
   page.app.playhead.seek(page.app.timeline.notes.find(({ note }) => note.facts.step === "back_off").at_us);
   await page.reads("#caption .headline", "n1’s ballot #1 is rejected");
-  const rejections = page.all("#stage .trail[data-color=fail]").map(({ dataset }) => dataset.trail);
-  assert.ok(rejections.length > 0 && rejections.every((link) => /^n[2-5]>n1$/.test(link)), String(rejections));
   assert.doesNotMatch(page.text("#stage"), /tombstone/);
 });
 

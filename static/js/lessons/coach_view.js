@@ -401,6 +401,7 @@ export class CoachView {
   waitingText({ task = "", hasWorkload }) {
     const { count = 0, needed = 0 } = this.app.run.timeline.at("goal", task, Infinity) ?? {};
     const [next] = this.turns.queued;
+    if (this.state.isPaused) return t("lesson.paused");
     if (next) return t("lesson.queued", { move: labelOf([next]) });
     return needed > 1 && hasWorkload ? t("lesson.counting", { done: count, needed }) : t("lesson.watch");
   }

@@ -18,7 +18,10 @@ import { nameOf } from "../rooms/settings/setting_fields.js";
 import { Ending } from "./ending.js";
 import { isMet } from "./facts.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
-import { stageControl } from "./step_controls.js";
+import { isStageHidden, stageControl } from "./step_controls.js";
+
+/** How many buttons fit next to each other on a phone. */
+const ROW_MAX = 2;
 
 const RETRY_MS = 3000;
 
@@ -146,7 +149,11 @@ export class Puzzle {
 
     const canChoose = mayAct && !isDone;
     const offStage = canChoose ? step.allowed.filter((row) => !row.every(stageControl)) : [];
-    const rows = offStage.map((row) => this.row(row, queued.length > 0));
+    // Without the stage, there are too many for one row.
+    const isOneMenu = isStageHidden() && offStage.length > ROW_MAX;
+    const rows = isOneMenu
+      ? [this.row(offStage.flat(), queued.length > 0, t("puzzle.options"))]
+      : offStage.map((row) => this.row(row, queued.length > 0));
     const options = html`<div class="frame-controls options needs-connection" role="group"
       aria-label=${t("puzzle.options")}>${rows}</div>`;
     return html`${rows.length ? options : nothing}
@@ -157,8 +164,9 @@ export class Puzzle {
    * Return a button for one command, or a menu for several similar ones.
    * @param {LessonCommand[]} commands
    * @param {boolean} hasQueue whether actions are waiting, which may change what's useful
+   * @param {string} [name] the menu's; default: what the commands have in common
    */
-  row(commands, hasQueue) {
+  row(commands, hasQueue, name) {
     const { app } = this;
     const option = (/** @type {LessonCommand} */ command) => {
       const label = labelOf([command]);
@@ -173,7 +181,7 @@ export class Puzzle {
         @click=${send}>${label}</button>`;
     };
     if (commands.length === 1) return commands.map(option);
-    return html`<details class="pop"><summary class="button tinted wraps">${menuName(commands)}</summary>
+    return html`<details class="pop"><summary class="button tinted wraps">${name ?? menuName(commands)}</summary>
       <div class="card small floating pop-body">${commands.map(option)}</div></details>`;
   }
 }

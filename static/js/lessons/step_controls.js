@@ -20,8 +20,7 @@ export const commandsOf = ({ allowed, moves }) => [...allowed.flat(), ...Object.
  *  @param {LessonCommand} command
  */
 export function stageControl({ type, client, node, disk, groups }) {
-  // The dialog of "Show me" has its own views.
-  if (document.querySelector("#main > .world[data-view=spacetime]")) return "";
+  if (isStageHidden()) return "";
   if (isOperation(type)) return cardsHaveButtons() ? `.stage-actions[data-client="${client}"] [data-do="${type}"]` : "";
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
   if (type === "partition") {
@@ -30,6 +29,9 @@ export function stageControl({ type, client, node, disk, groups }) {
   }
   return "";
 }
+
+/** Whether the space-time view has taken the stage's place. The dialog of "Show me" has its own views. */
+export const isStageHidden = () => document.querySelector("#main > .world[data-view=spacetime]") !== null;
 
 /** A small stage has no room for them. */
 const cardsHaveButtons = () => !document.querySelector("#stage[data-hides-actions]");

@@ -92,6 +92,7 @@ steps:
 
   - id: price
     kind: number
+    controls: [verdict]
     numbers:
       - {id: copies-now, kind: operation, where: {type: write, client: A}, until: careful, what: last, of: copies, is: 2}
       - {id: careful-ms, kind: operation, where: {type: read, outcome: ok}, after: cure, what: max, of: took_ms, is: 4}
