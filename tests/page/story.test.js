@@ -333,7 +333,8 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
     [101, FIG],
   ]);
   await page.shows("#log li", "The leader now waits until 2 nodes have a write");
-  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), / leader$/);
+  const name = page.one("#stage [data-node=n1]").getAttribute("aria-label");
+  assert.match(name, / leader itself n\d 2 of 2 with answers from n1 and n\d$/);
   assert.match(
     await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
     /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,
@@ -389,10 +390,10 @@ test("a tombstone can win or lose against a value or another tombstone (long)", 
   for (const [first, second, at_ms, sentence] of [
     [DELETE, FIG, 20, /fig was written later .* The older tombstone has the higher version/],
     [FIG, DELETE, 20, /The delete came later .* The older fig has the higher version/],
-    [DELETE, DELETE, 20, /This delete came later and got OK, but an older tombstone/],
+    [DELETE, DELETE, 20, /it lost to a higher version: a tombstone.* The read found no value, as it should/],
     [DELETE, FIG, 1, /fig got OK, but lost to a delete/],
     [FIG, DELETE, 1, /The delete got OK, but lost to fig/],
-    [DELETE, DELETE, 1, /This delete got OK, but lost to another delete/],
+    [DELETE, DELETE, 1, /it lost to a higher version: a tombstone.* The read found no value, as it should/],
   ]) {
     const page = await ended("five-masters", [
       [0, { type: "configure", versions: "clock", latency: "EVEN" }],
