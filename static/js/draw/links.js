@@ -179,16 +179,19 @@ function refusedMark({ source }, route, { picture, layout }) {
   const { x } = route.to;
   const y = route.to.y - backwardAtEnd(route) * 3;
   const half = Math.min(BAR.width, width * 0.7) / 2;
-  // Other paths would cross the words in the low lane below coordinators, and while another client waits.
+  // Below coordinators, the lane is low, and other paths run across it.
+  const hasWords = route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
+  // Messages would cross the words on a small stage, and so would those of another client.
   const isOtherWaiting = picture.clients.some(({ id, operation }) => id !== source && operation?.outcome === "pending");
-  const hasWords = route.band === "lane" && !layout.footHeight && !isOtherWaiting && width >= BAR_LABEL_ROOM;
+  const givesWay = isOtherWaiting || layout.density !== "roomy";
   const words = label(
     "",
     hasWords ? [t("stage.refused"), ""] : "",
     { x: x + half + 6, y },
     { ...BAR_LABEL, width: Math.min(width * 0.7, layout.width - x - half - 8) },
   );
-  return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
+  return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>
+    <g class=${givesWay ? "in-lane" : ""}>${words}</g>`;
 }
 
 /**
