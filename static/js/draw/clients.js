@@ -141,7 +141,9 @@ function drawClient(client, words, drawing) {
 function summaryOf({ state, outcome, values }) {
   // Its values are those that it found, not the one that it tried to write.
   if (state.applied === false) return { what: state.value ?? "", outcome: t("card.earlier_not_applied") };
-  return { what: reads(state.type) ? t("card.a_read") : values.map(wordOf).join(), outcome: t(`operation.${outcome}`) };
+  // A delete writes a tombstone, even where a compare-and-set calls the key empty.
+  const written = values.map(({ text }) => wordOf({ text })).join();
+  return { what: reads(state.type) ? t("card.a_read") : written, outcome: t(`operation.${outcome}`) };
 }
 
 /** Return the words on a card. @param {ClientCard} client @param {Drawing} drawing @returns {Words} */

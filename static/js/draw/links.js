@@ -240,7 +240,9 @@ export function drawTrails(drawing) {
   const trails = picture.trails.map((trail) => {
     const route = routeOf(drawing, trail.source, trail.target);
     const isToCoordinator = picture.coordinators && route?.band === "lane";
-    if (!route || (areAreasEnough && !isToCoordinator)) return nothing;
+    // No area says that a node has refused gossip.
+    const isSaidByAreas = areAreasEnough && !isToCoordinator && trail.operation !== null;
+    if (!route || isSaidByAreas) return nothing;
     if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), drawing);
     const isLost = trail.lostAt !== null;
     if (!isLost && trail.operation === beamed) return nothing;
