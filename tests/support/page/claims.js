@@ -238,6 +238,13 @@ const asks = (facts, seen) => {
 };
 const needs = ({ needed = "1" }, seen) =>
   seen.is("pending") && (seen.hub ?? seen.card).verdict.endsWith(` of ${needed}`);
+/** Whether a leader counts its own copy. A column that only has room for a sum tells that to screen readers. */
+const countsItself = (seen) =>
+  seen.sockets("counted").includes(seen.via) ||
+  seen.node(seen.via).text.includes(`for ${seen.card.name} with answers from ${seen.via}`);
+/** Whether a node has a hint with this value. If a tombstone has no room for its version, the node's name has it. */
+const hasHint = ({ hints, text }, value) =>
+  hints.some((hint) => isValue(hint, value) && (hint !== "tombstone" || text.includes(value)));
 const fails = ({ have, needed }, seen) => {
   const onCard = new RegExp(`${have === "0" ? "No node" : `Only ${have}`} \\w+, and it needed ${needed}\\.`);
   const isOnCard = onCard.test(seen.card.reason) && seen.sockets("counted").length >= Number(have);
@@ -354,7 +361,7 @@ const CLAIMS = {
   "caption.store": asks,
   "caption.store.detail": needs,
   "caption.copies": (facts, seen) => sends(facts, seen) && (!facts.count || +facts.count === seen.nodes.length - 1),
-  "caption.copies.detail": (facts, seen) => needs(facts, seen) && seen.sockets("counted").includes(seen.via),
+  "caption.copies.detail": (facts, seen) => needs(facts, seen) && countsItself(seen),
   "caption.start.same": ({ count, value }, seen) =>
     seen.are(
       count,
@@ -408,8 +415,7 @@ const CLAIMS = {
   "caption.ok": ({ value }, seen) => seen.is("ok", "OK") && (!value || seen.shows(value)),
   "caption.enough": ({ nodes, needed }, seen) => seen.counted(nodes) && seen.counted(`${needed} nodes`),
   "caption.acknowledged": counted,
-  "caption.hints": ({ nodes }, seen) =>
-    seen.fit(nodes, ({ hints }) => hints.some((hint) => isValue(hint, seen.card.values[0]))),
+  "caption.hints": ({ nodes }, seen) => seen.fit(nodes, (node) => hasHint(node, seen.card.values[0])),
   "caption.unknown": (_, seen) => seen.is("unknown", "UNKNOWN"),
   "caption.unknown.detail": ({ via }, seen) => seen.via === via,
   "caption.stored": (facts, seen) => seen.stores(facts),
