@@ -378,4 +378,5 @@ test("the question about a rejected ballot shows the rejection, except on a path
   await page.shows("#caption .headline", "n2’s ballot #1 is rejected");
   const rejections = page.all("#stage .trail[data-color=fail]").map(({ dataset }) => dataset.trail);
   assert.deepEqual(rejections, ["n1>n2"]);
+  assert.equal(page.text("#stage .trail-tag"), "Rejected");
 });

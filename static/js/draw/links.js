@@ -227,6 +227,22 @@ function refusedTrail(trail, route, drawing) {
     ${refusedMark(trail, route, drawing)}</g>`;
 }
 
+/** Return the label of the first rejection's trail, with its box; null: there's none, or no room. @param {Drawing} drawing */
+export function rejectionTag(drawing) {
+  const { picture, layout } = drawing;
+  const routes = picture.trails.flatMap(
+    (trail) => (trail.isFailure && routeOf(drawing, trail.source, trail.target)) || [],
+  );
+  const route = routes.find(({ band }) => band === "arches");
+  if (!route) return null;
+  const tag = pill("", t("coordinator.rejected"), { ...TAG, path: ICONS.no });
+  const at = pointAt(route, 0.5);
+  const box = around(at, tag.width, TAG.height);
+  const fits =
+    box.y >= layout.ceiling && box.y + box.height < layout.top && box.width < Math.abs(route.to.x - route.from.x);
+  return fits ? { box, template: svg`<g class="trail-tag" data-color="fail">${tag.draw(at)}</g>` } : null;
+}
+
 /** @type {Mark} */
 export function drawTrails(drawing) {
   const { picture, layout } = drawing;
@@ -258,5 +274,5 @@ export function drawTrails(drawing) {
       ${tip}</g>`;
   });
   // Crosses come last, so that no path runs over one.
-  return [trails, crosses.map((at) => lostMark(at, layout))];
+  return [trails, crosses.map((at) => lostMark(at, layout)), rejectionTag(drawing)?.template ?? nothing];
 }

@@ -58,7 +58,7 @@ import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
-import { besidePath, lostMark, lostRoute, reachOf } from "./links.js";
+import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -252,7 +252,7 @@ export class Messages {
       const label = isLabeled ? labelOf(dot, view, layout) : null;
       return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
     });
-    if (hasWords) showWordsThatFit(placements, layout, this.isMoving);
+    if (hasWords) showWordsThatFit(placements, drawing, this.isMoving);
 
     for (const placement of placements) {
       const { dot, view, look, box } = placement;
@@ -478,15 +478,18 @@ function labelOf(dot, view, layout) {
 /**
  * Turn beads into words if these cover no other message. Earlier placements go first. A minor bead is hidden
  * if another message's words cover it.
- * @param {Placement[]} placements @param {Layout} layout @param {boolean} isMoving
+ * @param {Placement[]} placements @param {Drawing} drawing @param {boolean} isMoving
  */
-function showWordsThatFit(placements, layout, isMoving) {
+function showWordsThatFit(placements, drawing, isMoving) {
+  const { layout } = drawing;
   const labels = placements.flatMap(({ label }) => label ?? []);
   lean(labels, layout.width);
   const { bead } = sizesOf(layout);
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
+  const tag = rejectionTag(drawing);
+  if (tag) obstacles.push(tag.box);
   for (const placement of placements) {
     const { dot, view, label } = placement;
     if (!label) continue;

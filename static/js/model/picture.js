@@ -340,7 +340,7 @@ function trailsOf(shown, focused, { clients, sides }) {
   });
 }
 
-/** @param {{ source: string, target: string }} ends */
+/** @param {Trail} trail */
 const linkOf = ({ source, target }) => `${source}>${target}`;
 
 /** @param {Trail[]} trails */
@@ -407,7 +407,9 @@ function deliveredTrails(shown, operation) {
 function rejectedTrails({ timeline, scene }, { id, by, steps, replies }) {
   if (!by || steps?.at(-1) !== "back_off") return [];
   // On the same path, a trail would seem to belong to the message.
-  const busyLinks = timeline.inFlight(scene.at_us).map(([, message]) => linkOf(message));
+  const busyLinks = timeline
+    .inFlight(scene.at_us)
+    .flatMap(([, { source, target }]) => [`${source}>${target}`, `${target}>${source}`]);
   const rejection = /** @type {const} */ ({ operation: id, role: "reply", value: null, lostAt: null, isFailure: true });
   return replies
     .filter(({ node, status }) => status === "rejected" && node !== by)

@@ -138,7 +138,7 @@
  * @typedef {Pick<MessageState, "source" | "target" | "operation" | "role">} Ends what decides the path of a message
  * @typedef {Ends & { value: Value | null, lostAt: number | null, isRefused?: boolean, isFailure?: boolean }} Trail the path of a message that
  *   has ended; lostAt: how far it got, from 0 to 1; null: it arrived; isRefused: its target was down;
- *   isFailure: it told a client that its operation had failed
+ *   isFailure: it told a client that its operation had failed, or a proposer that its ballot was rejected
  * @typedef {{ name: string, n: number, nodes: string[], clients: string[], isCutOff: boolean }} DatacenterView n: its
  *   copies of each key; isCutOff: its nodes reach each other, but no others
  * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} PartitionSide a part of the network

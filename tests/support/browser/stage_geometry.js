@@ -62,8 +62,11 @@ export async function flawsOf({ changes, moments }) {
 
   /** No path or message touches a node, a card, or a label. */
   function* pathFlaws(paths, bodies, labels) {
-    // Messages and a link's own tag are on paths.
-    const obstacles = [...bodies, ...labels.filter(({ element }) => !element.closest(".message, .link-mark"))];
+    // Messages and the tags of links and trails are on paths.
+    const obstacles = [
+      ...bodies,
+      ...labels.filter(({ element }) => !element.closest(".message, .link-mark, .trail-tag")),
+    ];
     for (const { element, box } of [...paths, ...all(".message .halo ~ *")]) {
       // A straight path has a box without width.
       const wider = { ...box, left: box.left - 1, right: box.right + 1 };
