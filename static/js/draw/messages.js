@@ -81,6 +81,8 @@ const SIZES = {
 const WORDS_ROOM = 75 * 75;
 /** A band that's this high has room for a value on two lines, which are that high. */
 const STACKED = { band: 70, height: 31 };
+/** With less height than this, arches are low. */
+const LOW_ARCHES = 70;
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
 const LABEL_GAP = 5;
 const MARGIN = 4;
@@ -434,9 +436,11 @@ function hasRoomForWords(band, dots, layout) {
 }
 
 /** Return true if a message's words would only distract. @param {Dot} dot @param {Drawing} drawing */
-function isBeadEnough({ state: { type, count, operation }, verdict }, { picture, layout }) {
+function isBeadEnough({ state: { type, count, operation }, verdict, route }, { picture, layout }) {
+  // Low arches run close together, and all end at the same node.
+  const isTight = layout.density !== "roomy" || (route.band === "arches" && layout.top - layout.ceiling < LOW_ARCHES);
   // Several nodes acknowledge at about the same time, and the check mark says it.
-  if (verdict === "ok" && ACKS.has(type)) return layout.density !== "roomy" && picture.nodes.length > 1;
+  if (verdict === "ok" && ACKS.has(type)) return isTight && picture.nodes.length > 1;
   const isHeartbeat = !operation && !verdict && (type === "append_reply" || (type === "append" && !count));
   return isHeartbeat && picture.clients.some((client) => client.operation?.outcome === "pending");
 }
