@@ -14,14 +14,15 @@ from webapp.course.question_kinds import KINDS
 pytestmark = pytest.mark.browser
 
 
-# Opens the first question again, with another kind and seed. Returns how many pixels of its story are out of sight.
-HIDDEN_HEIGHT = """async query => {
+# Opens the first question again, with another kind and seed. Returns how many pixels of it are out of sight.
+HIDDEN_PIXELS = """async query => {
   window.realFetch ??= window.fetch;
   window.fetch = (url, options) => realFetch(String(url).replace(/kind=.*/, query), options);
   document.querySelector(".frame-steps button").click();
   do await new Promise(requestAnimationFrame); while (!document.querySelector("#choices"));
   const story = document.querySelector(".frame-story");
-  return story.scrollHeight - story.clientHeight;
+  const choices = document.querySelector("#choices");
+  return Math.max(story.scrollHeight - story.clientHeight, choices.scrollWidth - choices.clientWidth);
 }"""
 
 
@@ -66,4 +67,4 @@ def test_a_small_phone_shows_every_fact_that_the_answer_needs(
     address = f"{server.address}{language}course/replication/questions"
     page = open_page(address, {"width": 360, "height": 640}, ready=expect_question)
     queries = [f"kind={kind}&seed={seed}" for kind in KINDS for seed in seeds]
-    assert [query for query in queries if page.evaluate(HIDDEN_HEIGHT, query) > 1] == []
+    assert [query for query in queries if page.evaluate(HIDDEN_PIXELS, query) > 1] == []
