@@ -235,7 +235,7 @@ function drawLines({ title, phases, slots, summary }, box) {
   const hasPhases = phases.length > 0 && box.height >= HEIGHT_MIN.threeLines;
   const lineHeight = (row.y - box.y) / (hasPhases ? 2 : 1);
   const titleAt = { x: center(box).x, y: box.y + lineHeight / 2 + 0.5 };
-  // Without a line of their own, the phases matter more than the value.
+  // If they have to share a line, the phases matter more than the value.
   const wordings = phases.length && !hasPhases ? title.slice(-2) : title;
   return [
     label("role", [...wordings, ""], titleAt, {

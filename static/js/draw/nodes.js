@@ -98,7 +98,7 @@ function drawNode(node, drawing) {
   const coordinator = coordinatorOf(node.id, picture);
   const columns = coordinator && columnsOf(coordinator, picture);
   const isSelected = selection.is("node", node.id);
-  // A node that's too narrow for a finger is no button. A page that inspects nodes has a list of them instead, and
+  // A node that's too narrow for a finger isn't a button. A page that inspects nodes has a list of them instead, and
   // there, a click that hits the node is a shortcut.
   const isButton = !isPicture && layout.nodes[0].width >= TARGET_MIN;
   const isInert = !isButton && !inspectsNodes;

@@ -138,16 +138,16 @@ function spansOf({ operation: { counted } }, { picture: { clients, coordinators,
 /**
  * Return the part of a span that's left if it shares what it overlaps with another area's.
  * @param {Span} span @param {Span[]} others @param {boolean} winsTies whether it gets the left half of an equal span
- * @param {number} enough a span that has this much of its own leaves the overlap free
+ * @param {number} widthNeeded if the part outside the overlap is this wide, return only that
  */
-function withoutOverlap(span, others, winsTies, enough) {
+function withoutOverlap(span, others, winsTies, widthNeeded) {
   let { left, right } = span;
   for (const other of others.filter((candidate) => candidate.left < span.right && span.left < candidate.right)) {
     const middle = (Math.max(span.left, other.left) + Math.min(span.right, other.right)) / 2;
     const offset = span.left - other.left + (span.right - other.right);
     const isLeft = offset < 0 || (offset === 0 && winsTies);
-    if (isLeft) right = Math.min(right, other.left - left >= enough ? other.left - OUTLINE_CLEARANCE : middle);
-    else left = Math.max(left, right - other.right >= enough ? other.right + OUTLINE_CLEARANCE : middle);
+    if (isLeft) right = Math.min(right, other.left - left >= widthNeeded ? other.left - OUTLINE_CLEARANCE : middle);
+    else left = Math.max(left, right - other.right >= widthNeeded ? other.right + OUTLINE_CLEARANCE : middle);
   }
   return { left, right };
 }
@@ -170,8 +170,8 @@ function drawNames(area, drawing) {
 
   const others = picture.areas.flatMap((other) => (other === area ? [] : spansOf(other, drawing)));
   // In a tray, there's nothing but the names, and an outline through one would stand out.
-  const enough = picture.coordinators ? NAME_WIDTH_MIN : Infinity;
-  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, isWrite(area), enough));
+  const widthNeeded = picture.coordinators ? NAME_WIDTH_MIN : Infinity;
+  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, isWrite(area), widthNeeded));
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {

@@ -107,9 +107,8 @@ export class MessageMarks {
     const taken = [...obstacles, ...bands, ...lossMarks.map((at) => around(at, 2 * CROSS, 2 * CROSS))];
     // The line of a cut has its own words.
     const unexplained = lossMarks.filter(({ y }) => !viewport.cuts.some((cut) => cut.y === y));
-    /** @type {Set<string>} */
-    const counted = new Set();
-    return unexplained.flatMap((at) => {
+    const distinct = new Map(unexplained.map((at) => [xy(at), at]));
+    return [...distinct.values()].flatMap((at) => {
       const text = t("spacetime.lost_count", {}, lossMarks.filter((other) => xy(other) === xy(at)).length);
       const width = widthOf(text, 600) * LABEL.size;
       const distance = CROSS + 3 + width / 2;
@@ -118,8 +117,7 @@ export class MessageMarks {
         .map((dx) => around({ ...at, x: at.x + dx }, width, LABEL.size))
         .filter((candidate) => candidate.x > 0 && !taken.some((other) => overlaps(other, candidate)));
       const box = boxes.find((candidate) => !viewport.arrows.some((line) => crosses(line, candidate))) ?? boxes[0];
-      if (!box || counted.has(xy(at))) return [];
-      counted.add(xy(at));
+      if (!box) return [];
       taken.push(box);
       const lettering = /** @type {const} */ ({ size: LABEL.size, anchor: "start" });
       const draw = () => label("st-word cut", text, { x: box.x, y: at.y }, lettering);

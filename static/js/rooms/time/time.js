@@ -255,7 +255,7 @@ export class Travel {
     this.seekTo(this.app.range.from_us);
   }
 
-  /** Go to the present, or to the end of a finished run. */
+  /** Go live, or to the end of a finished run. */
   live() {
     this.app.playhead.goLive();
   }
