@@ -2150,6 +2150,7 @@ export interface PromoteCommand {
  *     past: The events before the pause.
  *     then: The events after it.
  *     choices: The label of each choice.
+ *     situation: What a question about a decision or a cause states, instead of quorums, rules, and events.
  */
 export interface QuestionCard {
   readonly from_us: number;
@@ -2161,6 +2162,7 @@ export interface QuestionCard {
   readonly then: readonly StoryEvent[];
   readonly asks: Sentence;
   readonly choices: (readonly [string, Sentence])[];
+  readonly situation: Sentence | null;
 }
 
 /**
@@ -2512,6 +2514,7 @@ export interface RewindRequest {
  * The `right` choice, why it is, and the run, which shows that at `until_us`.
  *
  * If the answer is that it depends, `possible` has the labels of results that can happen. The run shows one of them.
+ * If each choice has its own run, `wrong` has the others.
  */
 export interface RightAnswer {
   readonly right: string;
@@ -2519,6 +2522,7 @@ export interface RightAnswer {
   readonly changes: Change[];
   readonly until_us: number;
   readonly possible: readonly Sentence[];
+  readonly wrong: Record<string, WrongChoice>;
 }
 
 /**
@@ -2978,7 +2982,7 @@ export interface StepCommand {
 }
 
 /**
- * Something that happens in a question's story. `at_us` is None if it describes a longer period.
+ * Something that happens in a question's story. `at_us` is None if only its order matters.
  */
 export interface StoryEvent {
   readonly at_us: number | null;
@@ -3256,6 +3260,18 @@ export interface WriteCommand {
   readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
   readonly timestamp_us?: number | null;
   readonly ttl_us?: number | null;
+}
+
+/**
+ * Why a decision or a cause is wrong, and its own run, which shows that at `until_us`.
+ *
+ * `lesson` is the slug of the lesson that explains it, unless that's the usual one for its kind of question.
+ */
+export interface WrongChoice {
+  readonly why: Sentence;
+  readonly changes: Change[];
+  readonly until_us: number;
+  readonly lesson: string | null;
 }
 
 /** The state of each kind of entity. */

@@ -112,7 +112,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     own_link = page.input_value("#own-link")
 
     page.goto(f"{server.address}course")
-    expect(page.locator("#due")).to_contain_text("8 to do")
+    expect(page.locator("#due")).to_contain_text("9 to do")
     expect(page.locator("[data-lesson=sleeping-node]")).to_contain_text("Due Sep 7")
     check_pages(subtests, "course", page)
     page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
@@ -127,7 +127,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     laptop.goto(server.address)
     expect(laptop.get_by_role("link", name="Your assignments")).to_be_visible()
     laptop.goto(f"{server.address}course")
-    expect(laptop.locator("#due")).to_contain_text("6 to do")
+    expect(laptop.locator("#due")).to_contain_text("7 to do")
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
 
 

@@ -131,29 +131,99 @@ const QUESTIONS = "course/failures/questions";
 const known = (page) =>
   JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-failures"];
 
-test("three questions finish a chapter, and a reload continues with the next", async () => {
-  const page = await openPage(QUESTIONS, { isReady: isAsked });
-  const { seed } = known(page).answers;
-  let right = 0;
-  for (const number of [1, 2, 3]) {
-    await until(() => isAsked(page));
-    await page.reads(".frame-count", `${number} of 3`);
-    assert(page.one("#go").disabled && !known(page).finished);
-    page.all("#choices input")[0].click();
-    page.one("#go").click();
-    await page.shows("#verdict", /right\.|Not quite\./);
-    right += Number(page.text("#verdict").includes("That’s right."));
-    assert.equal(page.all("#choices [data-judged=right]").length, 1);
-    if (number === 1) await page.goto(QUESTIONS, isAsked);
+/** Answer the current question. @param {Page} page @param {string} kind @param {number} seed @param {boolean} isRight */
+async function answer(page, kind, seed, isRight) {
+  await until(() => page.all("#choices input:not([disabled])").length);
+  const url = new URL(`../../question/answer?kind=${kind}&seed=${seed}`, page.window.location.href);
+  const { right } = await (await page.window.fetch(url.href)).json();
+  page
+    .all("#choices input")
+    .find(({ value }) => (value === right) === isRight)
+    .click();
+  page.one("#go").click();
+  await page.shows("#verdict", isRight ? "That’s right." : "Not quite.");
+}
+
+const KINDS = ["newest_reply", "after_restart", "after_ok", "replication_cause"];
+const FIRST_QUESTIONS = "course/replication/questions";
+const MARK = "#ending [data-questions]";
+
+/** @param {object} answers @param {object} [more] */
+const withAnswers = (answers, more) => ({
+  "quorumscope.progress": file({ "questions-replication": { ...FIVE, step: "questions", answers, ...more } }),
+});
+
+test("the check mark takes a right answer of each kind, and then the course goes on with the next chapter", async () => {
+  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0" }), isReady: isAsked });
+  for (const [place, kind] of KINDS.entries()) {
+    await page.reads(".frame-count", `${place + 1} of 4`);
+    await answer(page, kind, 0, place === 0);
+    assert.equal(page.all("#review").length, place === 0 ? 0 : 1);
+    // A reload continues with the next question.
+    if (place === 0) await page.goto(FIRST_QUESTIONS, isAsked);
     else page.one("#go").click();
   }
-  await page.shows("#score", ["None", "You got one of 3"][right] ?? `You got ${right} of 3`);
-  assert.deepEqual([known(page).finished, known(page).answers.seed], [true, seed]);
+  await page.reads("#score", "You got 1 of 4 right.");
+  assert.deepEqual(page.texts("#missed a").slice(0, 2), ["Review 1.4", "Review 1.5"]);
+  assert.ok(!page.all("#passed, .solved-note").length);
+  assert.notEqual(page.one(MARK).dataset.state, "done");
 
-  // New questions have other numbers, and the chapter stays done.
+  for (const kind of KINDS.slice(1)) {
+    await until(() => page.all("#missed button").length);
+    page.all("#missed button")[0].click();
+    await answer(page, kind, 1, true);
+    page.one("#go").click();
+  }
+  await page.shows("#score.solved-note", "This chapter is done.");
+  assert.equal(page.one(MARK).dataset.state, "done");
+
+  // New questions don't take the check mark away.
   page.one("#again").click();
-  await page.reads(".frame-count", "1 of 3");
-  assert.deepEqual([known(page).finished, known(page).answers.seed === seed], [true, false]);
+  await page.reads(".frame-count", "1 of 4");
+  await page.goto("course", (page) => page.all("[data-state=next]").length);
+  await page.shows("#go-title", "2.1");
+  await page.goto("course/replication", (page) => page.all("[data-state=done]").length);
+  assert.equal(page.all("[data-state=next]").length, 0);
+});
+
+test("a wrong cause plays its own run, and leads to its lesson, which leads back to a new question", async () => {
+  const saved = withAnswers({ seed: "0", 1: "right", 2: "right", 3: "right" });
+  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
+  await page.shows("#asks", "Why did Ben read");
+  page.one("#choices [value=outvoted]").click();
+  page.one("#go").click();
+  await page.shows("#verdict", "A read doesn’t count votes");
+  const runEnd = () => JSON.stringify(page.one(".frame").quorumscope.timeline.versions("operation", "op3").at(-1));
+  const ownRunEnd = runEnd();
+  await page.press("#other-run");
+  await page.shows("#verdict", "Any third reply");
+  assert.notEqual(runEnd(), ownRunEnd);
+
+  const review = page.one("#review");
+  assert.match(review.href, /lessons\/version-numbers\?review#/);
+  review.addEventListener("click", (/** @type {Event} */ event) => event.preventDefault());
+  review.click();
+  await page.goto("lessons/version-numbers?review");
+  assert.equal(page.text("#to-questions"), "Questions");
+  for (const exit of ["#to-questions", "#lesson-on", ".next-step"])
+    assert.ok(page.document.querySelector(exit).href.endsWith(FIRST_QUESTIONS));
+  assert.match(page.document.querySelector(".next-step").textContent, /Back to the questions/);
+
+  await page.goto(FIRST_QUESTIONS, isAsked);
+  await page.reads(".frame-count", "4 of 4");
+  await page.shows("#asks", "catch up?");
+});
+
+test("a check mark of version 2.0 stays, although it took only one right answer", async () => {
+  const saved = withAnswers({ seed: "5", 1: "right", 2: "wrong", 3: "wrong" }, { reached: 3, finished: true });
+  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
+  await page.press("#back");
+  await page.shows("#verdict", "Not quite.");
+  page.one("#go").click();
+  await answer(page, "replication_cause", 5, false);
+  page.one("#go").click();
+  await page.reads("#score", "You got 1 of 4 right.");
+  assert.equal(page.one(MARK).dataset.state, "done");
 });
 
 test("the slider has the whole run until the question, and only gets the rest with the answer", async () => {
@@ -192,7 +262,7 @@ test("Back shows an earlier question with its answer, which can't be changed", a
   await page.reads("#verdict", verdict);
   assert.ok(!isAsked(page));
   page.one("#go").click();
-  await page.reads(".frame-count", "2 of 3");
+  await page.reads(".frame-count", "2 of 5");
 });
 
 test("without an answer from the server, you can try again", async () => {

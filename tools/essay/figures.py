@@ -149,7 +149,7 @@ def versions() -> Figure:
         clip = start.branch().say("versions.asks").read()
         assert clip.result == ("ok", "mango")
         start.next[guess] = [clip.say(f"versions.{guess}", value=clip.shown).settle()]
-    start.offer(*(Button(guess, "bake", {"value": guess}) for guess in start.next))
+    start.offer(*(Button(guess, "pack", {"value": guess}) for guess in start.next))
     return Figure(start, ("mango",), clients="B", hides_versions=True)
 
 

@@ -13,6 +13,7 @@ from webapp.assignments.results import DecimalMark
 from webapp.classroom.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
+from webapp.course.views import reviews
 from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import Cost, costs
@@ -59,7 +60,7 @@ def student_page(class_id: str) -> str:
 
 @feature.get("/class/<class_id>/questions/<chapter>")
 def questions_page(class_id: str, chapter: str) -> str:
-    return class_page("assignments/questions", class_id, {"chapter": chapter})
+    return class_page("assignments/questions", class_id, {"chapter": chapter, "reviews": reviews()})
 
 
 @feature.get("/classes/<class_id>/assignments")

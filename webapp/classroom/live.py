@@ -267,7 +267,7 @@ class Teaching:
             case QuestionItem(operation=None, name=name):
                 # The seed must be secret, because the course tells anyone the answer for a seed.
                 drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)
-                start = structs.replace(drawn.question.run.start, is_paused=True)
+                start = structs.replace(drawn.start, is_paused=True)
                 room = self._open_sped_up(access, start, drawn.answer.until_us)
                 return [StageChanged(room), _question_event(drawn.card, drawn.answer)]
             case QuestionItem():

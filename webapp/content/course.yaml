@@ -1,7 +1,8 @@
 # The course. Every list reads this file. The chapters' texts are `chapter.<name>.*` in words/en/course.json.
 #
-# A lesson's challenges, incidents, and lab exercises are optional. `questions` names three functions in
-# webapp/course/question_kinds.py. Only a live class has the `sandbox` and `be_the_node`.
+# A lesson's challenges, incidents, and lab exercises are optional. `questions` has kinds from
+# webapp/course/question_kinds.py, each with the lesson that a wrong answer leads to, unless the choice names another.
+# Only a live class has the `sandbox` and `be_the_node`.
 chapters:
   - name: replication
     sandbox: five-nodes
@@ -12,7 +13,11 @@ chapters:
       - {slug: version-numbers}
       - {slug: sleeping-node, challenges: [beyond_repair], incidents: [missed-write]}
       - {slug: read-by-majority, challenges: [slow_mail]}
-    questions: [newest_reply, after_restart, after_ok]
+    questions:
+      newest_reply: version-numbers
+      after_restart: sleeping-node
+      after_ok: read-by-majority
+      replication_cause: read-by-majority
     reading:
       "Dynamo: Amazon’s Highly Available Key-value Store": DeCandia et al., 2007
 
@@ -23,7 +28,11 @@ chapters:
       - {slug: tune-w-r-n, challenges: [front_page], exercises: [majorities, versions]}
       - {slug: how-stale, incidents: [hanging-replica]}
       - {slug: how-many-may-fail, challenges: [amnesia], incidents: [two-copies]}
-    questions: [slow_nodes, stale_reads, crashes]
+    questions:
+      slow_nodes: tune-w-r-n
+      stale_reads: how-stale
+      crashes: how-many-may-fail
+      choose_quorums: tune-w-r-n
     reading:
       "Weighted Voting for Replicated Data": Gifford, 1979
       "Probabilistically Bounded Staleness for Practical Partial Quorums": Bailis et al., 2012
@@ -34,7 +43,12 @@ chapters:
       - {slug: fail-is-not-undone, incidents: [failed-write]}
       - {slug: who-fans-out, incidents: [counted-twice]}
       - {slug: who-is-down, challenges: [coup, succession]}
-    questions: [after_fail, copies, coordinator_crashes]
+    questions:
+      after_fail: fail-is-not-undone
+      copies: fail-is-not-undone
+      coordinator_crashes: who-fans-out
+      frozen_leader: who-is-down
+      after_error: fail-is-not-undone
     reading:
       "Unreliable Failure Detectors for Reliable Distributed Systems": Chandra and Toueg, 1996
 
@@ -44,7 +58,11 @@ chapters:
       - {slug: two-writers, challenges: [double_vision], incidents: [lost-items], exercises: [two-writers]}
       - {slug: deletes, challenges: [undead], incidents: [deleted-row-returns]}
       - {slug: values-that-merge}
-    questions: [two_clocks, after_delete, shared_cart]
+    questions:
+      two_clocks: two-writers
+      after_delete: deletes
+      shared_cart: values-that-merge
+      conflict_cause: two-writers
     reading:
       "Time, Clocks, and the Ordering of Events in a Distributed System": Lamport, 1978
       "A Comprehensive Study of Convergent and Commutative Replicated Data Types": Shapiro et al., 2011
@@ -58,7 +76,11 @@ chapters:
         exercises: [writing-back, duplicates, restarts]
       - {slug: sessions, challenges: [last_ticket]}
       - {slug: compare-and-set, challenges: [unfinished_business], incidents: [unsettled-transaction], exercises: [paxos]}
-    questions: [second_read, with_session, last_seat]
+    questions:
+      second_read: new-old-inversion
+      with_session: sessions
+      last_seat: compare-and-set
+      choose_guarantee: compare-and-set
     reading:
       "Linearizability: A Correctness Condition for Concurrent Objects": Herlihy and Wing, 1990
       "Session Guarantees for Weakly Consistent Replicated Data": Terry et al., 1994
@@ -72,7 +94,11 @@ chapters:
       - {slug: gossip-at-scale, challenges: [night_shift], exercises: [gossip]}
       - {slug: data-centers, challenges: [two_shores], incidents: [each-quorum]}
       - {slug: leader-or-leaderless}
-    questions: [across_partition, gossip_rounds, across_datacenters]
+    questions:
+      across_partition: sloppy-quorums
+      gossip_rounds: gossip-at-scale
+      across_datacenters: data-centers
+      choose_levels: data-centers
     reading:
       "Consistent Hashing and Random Trees": Karger et al., 1997
       "Epidemic Algorithms for Replicated Database Maintenance": Demers et al., 1987

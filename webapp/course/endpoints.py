@@ -5,7 +5,9 @@ from typing import Annotated
 from msgspec import Meta
 
 from engine.model.outcomes import Refused
-from webapp.course.question_kinds import KINDS, ExplainedQuestion, draw
+from webapp.course.decisions import Decision
+from webapp.course.predictions import Prediction
+from webapp.course.question_kinds import KINDS, draw
 from webapp.lessons.question import QuestionCard, RightAnswer
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
@@ -20,7 +22,7 @@ class QuestionArguments(Arguments, frozen=True):
     seed: Annotated[int, Meta(ge=0, lt=2**32)]
 
 
-def _requested_question(call: ApiCall, query: QuestionArguments) -> ExplainedQuestion:
+def _requested_question(call: ApiCall, query: QuestionArguments) -> Prediction | Decision:
     if query.kind not in KINDS:
         raise Refused("invalid", "kind", reason=f"one of {', '.join(KINDS)} is expected")
     return draw(query.kind, query.seed, call.parts[Rooms].yield_control)

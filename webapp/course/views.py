@@ -52,9 +52,25 @@ def chapter_summary(chapter: CourseChapter) -> dict[str, Any]:
         "url": url_for("course.chapter", name=name),
         "minutes": sum(lesson["minutes"] for lesson in lessons),
         "lessons": lessons,
-        "questions": {"id": f"questions-{name}", "url": url_for("course.questions", name=name)},
+        "questions": {
+            "id": f"questions-{name}",
+            "url": url_for("course.questions", name=name),
+            "count": len(chapter.questions),
+        },
         "reading": chapter.reading,
     }
+
+
+def reviews() -> dict[str, Any]:
+    """Return the ``lessons`` that wrong answers lead to, by slug, and the ``usual`` slug for each kind of question."""
+    lessons = {}
+    for slug, number in NUMBERS.items():
+        lesson = site()[Library].get(slug)
+        # A review starts at the first step, and offers the way back to the questions.
+        url = f"{url_for('lessons.lesson', slug=slug)}?review#{lesson.experiment.steps[0].id}"
+        lessons[slug] = {"number": number, "title": lesson_summary(lesson)["title"], "url": url}
+    usual = {kind: slug for chapter in OUTLINE.chapters for kind, slug in chapter.questions.items()}
+    return {"lessons": lessons, "usual": usual}
 
 
 def linked(lesson: Lesson) -> dict[str, Any]:
@@ -151,7 +167,7 @@ def chapter(name: str) -> str:
 def questions(name: str) -> str:
     chapter = _chapter_or_404(name)
     summary = chapter_summary(chapter)
-    boot = {"questions": {"id": summary["questions"]["id"], "kinds": chapter.questions}}
+    boot = {"questions": {"id": summary["questions"]["id"], "kinds": list(chapter.questions)}, "reviews": reviews()}
     return page("course/questions", boot, chapter=summary, following=_next_chapter(chapter))
 
 

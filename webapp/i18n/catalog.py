@@ -16,7 +16,7 @@ from msgspec import Struct
 
 from engine.cluster import PROTOCOLS
 from engine.model.outcomes import Refused
-from engine.model.units import HOUR
+from engine.model.units import HOUR, SECOND
 from webapp.paths import CONTENT
 
 Facts = Mapping[str, str | int]
@@ -191,12 +191,14 @@ def _choose_text(code: str, facts: Facts, count: str | int | None, language: Lan
 
 
 def _show(name: str, value: str | int, language: Language) -> str:
-    """Return a fact as text. A time, whose name ends in ``_us``, becomes milliseconds, hours, or days."""
+    """Return a fact as text. A time, whose name ends in ``_us``, becomes milliseconds, seconds, hours, or days."""
     if not name.endswith("_us") or not isinstance(value, int):
         return str(value)
     hours = float(rounded(value / HOUR))
-    if hours < 1:
+    if abs(value) < SECOND:
         return f"{rounded(value / 1000)} ms"
+    if hours < 1:
+        return f"{rounded(value / SECOND)} s"
     code, amount = ("value.hours", rounded(hours)) if hours < 24 else ("value.days", rounded(hours / 24))
     return sentence(code, {"count": int(amount) if amount.isdecimal() else amount}, language)
 

@@ -20,14 +20,15 @@ class CourseLesson(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
-    """A chapter. ``name`` is in its address, ``questions`` has their kinds, and ``reading`` has authors by title.
+    """A chapter. ``name`` is in its address, and ``reading`` has authors by title.
 
+    ``questions`` has the slug of the lesson that explains each kind.
     Taught live, it also has the starting point ``sandbox``, and maybe the activity Be the node.
     """
 
     name: str
     lessons: tuple[CourseLesson, ...]
-    questions: tuple[str, ...]
+    questions: dict[str, str]
     reading: dict[str, str]
     sandbox: str
     be_the_node: bool = False

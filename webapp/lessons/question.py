@@ -54,7 +54,7 @@ RERUNS_WORK_MAX = 200_000
 DEPENDS = "depends"
 
 # The replay ends this long after the answer is clear.
-_MARGIN_US = MS // 5
+MARGIN_US = MS // 5
 
 _State = TypeVar("_State")
 
@@ -96,7 +96,7 @@ def _values_of(record: RecordState) -> tuple[str, ...]:
     return (record.value,)
 
 
-def _read_result(read: OperationState) -> str:
+def read_result(read: OperationState) -> str:
     """Return a read's result as a choice: its values, "nothing", or "fail"."""
     if read.outcome != "ok":
         return "fail"
@@ -129,7 +129,7 @@ def _last_duration_ms(run: FinishedRun) -> str:
 
 
 RESULTS: dict[Asks, Callable[[FinishedRun, str], str | int]] = {
-    "read": lambda run, _: _read_result(run.last),
+    "read": lambda run, _: read_result(run.last),
     "outcome": lambda run, _: run.last.outcome,
     "took": lambda run, _: _last_duration_ms(run),
     "stored": lambda run, node: _as_result(run.stored().get(node, ())),
@@ -168,7 +168,7 @@ def ask(run: FinishedRun, asks: Asks, subject: str = "", choices: Iterable[str |
 
 
 class StoryEvent(Struct, frozen=True):
-    """Something that happens in a question's story. ``at_us`` is None if it describes a longer period."""
+    """Something that happens in a question's story. ``at_us`` is None if only its order matters."""
 
     at_us: Us | None
     sentence: Sentence
@@ -184,6 +184,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
         past: The events before the pause.
         then: The events after it.
         choices: The label of each choice.
+        situation: What a question about a decision or a cause states, instead of quorums, rules, and events.
     """
 
     from_us: Us = 0
@@ -195,12 +196,26 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     then: tuple[StoryEvent, ...]
     asks: Sentence
     choices: list[tuple[str, Sentence]]
+    situation: Sentence | None = None
+
+
+class WrongChoice(Struct, frozen=True):
+    """Why a decision or a cause is wrong, and its own run, which shows that at ``until_us``.
+
+    ``lesson`` is the slug of the lesson that explains it, unless that's the usual one for its kind of question.
+    """
+
+    why: Sentence
+    changes: list[Change]
+    until_us: Us
+    lesson: str | None
 
 
 class RightAnswer(Struct, frozen=True):
     """The ``right`` choice, why it is, and the run, which shows that at ``until_us``.
 
     If the answer is that it depends, ``possible`` has the labels of results that can happen. The run shows one of them.
+    If each choice has its own run, ``wrong`` has the others.
     """
 
     right: str
@@ -208,6 +223,7 @@ class RightAnswer(Struct, frozen=True):
     changes: list[Change]
     until_us: Us
     possible: tuple[Sentence, ...] = ()
+    wrong: dict[str, WrongChoice] = {}
 
 
 def card_of(question: Question) -> QuestionCard:
@@ -226,16 +242,21 @@ def card_of(question: Question) -> QuestionCard:
     rules = tuple(
         Sentence(f"question.rule.{name}", {name: str(value).lower() if isinstance(value, bool) else value})
         for name, value in named(settings).items()
-        # The stage shows the data centers.
-        if name not in ("n", "w", "r", "datacenters")
+        # The stage shows the data centers, and how far away they are.
+        if name not in ("n", "w", "r", "datacenters", "far_us")
     )
+    past = _events(step for step in scenario.script if step.at_us <= start.clock_us)
+    then = _events(step for step in scenario.script if step.at_us > start.clock_us)
+    if any(isinstance(step.command, commands.SkipTime) for step in scenario.script):
+        # Next to days, milliseconds would only confuse.
+        past, then = (tuple(replace(event, at_us=None) for event in events) for events in (past, then))
     return QuestionCard(
         at_us=start.clock_us,
         changes=[change for change in question.run.changes if change.at_us <= start.clock_us],
         quorums=quorums,
         rules=rules,
-        past=_events(step for step in scenario.script if step.at_us <= start.clock_us),
-        then=_events(step for step in scenario.script if step.at_us > start.clock_us),
+        past=past,
+        then=then,
         asks=Sentence(
             f"question.asks.{question.asks}", {"client": last.client, "at_us": last.invoked_us, "subject": subject}
         ),
@@ -245,7 +266,7 @@ def card_of(question: Question) -> QuestionCard:
 
 def answer_of(question: Question, why: Sentence) -> RightAnswer:
     """Return the right choice, with a replay that ends soon after it has become clear."""
-    return RightAnswer(question.right, why, question.run.changes, _decided_us(question) + _MARGIN_US)
+    return RightAnswer(question.right, why, question.run.changes, _decided_us(question) + MARGIN_US)
 
 
 def _decided_us(question: Question) -> Us:
@@ -306,7 +327,7 @@ def ask_next(
         choices=[(choice, _label(asks, choice)) for choice in (*choices, DEPENDS)],
     )
     replay = sorted([*snapshot, *changes], key=lambda change: change.at_us)
-    until_us = cluster.simulation.now_us + _MARGIN_US
+    until_us = cluster.simulation.now_us + MARGIN_US
 
     runs_by_result = Counter([result])
     try:
@@ -360,7 +381,7 @@ def _label_with_holders(asks: Asks, choice: str, nodes: list[str]) -> Sentence:
 
 def _result(operation: OperationState) -> str:
     """Return how an operation has ended, as a choice."""
-    return _read_result(operation) if reads(operation.type) else operation.outcome
+    return read_result(operation) if reads(operation.type) else operation.outcome
 
 
 def _run_to_outcome(
@@ -471,7 +492,7 @@ def _sentence(group: list[Command]) -> Sentence:
             facts = {"one": ", ".join(first_side), "other": ", ".join(second_side)}
         case commands.Skew(actor=actor, skew_us=skew_us):
             event = "ahead" if skew_us > 0 else "behind"
-            facts = {"actor": actor, "ms": rounded(abs(skew_us) / MS)}
+            facts = {"actor": actor, "by_us": abs(skew_us)}
         case commands.Crash(disk="lost"):
             event = "disk_lost"
         case _ if isinstance(first, commands.OperationCommand) and first.via:

@@ -59,7 +59,11 @@ function markDue(classes) {
     const upcoming = unfinished.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));
     const next = upcoming ?? unfinished.at(-1);
     milestone.querySelector(".due-date")?.remove();
-    if (assigned.length) handedIn.set(id, !next);
+    // After a wrong answer, the course has new questions, and its own progress decides. An assignment of version 2.0
+    // has fewer questions, and keeps the check mark that it had for any answers.
+    const hasAllQuestions = assigned.length >= Number(milestone.dataset.questions);
+    const needsRetry = !next && hasAllQuestions && assigned.some(({ result }) => result?.word === "wrong");
+    if (assigned.length && !needsRetry) handedIn.set(id, !next);
     if (!next) continue;
     const code = upcoming ? "assignment.due" : "assignment.was_due";
     milestone

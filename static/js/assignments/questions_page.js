@@ -4,14 +4,14 @@
  * @import { AssignedChapter } from "../wire.js"
  */
 import { reasonOf } from "../classroom/requests.js";
-import { startQuestions } from "../course/questions.js";
+import { lessonOfChoice, startQuestions } from "../course/questions.js";
 import { toast } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { handIn, studentRequests } from "./hand_in.js";
 
-const { class_id: id, chapter } = startReadingPage();
+const { class_id: id, chapter, reviews } = startReadingPage();
 const requests = studentRequests(id);
 /** @type {{ assignments?: AssignedChapter[] }} */
 const { assignments } = await requests.ask("assignments");
@@ -43,6 +43,10 @@ startQuestions({
     );
     if (error) toast(error.sentence);
     return load(place);
+  },
+  lessonFor(place, question) {
+    const kind = keys[place]?.replace("question-", "") ?? "";
+    return reviews.lessons[lessonOfChoice(question) ?? reviews.usual[kind]];
   },
   onDraw: (isOver) => isOver && location.replace(urlOf(`class/${id}`)),
 });

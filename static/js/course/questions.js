@@ -4,15 +4,21 @@
  * @import { AssignedQuestion, QuestionCard } from "../wire.js"
  * @typedef {Pick<AssignedQuestion, "card"> & Partial<AssignedQuestion>} Question one of the course starts with its card
  *
+ * @typedef {{ number: string, title: string, url: string }} ReviewLesson
+ * @typedef {{ lessons: Record<string, ReviewLesson>, usual: Record<string, string> }} Reviews see `reviews` in
+ *   webapp/course/views.py
+ *
  * @typedef {object} QuestionSource where questions come from. A request that fails returns a sentence
  * @property {number} count
  * @property {() => number} upcoming returns the place of the next question; -1: there's none
  * @property {(place: number) => Promise<Question | string>} load
  * @property {(place: number, question: Question, choice: string) => Promise<Question | string>} check
+ * @property {(place: number, question: Question) => ReviewLesson | undefined} lessonFor explains a wrong answer
+ * @property {(place: number) => void} [onReview] the learner is leaving for that lesson
  * @property {(isOver: boolean) => void} onDraw
  */
 import { html, keyed, nothing } from "lit";
-import { byId, onClick, oneAtATime, onSubmit, setLabel } from "../lib/dom.js";
+import { byId, onClick, oneAtATime, onSubmit, setLabel, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
@@ -27,8 +33,12 @@ export function startQuestions(source) {
   const root = byId("main");
   const form = byId("question");
   const forward = byId("go", HTMLButtonElement);
+  const review = byId("review", HTMLAnchorElement);
   const playback = new FramedPlayback(root);
-  /** @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean }} */
+  /**
+   * @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean,
+   *   showsRight?: boolean }}
+   */
   let current = { place: -1 };
 
   const open = oneAtATime(async (/** @type {number} */ place) => {
@@ -54,7 +64,7 @@ export function startQuestions(source) {
     // The learner may have gone back.
     if (current.place !== place) return;
     receive(response);
-    forward.focus();
+    (review.hidden ? forward : review).focus();
   }
 
   /** @param {Question | string} response */
@@ -66,10 +76,21 @@ export function startQuestions(source) {
     playback.frame.part("story").scrollTop = 0;
   }
 
+  /** Return the run to watch, and its explanation. A wrong decision has its own. @param {Question} question */
+  const shownAnswer = ({ answer, choice }) => (!current.showsRight && answer?.wrong[choice ?? ""]) || answer;
+
+  /** Return the lesson that explains the current question, if its answer was wrong. */
+  function lessonToReview() {
+    const { place, question } = current;
+    const isWrong = question?.answer && question.choice !== question.answer.right;
+    return isWrong ? source.lessonFor(place, question) : undefined;
+  }
+
   /** Show the run until the question. If the answer is known, play on from there. */
   function watch() {
     if (!current.question) return;
-    const { card, answer } = current.question;
+    const { card } = current.question;
+    const answer = shownAnswer(current.question);
     const timeline = new Timeline();
     timeline.begin(answer?.changes ?? card.changes, card.from_us);
     playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, card.at_us);
@@ -90,7 +111,14 @@ export function startQuestions(source) {
     playback.frame.showSteps({ place, count: source.count, reached, go: open });
     show(keyed(place, text()), form);
     byId("back").setAttribute("aria-disabled", String(place === 0));
-    byId("fine-print").hidden = !question || !hasStory(question.card);
+    const lesson = lessonToReview();
+    review.hidden = !lesson;
+    if (lesson) {
+      review.href = lesson.url;
+      setText(review, t("question.review", lesson));
+    }
+    forward.classList.toggle("primary", !lesson);
+    byId("fine-print").hidden = !question || !hasStory(question.card) || Boolean(lesson);
     byId("fine-print").setAttribute("aria-pressed", String(Boolean(current.showsFinePrint)));
     forward.disabled = !question?.choice && !chosen;
     const onward = upcoming < 0 ? "question.finish" : "lesson.next";
@@ -112,10 +140,37 @@ export function startQuestions(source) {
       ${question ? choices(question) : nothing}`;
   }
 
+  /** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
+  function feedback(question) {
+    const { card, choice, answer } = question;
+    const [, rightLabel] = card.choices.find(([value]) => value === answer?.right) ?? [];
+    const shown = shownAnswer(question);
+    // The right choice doesn't belong above the explanation of a wrong one.
+    const wrong = shown === answer ? "question.wrong" : "question.not_quite";
+    const code = choice === answer?.right ? "question.right" : wrong;
+    const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
+    const lesson = lessonToReview();
+    return html`<div class="feedback">
+      <p><b>${verdict}</b></p>${shown ? reason(shown) : nothing}
+      ${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}
+      ${answer?.wrong[choice ?? ""] ? otherRunButton() : nothing}
+    </div>`;
+  }
+
+  function otherRunButton() {
+    const toggle = () => {
+      current.showsRight = !current.showsRight;
+      watch();
+      draw();
+    };
+    return html`<button class="button link-button" id="other-run" type="button"
+      @click=${toggle}>${t(current.showsRight ? "question.watch_own" : "question.watch_right")}</button>`;
+  }
+
   /** @param {Question} question */
   function situation({ card, choice, text, picture }) {
     const { note } = form.dataset;
-    return html`${note && !choice ? html`<p class="soft">${note}</p>` : nothing}
+    return html`${note && !choice ? html`<p class="soft question-note">${note}</p>` : nothing}
       ${text ? html`<p>${text}</p>` : nothing}
       ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}${story(card)}`;
   }
@@ -138,6 +193,7 @@ export function startQuestions(source) {
   onSubmit(form, advance);
   // Ignore the second click of a double click, or it would skip the explanation.
   onClick("go", (event) => event.detail > 1 && event.preventDefault());
+  onClick("review", (event) => (event.detail > 1 ? event.preventDefault() : source.onReview?.(current.place)));
   onClick("back", () => current.place > 0 && open(current.place - 1));
   onClick("fine-print", () => {
     current.showsFinePrint = !current.showsFinePrint;
@@ -149,10 +205,5 @@ export function startQuestions(source) {
   return openUpcoming;
 }
 
-/** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
-function feedback({ card, choice, answer }) {
-  const [, rightLabel] = card.choices.find(([value]) => value === answer?.right) ?? [];
-  const code = choice === answer?.right ? "question.right" : "question.wrong";
-  const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
-  return html`<div class="feedback"><p><b>${verdict}</b></p>${answer ? reason(answer) : nothing}</div>`;
-}
+/** Return the slug of the lesson that a wrong choice names, if any. @param {Question} question */
+export const lessonOfChoice = ({ answer, choice }) => answer?.wrong[choice ?? ""]?.lesson;

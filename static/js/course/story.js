@@ -53,8 +53,9 @@ function eventList(events) {
   return html`<ol class="question-events">${items}</ol>`;
 }
 
-/** The quorums, the next events, and the unusual rules. @param {QuestionCard} card */
+/** The situation, or else the quorums, the next events, and the unusual rules. @param {QuestionCard} card */
 export function story(card) {
+  if (card.situation) return html`<p class="question-situation">${textOf(card.situation)}</p>`;
   const sizes = Object.entries(card.quorums).map(([name, value]) => `${name} = ${value}`);
   const settings = sizes.join(t("language.comma"));
   if (!hasStory(card)) return html`<p>${settings}</p>`;
@@ -71,7 +72,7 @@ export function finePrint(card) {
     ${card.past.length ? html`<p>${t("question.so_far")}</p>${eventList(card.past)}` : nothing}</div>`;
 }
 
-/** Return false for a teacher's own question, which has neither events nor rules. @param {QuestionCard} card */
+/** Return false for a decision or a teacher's own question, which have neither events nor rules. @param {QuestionCard} card */
 export const hasStory = (card) => card.then.length > 0;
 
 /**

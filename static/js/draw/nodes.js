@@ -12,7 +12,7 @@
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { highestName, leads } from "../lib/protocols.js";
-import { milliseconds, t } from "../lib/words.js";
+import { duration, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
@@ -337,7 +337,7 @@ function tagsOf({ timeLeft, state, isHome, otherKeys }, { key, hasKeys }, status
 
 /** Format a clock's skew with its sign. @param {number} skew_us */
 export function skewText(skew_us) {
-  return t("node.skew", { ms: `${skew_us > 0 ? "+" : "−"}${Number(milliseconds(Math.abs(skew_us)))}` });
+  return (skew_us > 0 ? "+" : "−") + duration(Math.abs(skew_us));
 }
 
 /** Explain a node's tags for screen readers. @param {NodeCard} node */

@@ -10,12 +10,14 @@ import { Card } from "./card.js";
 import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
+import { offerWayBack } from "./milestones.js";
 import { Progress } from "./progress.js";
 import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
 const boot = readBoot();
 await openAssignment();
+offerWayBack();
 
 const course = new Course(boot.lesson, Progress.load());
 const lastVisit = course.known;

@@ -7,6 +7,7 @@ import { t } from "../lib/words.js";
 /**
  * Mark each lesson and each chapter's questions on the page as done or not, and one of them as the next. That's the
  * unfinished one that the learner worked on last, or else the first unfinished one after their latest success.
+ * Lessons that they've skipped by passing the chapter's questions don't come up again.
  * Solved challenges get a check mark, too.
  * @param {Progress} progress
  * @param {Map<string, boolean>} handedIn for what's assigned, the class decides. It knows all of a student's devices
@@ -21,7 +22,12 @@ export function markMilestones(progress, handedIn = new Map()) {
   const visited = [...progress.lessons.keys()].flatMap((id) => course.filter(({ dataset }) => dataset.progress === id));
   const latest = visited.at(-1);
   const fromLatest = latest ? course.slice(course.indexOf(latest)) : [];
-  const next = [...fromLatest, ...course].find((milestone) => !isDone(milestone));
+  const isSkipped = (/** @type {HTMLElement} */ milestone) => {
+    const questions = course.slice(course.indexOf(milestone)).find(({ dataset }) => dataset.questions);
+    return questions && isDone(questions);
+  };
+  const candidates = [...fromLatest, ...course.filter((milestone) => !isSkipped(milestone))];
+  const next = candidates.find((milestone) => !isDone(milestone));
 
   for (const milestone of milestones) {
     let state = "";
@@ -34,6 +40,17 @@ export function markMilestones(progress, handedIn = new Map()) {
   for (const mark of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".extra-solved")))
     mark.hidden = !readStored(SCORE + mark.dataset.challenge);
   return next;
+}
+
+/** If a wrong answer has led to this lesson, let its title row and its ending lead back to the questions. */
+export function offerWayBack() {
+  const link = document.getElementById("to-questions");
+  if (!(link instanceof HTMLAnchorElement) || !new URLSearchParams(location.search).has("review")) return;
+  link.hidden = false;
+  for (const exit of document.querySelectorAll("#lesson-on, .next-step")) exit.setAttribute("href", link.href);
+  const texts = [t("course.review_done"), t("course.to_questions"), t("course.new_question_waits")];
+  for (const [i, line] of [...document.querySelectorAll(".next-step > span > *")].entries())
+    setText(line, texts[i] ?? "");
 }
 
 /**

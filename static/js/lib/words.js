@@ -187,10 +187,11 @@ function factText(name, value) {
 
 export const DAY_US = 86_400_000_000;
 
-/** Format a span of time: "2.5 ms", "3 hours", or "10 days". @param {number} us @returns {string} */
-function duration(us) {
+/** Format a span of time: "2.5 ms", "60 s", "3 hours", or "10 days". @param {number} us @returns {string} */
+export function duration(us) {
   const hours = Number(((24 * us) / DAY_US).toPrecision(3));
-  if (hours < 1) return `${Number((us / 1000).toPrecision(3))} ms`;
+  if (Math.abs(us) < 1_000_000) return `${Number((us / 1000).toPrecision(3))} ms`;
+  if (hours < 1) return `${Number((us / 1_000_000).toPrecision(3))} s`;
   return hours < 24 ? t("value.hours", {}, hours) : t("value.days", {}, Number((hours / 24).toPrecision(3)));
 }
 

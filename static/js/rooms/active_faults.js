@@ -15,7 +15,7 @@
 import { html, repeat } from "lit";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { clientName, milliseconds, t } from "../lib/words.js";
+import { clientName, duration, t } from "../lib/words.js";
 import { linkText } from "../model/descriptions.js";
 import { actorsOf, cutLinks, islands, isPartitioned } from "../model/scene.js";
 
@@ -107,7 +107,7 @@ function actorFaults({ scene: { nodes, clients } }) {
 /** @param {Thing} actor a node or client @param {number} skew_us @returns {ActiveFault} */
 function clockSkew(actor, skew_us) {
   const sign = skew_us > 0 ? "+" : "−";
-  const text = t("conditions.skew", { actor: clientName(actor.id), by: sign + milliseconds(Math.abs(skew_us)) });
+  const text = t("conditions.skew", { actor: clientName(actor.id), by: sign + duration(Math.abs(skew_us)) });
   return { name: `${actor.id} skew`, text, sort: "clock", things: [actor] };
 }
 

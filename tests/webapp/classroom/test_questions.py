@@ -21,6 +21,7 @@ from webapp.assignments.hand_ins import ChoiceProof
 from webapp.classroom import commands as c
 from webapp.classroom.events import Mode
 from webapp.classroom.permissions import TABLE
+from webapp.course.decisions import Decision
 from webapp.course.question_kinds import KINDS, draw
 from webapp.lessons.question import DEPENDS, RESULTS, FinishedRun, NextOperation
 from webapp.rooms.commands import SPEED_MAX, SPEED_MIN, Compare, Pause, RoomCommand, RunClock, SetSpeed, Step
@@ -145,8 +146,15 @@ def test_the_class_cluster_shows_the_answer_to_a_question_of_the_course(
     played.changes = [change for frame in hall.site.frames for change in frame.changes]
     played.operations = list(operations_in(played.changes).values())
     played.last, played.start = played.operations[-1], hall.run  # type: ignore[assignment]
-    asks = card.asks.code.rpartition(".")[2]
-    assert shown == str(RESULTS[asks](played, card.asks.facts["subject"]))
+    question = draw(kind, seed)
+    if isinstance(question, Decision):
+        right = question.right
+        assert (shown, played.stored()) == (right.name, right.run.stored())
+        assert [(one.outcome, one.value) for one in played.operations] == [
+            (one.outcome, one.value) for one in right.run.operations
+        ]
+    else:
+        assert shown == str(RESULTS[question.question.asks](played, card.asks.facts["subject"]))
 
 
 def test_students_cannot_look_up_a_question_by_a_number_that_they_know(hall: Hall) -> None:

@@ -8,6 +8,7 @@ from lxml import html
 from tests.support.http_client import fetch
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.course.decisions import DECISIONS
 from webapp.course.question_kinds import KINDS
 from webapp.incidents.catalog import INCIDENTS
 from webapp.lab.exercises import exercises
@@ -30,8 +31,10 @@ def test_everything_has_exactly_one_place() -> None:
     )
     assert sorted(name for entry in ENTRIES for name in entry.incidents) == sorted(INCIDENTS)
     assert sorted(name for entry in ENTRIES for name in entry.exercises) == sorted(exercises())
-    assert [kind for chapter in OUTLINE.chapters for kind in chapter.questions] == list(KINDS)
-    assert {len(chapter.questions) for chapter in OUTLINE.chapters} == {3}
+    assert sorted(kind for chapter in OUTLINE.chapters for kind in chapter.questions) == sorted(KINDS)
+    for chapter in OUTLINE.chapters:
+        assert len(chapter.questions.keys() & DECISIONS.keys()) == 1
+        assert {*chapter.questions.values()} <= {lesson.slug for lesson in chapter.lessons}
     assert max(len(entry.challenges + entry.incidents + entry.exercises[:1]) for entry in ENTRIES) == 3
 
 

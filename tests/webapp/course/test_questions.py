@@ -18,7 +18,8 @@ from engine.model.units import MS
 from engine.simulation import Simulation
 from tests.support.http_client import fetch
 from tests.support.server import Server
-from webapp.course.question_kinds import KINDS, ExplainedQuestion, draw
+from webapp.course import question_kinds
+from webapp.course.predictions import PREDICTIONS, Prediction
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.lesson import built_in
 from webapp.lessons.question import KEY, FinishedRun, Question, answer_of, ask, card_of
@@ -28,11 +29,17 @@ from webapp.rooms.scenarios import RoomStart
 SEEDS = 30
 CHANGES_MAX = 2000
 
-each_kind = pytest.mark.parametrize("kind", KINDS)
+each_kind = pytest.mark.parametrize("kind", PREDICTIONS)
+
+
+def draw(kind: str, seed: int) -> Prediction:
+    question = question_kinds.draw(kind, seed)
+    assert isinstance(question, Prediction)
+    return question
 
 
 @cache
-def drawn(kind: str) -> list[ExplainedQuestion]:
+def drawn(kind: str) -> list[Prediction]:
     return [draw(kind, seed) for seed in range(SEEDS)]
 
 
@@ -50,8 +57,8 @@ def observed(question: Question, changes: list[Change]) -> str:
     records = {change.id: change.fields for change in changes if change.kind == "record"}
     stored = {name: record.value for name, record in records.items() if isinstance(record, RecordState)}
 
-    def counted(number: int, noun: str, none: str) -> str:
-        return [none, f"One {noun}"][number] if number < 2 else f"{number} {noun}s"
+    def counted(number: int, noun: str) -> str:
+        return f"1 {noun}" if number == 1 else f"{number} {noun}s"
 
     match question.asks:
         case "read" if last.outcome != "ok":
@@ -67,10 +74,10 @@ def observed(question: Question, changes: list[Change]) -> str:
         case "took":
             return f"{round(((last.responded_us or 0) - last.invoked_us) / MS)} ms"
         case "copies":
-            return counted([*stored.values()].count(subject), "node", "No node")
+            return counted([*stored.values()].count(subject), "node")
         case "stale":
             return counted(
-                [operation.value for operation in operations if operation.type == "read"].count(subject), "read", "None"
+                [operation.value for operation in operations if operation.type == "read"].count(subject), "read"
             )
         case "applied":
             winners = {operation.client for operation in operations if operation.applied is True}
@@ -80,7 +87,7 @@ def observed(question: Question, changes: list[Change]) -> str:
             failed = [
                 place for place, operation in enumerate(operations[1:]) if operation.outcome in ("fail", "unknown")
             ]
-            return counted(min(failed, default=len(operations) - 1) // 2, "node", "None")
+            return counted(min(failed, default=len(operations) - 1) // 2, "node")
 
 
 def text_of(message: Sentence) -> str:
@@ -130,7 +137,7 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
 
 
 @pytest.mark.parametrize("seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(20, marks=pytest.mark.long)])
-@pytest.mark.parametrize("kind", sorted(KINDS.keys() - {"gossip_rounds"}))
+@pytest.mark.parametrize("kind", sorted(PREDICTIONS.keys() - {"gossip_rounds"}))
 def test_no_luck_changes_the_right_choice(kind: str, seeds: int) -> None:
     for seed in range(seeds):
         question = draw(kind, seed).question
@@ -144,7 +151,7 @@ def test_no_luck_changes_the_right_choice(kind: str, seeds: int) -> None:
             assert observed(question, past + copy.take_changes()) == right_label(question), seed
 
 
-def sentences_of(sample: ExplainedQuestion) -> Iterator[Sentence]:
+def sentences_of(sample: Prediction) -> Iterator[Sentence]:
     card = card_of(sample.question)
     yield from (card.asks, sample.why, *card.rules, *dict(card.choices).values())
     yield from (event.sentence for event in card.past)
@@ -163,9 +170,19 @@ def test_there_are_few_choices_and_none_is_nearly_always_right(kind: str) -> Non
     assert len({repr(sample.question.run.start.scenario) for sample in drawn(kind)}) > SEEDS / 2
 
 
+@pytest.mark.slow
+@each_kind
+def test_times_are_whole_milliseconds_and_never_next_to_days(kind: str) -> None:
+    for sample in drawn(kind):
+        events = (*sample.card.past, *sample.card.then)
+        times_us = [event.at_us for event in events if event.at_us is not None]
+        assert all(at_us % MS == 0 for at_us in (*times_us, sample.card.at_us))
+        assert not (times_us and any("days" in text_of(event.sentence) for event in events))
+
+
 @pytest.mark.long
 def test_every_explanation_and_event_is_used() -> None:
-    used = {said.code for kind in KINDS for seed in range(200) for said in sentences_of(draw(kind, seed))}
+    used = {said.code for kind in PREDICTIONS for seed in range(200) for said in sentences_of(draw(kind, seed))}
     # Only a live class asks about the next operation.
     codes = {code for code in ENGLISH.words if re.match(r"question\.(why|event|asks(?!\.next)|rule)\.", code)}
     assert {re.sub(r"\.(one|zero|\w+=\w+)$", "", code) for code in codes} <= used
@@ -181,7 +198,18 @@ def test_a_lessons_prediction_is_a_question_too() -> None:
 
 def test_a_question_comes_without_its_answer_or_the_future(server: Server) -> None:
     (card,) = fetch(server, "/question?kind=newest_reply&seed=5").lines
-    assert set(card) == {"from_us", "at_us", "changes", "quorums", "rules", "past", "then", "asks", "choices"}
+    assert set(card) == {
+        "from_us",
+        "at_us",
+        "changes",
+        "quorums",
+        "rules",
+        "past",
+        "then",
+        "asks",
+        "choices",
+        "situation",
+    }
     assert max(change["at_us"] for change in card["changes"]) <= card["at_us"]
     (answer,) = fetch(server, "/question/answer?kind=newest_reply&seed=5").lines
     assert card["changes"] == [change for change in answer["changes"] if change["at_us"] <= card["at_us"]]
