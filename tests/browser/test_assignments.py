@@ -63,7 +63,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(teacher.get_by_role("button", name="Due Mar 4")).to_be_visible()
 
     page = knock(open_page, known, "Ada")
-    expect(page.locator("[data-chapter]")).to_contain_text("Due Mar 4, 2099, 12:30 PM · 0 of 9 points")
+    expect(page.locator("[data-chapter]")).to_contain_text("Due Mar 4, 2099, 12:30 PM · 0 of 10 points")
     work_on(page, LESSON, "#!puzzle")
     expect(page.locator("[data-switch=n2]")).to_be_visible()
     expect(page.locator("#lesson-show")).to_be_hidden()
@@ -74,14 +74,14 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(page.get_by_role("button", name="Compare with the best")).to_have_count(0)
     come_back(page, ATTACK, "Solved")
     link_to(page, QUESTION).click()
-    for number in range(3):
+    for number in range(4):
         answer(page)
         expect(page.locator("#verdict b")).to_be_visible()
         if number == 0:
             check_pages(subtests, "question", page, scheme="dark")
         page.click("#go")
         expect(page.locator("#verdict b")).to_have_count(0)
-    expect(page.locator(".result")).to_have_count(5)
+    expect(page.locator(".result")).to_have_count(6)
     page.get_by_label("Student ID").press_sequentially("S-1815\n")
     expect(page.get_by_role("heading", name="Ada S-1815")).to_be_visible()
     expect(page.get_by_label("Student ID")).to_have_count(0)
@@ -90,7 +90,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     with page.expect_download() as saved:
         press(page, "Download receipts")
     results = known.ask("GET", "results")["students"][0]["results"]["replication"]
-    assert len(results) == 5
+    assert len(results) == 6
     for key, result in results.items():
         expect(item(page, key)).to_contain_text(result["receipt"])
         assert result["receipt"] in saved.value.path().read_text(encoding="utf-8")
@@ -129,6 +129,35 @@ def test_work_from_the_course_counts_even_from_before_joining(
     laptop.goto(f"{server.address}course")
     expect(laptop.locator("#due")).to_contain_text("7 to do")
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
+
+
+@pytest.mark.long
+def test_a_wrong_answer_in_an_assignment_leads_to_its_lesson_and_a_new_question(
+    server: Server, open_page: Open
+) -> None:
+    known = new_class(server)
+    known.do("assign", chapter="failures", due_ms=2**41, extras=[])
+    page = knock(open_page, known, "Ada")
+    link_to(page, "question-after_fail").click()
+    reviews = {}
+    for number in range(1, 6):
+        answer(page)
+        expect(page.locator("#verdict b")).to_be_visible()
+        if page.is_visible("#review"):
+            reviews[number] = page.evaluate("document.querySelector('#review').href")
+        page.click("#go")
+        expect(page.locator("#verdict b")).to_have_count(0)
+    expect(page.locator(".result")).to_have_count(5)
+    if not reviews:
+        pytest.skip("The first choice was right five times")
+
+    page.goto(f"{server.address}course/failures")
+    expect(page.locator("#due")).to_contain_text("to do")
+    expect(page.locator("[data-questions]")).not_to_have_attribute("data-state", "done")
+    page.goto(reviews[min(reviews)])
+    page.click("#to-questions")
+    expect(page.locator(".frame-count")).to_have_text(f"{min(reviews)} of 5")
+    expect(page.locator("#choices input").first).to_be_enabled()
 
 
 @pytest.mark.usefixtures("built_lab")

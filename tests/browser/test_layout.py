@@ -211,7 +211,8 @@ def test_questions(visitor: Visitor, name: str) -> None:
     # Each learner gets other numbers, but a test needs the same ones each time.
     visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
     page = visitor.open(f"course/{name}/questions")
-    for number in (1, 2, 3):
+    (chapter,) = (chapter for chapter in OUTLINE.chapters if chapter.name == name)
+    for number in range(1, len(chapter.questions) + 1):
         page.locator("#choices input:enabled").first.check()
         visitor.survey.measure(page, f"question {number}")
         page.click("#go")

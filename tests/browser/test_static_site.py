@@ -94,6 +94,27 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     return [json.loads(line) for line in text.splitlines()]
 
 
+@pytest.mark.long
+def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    answers = {"seed": "0", "1": "right", "2": "right", "3": "right"}
+    known = {"step": "questions", "reached": 3, "room": None, "answers": answers, "done": [], "finished": False}
+    progress = json.dumps({"version": 1, "lessons": {"questions-replication": known}})
+    page.evaluate("progress => localStorage.setItem('quorumscope.progress', progress)", progress)
+    page.goto(f"{host.address}course/replication/")
+    page.click("#test-out")
+    page.check("#choices [value=outvoted]")
+    page.click("#go")
+    page.click("#review")
+    expect(page).to_have_url(re.compile("/lessons/version-numbers/"))
+    page.click("#to-questions")
+    page.check("#choices [value=gossiped]")
+    page.click("#go")
+    expect(page.locator("#verdict b")).to_have_text("That’s right.")
+    page.click("#go")
+    expect(page.locator("#score")).to_contain_text("This chapter is done.")
+
+
 def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(folder: Path) -> None:
     pages = list(folder.rglob("index.html"))
     assert len(pages) > 200

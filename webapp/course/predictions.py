@@ -251,7 +251,7 @@ def coordinator_crashes(draft: QuestionDraft) -> Prediction:
 
 @kind
 def frozen_leader(draft: QuestionDraft) -> Prediction:
-    """Ask what becomes of a write that waits at a frozen leader. The followers may have replaced it by then."""
+    """Ask about a write that waits at a frozen leader. The followers may have replaced it by then."""
     nodes = draft.nodes(3, 5)
     w = draft.choice((1, len(nodes) // 2 + 1))
     asks: Asks = draft.choice(("read", "outcome"))

@@ -67,8 +67,8 @@ def reviews() -> dict[str, Any]:
     for slug, number in NUMBERS.items():
         lesson = site()[Library].get(slug)
         # A review starts at the first step, and offers the way back to the questions.
-        url = f"{url_for('lessons.lesson', slug=slug)}?review#{lesson.experiment.steps[0].id}"
-        lessons[slug] = {"number": number, "title": lesson_summary(lesson)["title"], "url": url}
+        path = f"lessons/{slug}?review#{lesson.experiment.steps[0].id}"
+        lessons[slug] = {"number": number, "title": lesson_summary(lesson)["title"], "path": path}
     usual = {kind: slug for chapter in OUTLINE.chapters for kind, slug in chapter.questions.items()}
     return {"lessons": lessons, "usual": usual}
 

@@ -4,7 +4,7 @@
  * @import { AssignedQuestion, QuestionCard } from "../wire.js"
  * @typedef {Pick<AssignedQuestion, "card"> & Partial<AssignedQuestion>} Question one of the course starts with its card
  *
- * @typedef {{ number: string, title: string, url: string }} ReviewLesson
+ * @typedef {{ number: string, title: string, path: string }} ReviewLesson
  * @typedef {{ lessons: Record<string, ReviewLesson>, usual: Record<string, string> }} Reviews see `reviews` in
  *   webapp/course/views.py
  *
@@ -20,6 +20,7 @@
 import { html, keyed, nothing } from "lit";
 import { byId, onClick, oneAtATime, onSubmit, setLabel, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../rooms/framed_playback.js";
@@ -114,7 +115,7 @@ export function startQuestions(source) {
     const lesson = lessonToReview();
     review.hidden = !lesson;
     if (lesson) {
-      review.href = lesson.url;
+      review.href = urlOf(lesson.path);
       setText(review, t("question.review", lesson));
     }
     forward.classList.toggle("primary", !lesson);
@@ -187,7 +188,7 @@ export function startQuestions(source) {
         value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span></label>`;
     };
     return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks"
-      ?data-brief=${hasStory(card)}>${card.choices.map(item)}</div>`;
+      ?data-brief=${hasStory(card)} ?data-paired=${card.situation && card.choices.length === 4}>${card.choices.map(item)}</div>`;
   }
 
   onSubmit(form, advance);

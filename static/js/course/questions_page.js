@@ -141,7 +141,7 @@ function missedQuestion(place) {
   return html`<li class="card small">
     <b>${t(`question.kind.${kinds[place]}`)}</b>
     <p class="row">
-      <a class="button primary" href=${lesson?.url} title=${lesson?.title}
+      <a class="button primary" href=${urlOf(lesson?.path ?? "course")} title=${lesson?.title}
         @click=${() => replaceQuestion(place)}>${t("question.review", lesson)}</a>
       <button class="button" type="button" @click=${tryAgain}>${t("question.another")}</button>
     </p>

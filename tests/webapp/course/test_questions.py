@@ -184,7 +184,11 @@ def test_times_are_whole_milliseconds_and_never_next_to_days(kind: str) -> None:
 def test_every_explanation_and_event_is_used() -> None:
     used = {said.code for kind in PREDICTIONS for seed in range(200) for said in sentences_of(draw(kind, seed))}
     # Only a live class asks about the next operation.
-    codes = {code for code in ENGLISH.words if re.match(r"question\.(why|event|asks(?!\.next)|rule)\.", code)}
+    codes = {
+        code
+        for code in ENGLISH.words
+        if re.match(r"question\.(why(?!\.always|\.depends)|event|asks(?!\.next)|rule)\.", code)
+    }
     assert {re.sub(r"\.(one|zero|\w+=\w+)$", "", code) for code in codes} <= used
 
 
