@@ -25,7 +25,7 @@ from engine.model.changes import (
     RecordState,
     State,
 )
-from engine.model.goals import DERIVED, Bounds, EventKind, Goal, Measure, Pattern, Saw, Test, Where
+from engine.model.goals import DERIVED, Bounds, Condition, EventKind, Goal, Measure, Pattern, Saw, Test, Where
 from engine.model.operations import writes
 from engine.model.scenario import Scenario
 from engine.model.units import MS, Us
@@ -37,6 +37,8 @@ _Value: TypeAlias = int | float | str
 
 _SCALARS = {str, int, float, bool, NoneType}
 _EVENTS = get_args(EventKind)
+# A plain field is an attribute of the state. The others are derived, nested, or the ID.
+_PLAIN_FIELDS = {state.kind: {*state.__struct_fields__} - {"id", *DERIVED.get(state.kind, ())} for state in STATES}
 
 
 class Derived:
@@ -48,6 +50,7 @@ class Derived:
     - ``behind_ms``: how long before the read began the first of them was acknowledged, or 0 if there are none
     - ``saw``: the outcome, at the end of a read, of the write that it returned
     - ``copies``: how many nodes store the value of a write
+    - ``votes``: how many of the replies that an OK read waited for had the value that it returned
 
     ``stale``, ``behind_ms``, and ``saw`` need a read that is OK. They are None if it returned siblings. The first two
     are also None if versions aren't totally ordered.
@@ -139,8 +142,16 @@ class Derived:
             "behind_ms": lambda operation, _: self._behind_ms.get(operation),
             "saw": lambda operation, _: self._saw.get(operation),
             "copies": lambda operation, state: self._copies.get(operation, 0) if writes(state.type) else None,
+            "votes": lambda _, state: _votes(state),
         }
         return readers[field]
+
+
+def _votes(operation: OperationState) -> int | None:
+    if writes(operation.type) or operation.outcome != "ok":
+        return None
+    values = [answer.value for answer in operation.answers if answer.reply_kind == "value"]
+    return values[: operation.needed].count(operation.value)
 
 
 class Matcher:
@@ -149,9 +160,7 @@ class Matcher:
     def __init__(self, kind: str, where: Where, derived: Derived, of: str | None = None) -> None:
         self._arguments = kind, where, derived, of
         self.read = None if of is None else derived.reader(kind, of)
-        # A plain field is an attribute of the state. The others are derived, nested, or the ID.
-        plain = {field for state in STATES if state.kind == kind for field in state.__struct_fields__}
-        plain -= {"id", *DERIVED.get(kind, ())}
+        plain = _PLAIN_FIELDS[kind]
         self._plain = [(attrgetter(name), _holds(test)) for name, test in where.items() if name in plain]
         self._others = [(derived.reader(kind, name), _holds(test)) for name, test in where.items() if name not in plain]
 
@@ -207,16 +216,70 @@ def _is_number(value: object) -> bool:
     return isinstance(value, int | float) and not isinstance(value, bool)
 
 
+class _ConditionTracker:
+    """The entities that pass a condition's tests now."""
+
+    def __init__(self, condition: Condition, derived: Derived) -> None:
+        self.condition = condition
+        self._where = Matcher(condition.kind, condition.where, derived)
+        self._matching: dict[str, None] = {}
+
+    def observe(self, entity: str, state: State | None) -> None:
+        if state is not None and self._where.matches(entity, state):
+            self._matching[entity] = None
+        else:
+            self._matching.pop(entity, None)
+
+    @property
+    def holds(self) -> bool:
+        at_most = self.condition.at_most
+        return self.condition.at_least <= len(self._matching) <= (inf if at_most is None else at_most)
+
+
 class _PatternTracker:
-    """The progress of one pattern. It is open once its ``after`` goal is met, and closed when it no longer counts."""
+    """The progress of one pattern.
+
+    It is open once its ``after`` goal is met, while its conditions hold. It is closed when it will never count again.
+    """
 
     def __init__(self, pattern: Goal | Measure, derived: Derived) -> None:
         self.pattern = pattern
-        self.is_open = pattern.after is None
+        self.conditions = [_ConditionTracker(condition, derived) for condition in pattern.conditions]
+        self._is_due = pattern.after is None
+        self.is_open = self._may_count
         self.is_closed = False
         # Operations count from this position on.
         self.first_position = 0
         self._where = Matcher(pattern.kind, pattern.where, derived, getattr(pattern, "of", None))
+
+    @property
+    def _may_count(self) -> bool:
+        return self._is_due and all(condition.holds for condition in self.conditions)
+
+    def begin(self, position: int) -> None:
+        """Note that the ``after`` goal is met. ``position`` is that of the next operation."""
+        self._is_due = True
+        self._start_over(position)
+
+    def observe_conditions(self, change: Change, position: int) -> bool:
+        """Show a change to the conditions of its kind. Return True if the counting starts over, or pauses."""
+        for tracker in self.conditions:
+            if tracker.condition.kind == change.kind:
+                tracker.observe(change.id, change.fields)
+        if self._may_count == self.is_open and change.kind != "cluster":
+            return False
+        self._start_over(position)
+        return True
+
+    def _start_over(self, position: int) -> None:
+        self.is_open = self._may_count
+        self.first_position = position
+        # With ``together``, what counts is a matter of the present.
+        if not self.pattern.together:
+            self._forget()
+
+    def _forget(self) -> None:
+        raise NotImplementedError
 
     def counts(self, position: int) -> bool:
         """Return True if an entity's changes matter now. Operations have a ``position``, in order of invocation."""
@@ -236,6 +299,9 @@ class _GoalTracker(_PatternTracker):
         self._at_least = goal.at_least
         self._counted: dict[str, None] = {}
         self._met: tuple[Us, str] | None = None
+
+    def _forget(self) -> None:
+        self._counted.clear()
 
     def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that changes the count."""
@@ -276,6 +342,11 @@ class _MeasureTracker(_PatternTracker):
         # Only for min and max.
         self._sorted: list[_Value] = []
 
+    def _forget(self) -> None:
+        self._values.clear()
+        self._sum = 0
+        self._sorted.clear()
+
     def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that may change the number."""
         old_value = self._values.get(entity)
@@ -312,7 +383,7 @@ class _MeasureTracker(_PatternTracker):
         if self._where.read is None:
             return 1
         value: _Value | None = self._where.read(entity, state)
-        return value if _is_number(value) or (isinstance(value, str) and self._what == "last") else None
+        return value if _is_number(value) or (isinstance(value, str) and self._what in ("last", "list")) else None
 
     def state(self) -> MeasureState:
         if not self.is_open or not self._values:
@@ -326,6 +397,10 @@ class _MeasureTracker(_PatternTracker):
                 return len(self._values)
             case "last":
                 return next(reversed(self._values.values()))
+            case "list":
+                # The length comes first, so that n10 follows n9.
+                texts = dict.fromkeys(map(str, self._values.values()))
+                return " ".join(sorted(texts, key=lambda text: (len(text), text)))
             case "sum":
                 return self._sum
             case "min":
@@ -358,16 +433,22 @@ class LiveGoals:
             *(_MeasureTracker(measure, self._derived) for measure in scenario.measures),
         ]
         self._index()
-        # The position of each operation. It's needed only if operations count after a goal.
+        # The position of each operation. It's needed only if operations count from some moment on.
         self._positions: dict[str, int] = {}
-        self._needs_positions = any(pattern.after and pattern.kind == "operation" for pattern in patterns)
+        self._needs_positions = any(
+            (pattern.after or pattern.conditions) and pattern.kind == "operation" for pattern in patterns
+        )
         self._present: dict[tuple[str, str], Change] = {}
         self.comparisons = 0
 
     def _index(self) -> None:
         """Update which trackers look at which kind of entity. A goal that is met no longer looks at any."""
         active = [tracker for tracker in self._trackers if not tracker.is_closed]
-        kinds = {tracker.pattern.kind for tracker in active} | self._derived.kinds
+        self._with_condition: dict[str, list[_Tracker]] = {}
+        for tracker in active:
+            for kind in dict.fromkeys(condition.kind for condition in tracker.pattern.conditions):
+                self._with_condition.setdefault(kind, []).append(tracker)
+        kinds = {tracker.pattern.kind for tracker in active} | self._derived.kinds | self._with_condition.keys()
         self._of_kind = {kind: [tracker for tracker in active if tracker.pattern.kind == kind] for kind in kinds}
         self._of_copies = [tracker for tracker in active if "copies" in _derived_fields(tracker.pattern)]
 
@@ -396,8 +477,11 @@ class LiveGoals:
         recounted_writes = self._derived.observe(change)
         if self._needs_positions and change.kind == "operation":
             self._positions.setdefault(change.id, len(self._positions))
-        affected = self._compare(change.id, change.fields, trackers)
-        if not recounted_writes:
+        conditional = self._with_condition.get(change.kind, ())
+        self.comparisons += len(conditional)
+        affected = [tracker for tracker in conditional if tracker.observe_conditions(change, len(self._positions))]
+        affected += self._compare(change.id, change.fields, trackers)
+        if not recounted_writes and not conditional:
             return affected
         # Look at each write again if the number of nodes that store its value has changed.
         for write_id, write in recounted_writes:
@@ -429,8 +513,7 @@ class LiveGoals:
             if tracker.pattern.until in goals:
                 tracker.is_closed = True
             if tracker.pattern.after in goals:
-                tracker.is_open = True
-                tracker.first_position = len(self._positions)
+                tracker.begin(len(self._positions))
                 if not tracker.is_closed:
                     opened.append(tracker)
         self._index()
@@ -460,6 +543,12 @@ class LiveGoals:
 def _derived_fields(pattern: Pattern) -> set[str]:
     """Return the derived fields that a pattern needs."""
     named = {*pattern.where}
+    of_conditions = {
+        field
+        for condition in pattern.conditions
+        for field in condition.where
+        if field in DERIVED.get(condition.kind, ())
+    }
     if isinstance(pattern, Measure):
         named |= {*(pattern.among or ()), pattern.of or ""}
-    return named.intersection(DERIVED.get(pattern.kind, ()))
+    return named.intersection(DERIVED.get(pattern.kind, ())) | of_conditions

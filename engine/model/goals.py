@@ -5,6 +5,7 @@ from functools import cache, reduce
 from typing import Annotated, Any, Literal, TypeAlias
 
 from msgspec import UNSET, Meta, Struct, UnsetType
+from msgspec import field as struct_field
 from msgspec import inspect as shapes
 
 from engine.model.changes import STATES
@@ -15,7 +16,7 @@ _type_info = cache(shapes.type_info)
 _NUMBER_TYPES = (shapes.IntType, shapes.FloatType)
 _TEXT_TYPES = (shapes.StrType, shapes.LiteralType)
 
-# Limit for goals and measures together. It bounds the cost of a scenario from an unknown user.
+# Limit for goals, measures, and their conditions together. It bounds the cost of a scenario from an unknown user.
 GOALS_MAX = 100
 
 # These entities happen one after another. For others, such as nodes, the last one is the one that changed last.
@@ -37,7 +38,7 @@ Kind: TypeAlias = Literal[
     "verdict",
     "workload",
 ]
-What: TypeAlias = Literal["count", "last", "mean", "max", "min", "sum", "share"]
+What: TypeAlias = Literal["count", "last", "list", "mean", "max", "min", "sum", "share"]
 
 GoalId: TypeAlias = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9-]{0,39}\Z")]
 Field: TypeAlias = Annotated[str, Meta(min_length=1, max_length=60)]
@@ -61,6 +62,15 @@ Test: TypeAlias = Scalar | Annotated[tuple[Scalar, ...], Meta(max_length=50)] | 
 Where: TypeAlias = Annotated[dict[Field, Test], Meta(max_length=10)]
 
 
+class Condition(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A state of the cluster: from ``at_least`` to ``at_most`` entities of one kind pass the tests in ``where``."""
+
+    kind: Kind
+    where: Where = {}
+    at_least: Annotated[int, Meta(ge=0, le=100_000)] = 1
+    at_most: Annotated[int, Meta(ge=0, le=100_000)] | None = None
+
+
 class Pattern(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
     """A pattern that matches entities of one kind if every field in ``where`` passes its test.
 
@@ -71,6 +81,9 @@ class Pattern(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omi
     An entity counts once it has matched, or, with ``together``, only while it matches. If ``after`` names a goal, only
     what happens after that goal is met counts. ``until`` names a goal that ends the counting. For an operation, its
     invocation decides. The change that meets a goal still belongs to the time before.
+
+    Nothing counts unless all ``conditions`` hold (``while`` in JSON and YAML). The counting starts over whenever they
+    begin to hold and, if one is about the cluster, whenever the settings change.
     """
 
     kind: Kind
@@ -78,6 +91,7 @@ class Pattern(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omi
     after: GoalId | None = None
     until: GoalId | None = None
     together: bool = False
+    conditions: Annotated[tuple[Condition, ...], Meta(max_length=4)] = struct_field(default=(), name="while")
 
 
 class Goal(Pattern, frozen=True, kw_only=True):
@@ -90,8 +104,9 @@ class Goal(Pattern, frozen=True, kw_only=True):
 class Measure(Pattern, frozen=True, kw_only=True):
     """A number: how many entities count, or a statistic of their field ``of``.
 
-    ``last`` is the value of the latest entity, and may be text. ``share`` is the ratio of entities that match ``where``
-    to those that match ``among``, from 0 to 1.
+    ``last`` is the value of the latest entity, and may be text. ``list`` has the different texts of all entities,
+    sorted, with spaces between them. ``share`` is the ratio of entities that match ``where`` to those that match
+    ``among``, from 0 to 1.
     """
 
     id: GoalId
@@ -104,7 +119,15 @@ Saw: TypeAlias = Word | Literal["nothing"]
 
 # Extra fields that engine.checks.goal_tracker computes while it watches a run.
 DERIVED: Mapping[str, Mapping[str, Any]] = {
-    "operation": {"acks": int, "took_ms": float, "stale": int, "behind_ms": float, "saw": Saw, "copies": int},
+    "operation": {
+        "acks": int,
+        "took_ms": float,
+        "stale": int,
+        "behind_ms": float,
+        "saw": Saw,
+        "copies": int,
+        "votes": int,
+    },
     "coordination": {"acks": int},
 }
 
@@ -118,8 +141,8 @@ def problems(goals: Sequence[Goal], measures: Sequence[Measure]) -> list[Problem
         Pairs of a place, such as ``goals[0].after``, and a reason.
     """
     mistakes: list[Problem] = []
-    if len(goals) + len(measures) > GOALS_MAX:
-        mistakes.append(("goals", f"there are more than {GOALS_MAX} goals and measures"))
+    if sum(1 + len(pattern.conditions) for pattern in (*goals, *measures)) > GOALS_MAX:
+        mistakes.append(("goals", f"there are more than {GOALS_MAX} goals and measures, with their conditions"))
     goals_by_id = {goal.id: goal for goal in goals}
     for group, patterns in (("goals", goals), ("measures", measures)):
         used_ids: set[str] = set()
@@ -130,6 +153,8 @@ def problems(goals: Sequence[Goal], measures: Sequence[Measure]) -> list[Problem
             used_ids.add(pattern.id)
             mistakes += _reference_problems(path, pattern, goals_by_id)
             mistakes += _where_problems(f"{path}.where", pattern.kind, pattern.where)
+            for number, condition in enumerate(pattern.conditions):
+                mistakes += _where_problems(f"{path}.while[{number}].where", condition.kind, condition.where)
             if isinstance(pattern, Measure):
                 mistakes += _measure_problems(path, pattern)
     return mistakes
@@ -168,11 +193,11 @@ def _measure_problems(path: str, measure: Measure) -> Iterator[Problem]:
         yield f"{path}.of", "count and share can't have `of`, and everything else needs it"
     elif measure.of is not None:
         types = _types_of(measure.kind, measure.of)
-        allowed = _NUMBER_TYPES + _TEXT_TYPES if measure.what == "last" else _NUMBER_TYPES
+        allowed = {"last": _NUMBER_TYPES + _TEXT_TYPES, "list": _TEXT_TYPES}.get(measure.what, _NUMBER_TYPES)
         if not types:
             yield f"{path}.of", f"{measure.kind} has no field {measure.of}"
         elif not any(isinstance(shape, allowed) for shape in types):
-            yield f"{path}.of", f"{measure.of} isn't a number"
+            yield f"{path}.of", f"{measure.of} isn't {'text' if measure.what == 'list' else 'a number'}"
 
 
 def _where_problems(path: str, kind: str, where: Where) -> Iterator[Problem]:

@@ -34,26 +34,31 @@
  * @property {string} title
  * @property {LessonStep[]} steps
  * @property {boolean} hides_quorums
+ * @property {boolean} hides_impossible whether its goals lack the answer "It can't be done"
+ * @property {string | null} hints the address of its maps
  * @property {boolean} has_gossip whether any of its steps starts a gossip round
  * @property {number} prepared_us when its cluster is ready
  *
  * @typedef {object} LessonStep
  * @property {string} id
- * @property {"claim" | "predict" | "do" | "number" | "change" | "why" | "puzzle"} kind
+ * @property {"claim" | "predict" | "do" | "goal" | "number" | "change" | "why" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
+ * @property {boolean} is_goal whether the learner finds their own way. Otherwise, the page points at each move
+ * @property {string[]} impossible the goals that the text asks for in vain. The tasks are then the closest try
+ * @property {string[]} numbers IDs of measures
  * @property {string | null} [proof] the goal that settles a prediction
  * @property {string[]} proofs other goals that later steps rely on
  * @property {Record<string, RoomCommand[][]>} moves for each task, the moves that it asks for
- * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them.
- *   Their texts are shown until a goal is met
+ * @property {{ id: string, at_least: number, until: string | null, together: boolean }[]} near typical mistakes:
+ *   measures that count them. Their texts are shown until a goal is met
  * @property {number} prepared_us when its cluster is ready. A puzzle has its own
  * @property {boolean} stops whether time stops when all tasks are done
  * @property {boolean} stopped whether time is stopped when the step begins
  * @property {string | null} awaits a goal that the run must meet before the step is shown, because it tells the result
- * @property {RoomCommand[][]} allowed a puzzle's commands, in rows
+ * @property {RoomCommand[][]} allowed a goal's commands, in rows. In a guided step, they can replace those of `moves`
  * @property {RoomCommand[]} solution
- * @property {number} actions how many of them the puzzle allows
+ * @property {number} actions how many of them a puzzle allows; 0: any number
  * @property {string[]} choices
  * @property {"stage" | "spacetime" | "ring" | null} view
  * @property {"first" | "comparison" | null} cluster the only one of two to show

@@ -772,6 +772,16 @@ export interface ComparedWrite {
 }
 
 /**
+ * A state of the cluster: from `at_least` to `at_most` entities of one kind pass the tests in `where`.
+ */
+export interface Condition {
+  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "coordination" | "hint" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
+  readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
+  readonly at_least?: number;
+  readonly at_most?: number | null;
+}
+
+/**
  * Change any of the cluster's settings. The others stay the same.
  *
  * Operations in progress keep the old settings. `versions`, `datatype`, `merge`, and `vnodes` can only be set
@@ -1255,6 +1265,7 @@ export interface Goal {
   readonly after?: string | null;
   readonly until?: string | null;
   readonly together?: boolean;
+  readonly while?: readonly Condition[];
   readonly id: string;
   readonly at_least?: number;
 }
@@ -1696,8 +1707,9 @@ export interface MapCells {
 /**
  * A number: how many entities count, or a statistic of their field `of`.
  *
- * `last` is the value of the latest entity, and may be text. `share` is the ratio of entities that match `where`
- * to those that match `among`, from 0 to 1.
+ * `last` is the value of the latest entity, and may be text. `list` has the different texts of all entities,
+ * sorted, with spaces between them. `share` is the ratio of entities that match `where` to those that match
+ * `among`, from 0 to 1.
  */
 export interface Measure {
   readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "coordination" | "hint" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
@@ -1705,8 +1717,9 @@ export interface Measure {
   readonly after?: string | null;
   readonly until?: string | null;
   readonly together?: boolean;
+  readonly while?: readonly Condition[];
   readonly id: string;
-  readonly what: "count" | "last" | "max" | "mean" | "min" | "share" | "sum";
+  readonly what: "count" | "last" | "list" | "max" | "mean" | "min" | "share" | "sum";
   readonly of?: string | null;
   readonly among?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds> | null;
 }

@@ -68,7 +68,7 @@ class CheckLesson(Job, frozen=True):
         try:
             # As long as a real slug, because it counts toward the size of a scenario.
             lesson = Lesson(Path(f"00-{slug_in('x' * 12, '', '')}"), self.files)
-            problems = [*_excesses(lesson)] or check(lesson)
+            problems = [*_excesses(lesson)] or check(lesson, is_quick=True).problems
         except BrokenLesson as broken:
             problems = [*broken.problems]
         if all(problem.is_warning for problem in problems):
@@ -95,7 +95,7 @@ def _excesses(lesson: Lesson) -> Iterator[LessonProblem]:
         expected = None
         if number is not None:
             expected = number.expected_in_comparison if mark.get("side") else number.expected
-        if expected is None:
+        if not isinstance(expected, float | str):
             yield prose.problem(
                 mark, "in a chapter, <q-run> needs a number with its expected value: `is` or `comparison`"
             )

@@ -4,6 +4,7 @@ import shutil
 from pathlib import Path
 
 import click
+import msgspec
 
 from webapp.cli.console import fail
 from webapp.lessons import checking
@@ -43,8 +44,9 @@ def new(name: str, folder: Path) -> None:
 
 @lessons.command()
 @click.argument("paths", metavar="[FILE|FOLDER]...", nargs=-1, type=click.Path(exists=True, path_type=Path))
-def check(paths: tuple[Path, ...]) -> None:
-    """Check lessons for mistakes. Their scripts must give the results that the text claims.
+@click.option("--write-hints", is_flag=True, help="Save each lesson's hints next to it, as NN-slug.hints.json.")
+def check(paths: tuple[Path, ...], write_hints: bool) -> None:
+    """Check lessons for mistakes. Their scripts, and all allowed moves, must give the results that the text claims.
 
     A lesson has two files, NN-slug.html and NN-slug.yaml. Name one of them, or a folder to check all lessons in it.
     Without arguments, this checks the built-in lessons.
@@ -60,14 +62,19 @@ def check(paths: tuple[Path, ...]) -> None:
     for file in files:
         try:
             lesson = Lesson(file)
-            lesson_problems = checking.check(lesson)
         except BrokenLesson as broken:
-            lesson_problems = list(broken.problems)
-        problems += lesson_problems
-        if all(problem.is_warning for problem in lesson_problems):
-            goals = len(lesson.experiment.goals)
-            numbers = len(lesson.experiment.measures)
-            click.echo(f"{file.stem}: OK. Goals: {goals}, numbers: {numbers}, digest: {lesson.run.digest}")
+            problems += broken.problems
+            continue
+        report = checking.check(lesson)
+        is_ok = all(problem.is_warning for problem in report.problems)
+        if write_hints and is_ok and lesson.hints_file:
+            lesson.hints_file.write_bytes(msgspec.json.encode(report.hints) + b"\n")
+        problems += [*report.problems, *checking.hint_problems(lesson, report)]
+        if is_ok:
+            counts = f"Goals: {len(lesson.experiment.goals)}, numbers: {len(lesson.experiment.measures)}"
+            if report.moves:
+                counts += f", moves: {report.moves}, endings: {report.endings}"
+            click.echo(f"{file.stem}: OK. {counts}, digest: {lesson.run.digest}")
     if problems:
         click.echo("\n".join(map(str, problems)), err=True)
     if not all(problem.is_warning for problem in problems):

@@ -2,17 +2,17 @@
 
 A lesson has a text (its prose) and an experiment, whose steps have scripts. The story is all steps but the puzzle.
 A task is a goal that the learner has to meet, a proof is one that confirms a claim, and a near miss is a typical
-mistake. A step's place is its index.
+mistake. A step's place is its index. Where learners choose their moves, the claims must hold in every ending (maps.py).
 """
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import partial
 from itertools import chain, groupby
-from typing import TypeAlias
 
 import msgspec
 from lxml import etree
-from msgspec import structs
+from msgspec import Struct, structs
 
 from engine.checks.goal_tracker import Derived
 from engine.cluster import declared_settings
@@ -22,16 +22,17 @@ from engine.model.goals import problems as pattern_problems
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.i18n.catalog import explain
-from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonProblem, LessonStep
-from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, StepResults, begins_us, shown
-from webapp.lessons.prose import CONDITIONAL, TERMS, Element
+from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
+from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
+from webapp.lessons.maps import MOVES_MAX, Explorer, Hints, TooManyMoves, YamlProblems, fingerprint, saved_hints
+from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
 from webapp.rooms.scenarios import text_of
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
-_PARTS = (("goals", "tasks"), ("goals", "proofs"), ("measures", "numbers"), ("measures", "near"))
+_PARTS = {"goals": ("tasks", "proofs", "impossible"), "measures": ("numbers", "situation", "near")}
 
 # In steps of these kinds, the learner does something to the cluster.
-_KINDS_WITH_TASKS = ("do", "change", "puzzle")
+_KINDS_WITH_TASKS = ("do", "change", "goal", "puzzle")
 
 # How many seconds learners think before each click. A lesson's claims must hold at any pace.
 _PACES = {"hasty": 0.3, "slow": 20}
@@ -42,12 +43,137 @@ _ANSWER_S = 10
 # How much of the run to show if it misses a goal.
 _SEEN_MAX = 8
 
-# Problems in the experiment's file: the path of each, such as ``$.steps[2].proof``, and what's wrong.
-YamlProblems: TypeAlias = Iterator[tuple[str, str]]
+# How many moves a quick check explores: a few seconds.
+_QUICK_MOVES_MAX = 4_000
 
 
-def check(lesson: Lesson) -> list[LessonProblem]:
-    """Return all problems and warnings of a lesson, sorted by line. Only a valid experiment can be run."""
+class Report(Struct):
+    """The result of a check.
+
+    Attributes:
+        problems: With warnings, sorted by line.
+        hints: The lesson's maps. None after a quick check, or if the lesson has too many problems to explore it.
+        moves: How many moves were tried in the story.
+        endings: How many endings of the story's steps were checked.
+    """
+
+    problems: list[LessonProblem] = []
+    hints: Hints | None = None
+    moves: int = 0
+    endings: int = 0
+
+
+def check(lesson: Lesson, *, is_quick: bool = False) -> Report:
+    """Check a lesson. A quick check makes no hints, and warns if there are too many endings to check them all."""
+    report = Report(script_problems(lesson))
+    if all(problem.is_warning for problem in report.problems):
+        _explore(lesson, report, is_quick)
+    report.problems.sort()
+    return report
+
+
+def hint_problems(lesson: Lesson, report: Report) -> list[LessonProblem]:
+    """Warn if a lesson has a file with hints, but they aren't those of its report."""
+    file = lesson.hints_file
+    if file is None or not file.exists() or report.hints in (None, saved_hints(lesson)):
+        return []
+    reason = "these hints are out of date. Check the lesson with --write-hints"
+    return [LessonProblem(file.name, 1, reason, is_warning=True)]
+
+
+def _explore(lesson: Lesson, report: Report, is_quick: bool) -> None:
+    """Take the lesson in every way that it allows, and add the results to a report."""
+    experiment = lesson.experiment
+    story = Explorer(
+        lesson, experiment.story, partial(ending_problems, lesson), _QUICK_MOVES_MAX if is_quick else MOVES_MAX
+    )
+    if any(step.allowed for step in experiment.steps if step.kind != "puzzle"):
+        gaps = _with_lines(lesson, _gaps_in_exploring(lesson, story))
+        report.problems += [structs.replace(gap, is_warning=is_quick) for gap in gaps]
+        report.problems += _with_lines(lesson, story.problems.items())
+    report.moves = story.moves
+    report.endings = story.endings
+    if is_quick:
+        return
+
+    report.hints = Hints(fingerprint(lesson), story.maps)
+    if not experiment.has_puzzle:
+        return
+    # A puzzle's text has no numbers from its run, and its script solves it. So only its hints need the map.
+    puzzle = Explorer(lesson, experiment.puzzle, lambda _step, _player: iter(()))
+    if gaps := [*_gaps_in_exploring(lesson, puzzle), *puzzle.problems.items()]:
+        reason = "hints follow the script, because the puzzle's map doesn't have its solution. Add a `situation`"
+        report.problems.append(structs.replace(lesson.yaml.problem(gaps[0][0], reason), is_warning=True))
+    else:
+        report.hints.steps.update(puzzle.maps)
+
+
+def _gaps_in_exploring(lesson: Lesson, explorer: Explorer) -> YamlProblems:
+    """Let an explorer do its work, and yield why it couldn't finish."""
+    try:
+        explorer.explore()
+    except TooManyMoves as error:
+        reason = f"this allows too many situations: after {explorer.moves - 1} moves, not all endings are checked"
+        yield f"$.steps[{lesson.experiment.place(error.step)}].allowed", reason
+    except Refused as refused:
+        yield "$.steps", f"not all endings are checked, because the simulation refuses this: {explain(refused)}"
+
+
+def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlProblems:
+    """Check a step's claims at one of its ends: its goals, its numbers, and those that its text states or shows."""
+    if step.kind == "puzzle":
+        return
+    for part in ("tasks", "proofs"):
+        for number, goal in enumerate(getattr(step, part)):
+            if not player.has_met(goal.id):
+                yield f".{part}[{number}]", f"{goal.id} isn't met"
+    if step.select and not player.has_met(step.select):
+        yield ".select", f"{step.select} isn't met"
+
+    section = lesson.prose.sections[step.id]
+    marks = _SHOWN_MEASURES(section)
+    if not step.numbers and not marks:
+        return
+    results = player.results
+    scripted = lesson.run.results[lesson.experiment.place(step.id) + 1]
+    for number, measure in enumerate(step.numbers):
+        expected = measure.expected
+        if expected is None and _is_stated(lesson, measure.id, scripted):
+            expected = scripted.measures[measure.id].value
+        claims = zip(("is", "comparison"), (expected, measure.expected_in_comparison), results, strict=False)
+        for field, claim, result in claims:
+            actual = result.measures[measure.id].value
+            if not _is_as_expected(actual, claim):
+                yield f".numbers[{number}].{field}", f"{measure.id} is {shown(actual)}"
+    for mark in marks:
+        result = results[-1] if mark.get("side") else results[0]
+        if _is_displayed(mark, results[0]) and result.measures[mark.get("of")].value is None:
+            yield ".id", f"the text shows {mark.get('of')}, which has no value"
+
+
+def _is_stated(lesson: Lesson, measure: str, scripted: StepResults) -> bool:
+    """Return True if the text has a measure's value in words or digits, so that no run may give another."""
+    for number, sources in lesson.experiment.stated.items():
+        names = (sources,) if isinstance(sources, str) else sources
+        if measure in names and str(WORDS.get(number, number)) == shown(scripted.measures[measure].value):
+            return True
+    return False
+
+
+def _is_displayed(mark: Element, results: StepResults) -> bool:
+    """Return True if a mark's paragraph is shown with these results."""
+    paragraph = next(mark.iterancestors("p"), None)
+    return paragraph is None or applies(paragraph, lambda name: shown(results.measures[name].value))
+
+
+def _is_as_expected(actual: float | str | None, expected: Expected) -> bool:
+    if expected is None:
+        return True
+    return shown(actual) in map(shown, expected if isinstance(expected, tuple) else (expected,))
+
+
+def script_problems(lesson: Lesson) -> list[LessonProblem]:
+    """Return the problems and warnings that show without exploring. Only a valid experiment can be run."""
     problems = [*_mismatches(lesson), *wording_problems(lesson), *_unexplained_numbers(lesson)]
     yaml_problems = _reasons_it_cannot_run(lesson)
     if not yaml_problems:
@@ -64,7 +190,7 @@ def check(lesson: Lesson) -> list[LessonProblem]:
             pass
         except Refused as refused:
             yaml_problems.append(("$.steps", f"the simulation refuses this: {explain(refused)}"))
-    return sorted([*problems, *_with_lines(lesson, yaml_problems)])
+    return [*problems, *_with_lines(lesson, yaml_problems)]
 
 
 def blocking_problems(lesson: Lesson) -> list[LessonProblem]:
@@ -109,7 +235,7 @@ def _structure_problems(lesson: Lesson) -> YamlProblems:
     for place, step in enumerate(steps):
         if step.id in step_ids[:place]:
             yield f"$.steps[{place}].id", f"two steps have the ID {step.id}"
-        for path, reason in _step_problems(lesson, step):
+        for path, reason in _step_problems(lesson, step, place):
             yield f"$.steps[{place}]{path}", reason
     kinds = [step.kind for step in steps]
     if kinds[:1] != ["claim"]:
@@ -118,21 +244,23 @@ def _structure_problems(lesson: Lesson) -> YamlProblems:
         yield f"$.steps[{kinds.index('puzzle')}]", "only the last step can be of the kind puzzle"
 
 
-def _step_problems(lesson: Lesson, step: LessonStep) -> YamlProblems:
+def _step_problems(lesson: Lesson, step: LessonStep, place: int) -> YamlProblems:
     """Yield the problems of a step, each with its path inside the step."""
     section = lesson.prose.sections.get(step.id)
     if section is not None:
         yield from _ids_that_differ(step, section)
     yield from _task_problems(step)
-    yield from _kind_problems(step)
+    yield from _kind_problems(step, asks_for_reason=lesson.experiment.closest_try(place + 1) is not None)
+    if step.kind == "goal":
+        yield from _goal_step_problems(lesson, step, place, section)
     yield from _display_problems(lesson, step, section)
 
 
 def _ids_that_differ(step: LessonStep, section: Element) -> YamlProblems:
     """Check that a step's text has the same tasks, choices, and near misses, in the same order."""
     ids_in_yaml = {
-        # The text of a puzzle describes its goals together.
-        "task": [] if step.kind == "puzzle" else [task.id for task in step.tasks],
+        # The text of a goal describes its tasks together.
+        "task": [] if step.is_goal else [task.id for task in step.tasks],
         "choice": list(step.choices),
         "near": [near.id for near in step.near],
     }
@@ -149,28 +277,48 @@ def _task_problems(step: LessonStep) -> YamlProblems:
             yield "", f"a step of the kind {step.kind} needs tasks, and a script that does them"
     else:
         if step.tasks or step.near or step.script or step.stops:
-            yield "", "only steps of the kinds do, change, and puzzle can have tasks, near, a script, and stops"
+            yield "", "only steps of the kinds do, change, goal, and puzzle can have tasks, near, a script, and stops"
         if step.lasts_ms and step.kind != "predict":
             yield ".lasts_ms", "nothing happens in this step"
 
-    if step.kind != "puzzle":
+    if not step.is_goal:
         task_ids = [task.id for task in step.tasks]
         for number, cue in enumerate(step.script):
             if cue.task not in task_ids:
                 yield f".script[{number}]", f"task must be one of {_list(task_ids)}"
 
 
-def _kind_problems(step: LessonStep) -> YamlProblems:
-    """Check the fields that only a puzzle or a prediction can have."""
-    if step.kind == "puzzle":
-        yield from _puzzle_rule_problems(step)
-    elif step.allowed or step.actions or step.scenario or step.speed:
-        yield "", "only a puzzle can have allowed, actions, and its own scenario and speed"
+def _kind_problems(step: LessonStep, *, asks_for_reason: bool) -> YamlProblems:
+    """Check the fields that only some kinds of step can have."""
+    if step.kind in _KINDS_WITH_TASKS:
+        yield from _rule_problems(step)
+    elif step.allowed:
+        yield "", "only a step with tasks can have allowed"
+    if step.kind != "puzzle" and (step.actions or step.scenario or step.speed):
+        yield "", "only a puzzle can have actions, and its own scenario and speed"
+    if step.kind != "goal" and step.impossible:
+        yield "", "only a step of the kind goal can be impossible"
 
     if step.kind == "predict":
-        yield from _prediction_problems(step)
+        yield from _prediction_problems(step, needs_proof=not asks_for_reason)
     elif step.choices or step.right or step.proof or step.hides_threshold or step.lucky_proof:
         yield "", "only steps of the kind predict can have choices"
+
+
+def _goal_step_problems(lesson: Lesson, step: LessonStep, place: int, section: Element | None) -> YamlProblems:
+    """Check that a goal has its text and a first hint. An impossible one also needs the two steps that follow."""
+    if section is not None and section.find("p/q-goal") is None:
+        yield "", "a goal needs a paragraph that says what to achieve: <q-goal of=…>"
+    if section is not None and section.find("p[@data-hint='']") is None:
+        yield "", "a goal needs a first hint: a question in a <p data-hint>"
+    if not step.impossible:
+        return
+    later = lesson.experiment.steps[place + 1 : place + 3]
+    if len(later) < 2 or later[0].kind != "predict" or later[0].lasts_ms or later[1].tasks:
+        reason = "next must come a prediction without lasts_ms that asks for the reason, and then a step without tasks"
+        yield ".impossible", reason
+    if step.stops or lesson.experiment.hides_impossible:
+        yield ".impossible", "this doesn't work with stops, or with hides_impossible"
 
 
 def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None) -> YamlProblems:
@@ -190,9 +338,9 @@ def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None)
             yield ".select", "a step with tasks shows the cluster as it is now, so it can't select anything"
 
 
-def _puzzle_rule_problems(step: LessonStep) -> YamlProblems:
-    """Check that a puzzle's solution follows its rules."""
-    if len(step.script) != step.actions:
+def _rule_problems(step: LessonStep) -> YamlProblems:
+    """Check a step's allowed commands. The solution of a goal must use only those."""
+    if step.kind == "puzzle" and len(step.script) != step.actions:
         yield ".actions", f"the script has {len(step.script)} commands"
     for rule in step.allowed:
         lists = [value for value in rule.values() if isinstance(value, tuple)]
@@ -200,25 +348,27 @@ def _puzzle_rule_problems(step: LessonStep) -> YamlProblems:
             yield ".allowed", "only one field of a command can be a list"
             return
     try:
-        allowed = list(chain(*step.options))
+        allowed = step.commands
     except msgspec.ValidationError as error:
         yield ".allowed", str(error)
+        return
+    if not step.is_goal:
         return
     examples = {f".near[{number}].example": near.example for number, near in enumerate(step.near)}
     for path, script in {".script": step.script, **examples}.items():
         for number, cue in enumerate(script):
-            if cue.command not in allowed or number >= step.actions:
-                yield f"{path}[{number}]", "this command isn't allowed in the puzzle"
+            if cue.command not in allowed or (step.kind == "puzzle" and number >= step.actions):
+                yield f"{path}[{number}]", f"this command isn't allowed in the {step.kind}"
 
 
-def _prediction_problems(step: LessonStep) -> YamlProblems:
+def _prediction_problems(step: LessonStep, *, needs_proof: bool) -> YamlProblems:
     if len(step.choices) < 2:
         yield "", "a question needs at least two choices"
     if len(set(step.choices)) < len(step.choices) or UNSURE in step.choices:
         yield ".choices", f"choices need different IDs, and the page adds the choice {UNSURE} itself"
     if step.right not in step.choices:
         yield ".right", f"right must be one of {_list(step.choices)}"
-    if step.proof is None:
+    if step.proof is None and needs_proof:
         yield "", "a prediction needs a proof: a goal that confirms the right choice"
 
 
@@ -227,9 +377,11 @@ def _invalid_patterns(lesson: Lesson) -> YamlProblems:
     # The engine numbers the goals and measures of all steps together, as in ``goals[3]``.
     paths_in_file: dict[str, list[str]] = {"goals": [], "measures": []}
     for place, step in enumerate(lesson.experiment.steps):
-        for kind, part in _PARTS:
-            for number in range(len(getattr(step, part))):
-                paths_in_file[kind].append(f"steps[{place}].{part}[{number}]")
+        for kind, parts in _PARTS.items():
+            for part in parts:
+                paths_in_file[kind] += [
+                    f"steps[{place}].{part}[{number}]" for number in range(len(getattr(step, part)))
+                ]
 
     def path_in_file(match: re.Match[str]) -> str:
         kind, index = match.groups()
@@ -259,7 +411,8 @@ def _goal_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems
                 yield path, f"the scripts don't meet {goal.id}: {_shortfall(goal, run, after)}"
             elif part == "tasks" and goal.id in before.met:
                 yield path, f"{goal.id} is already met before its step starts"
-    for mistake in _mistakes_made(step, run, before.at_us):
+    # On the way to a goal, a text can also comment on a try that isn't there yet.
+    for mistake in [] if step.is_goal else _mistakes_made(step, run, before.at_us):
         yield ".near", f"the script looks like the mistake {mistake}"
 
 
@@ -274,9 +427,9 @@ def _number_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProble
             if cluster_run is None:
                 yield path, "there is no comparison cluster. Describe it in `scenario.comparison`"
                 continue
-            actual = shown(cluster_run.results[place + 1].measures[measure.id].value)
-            if actual != shown(expected):
-                yield path, f"{measure.id} is {actual} when the scripts run"
+            actual = cluster_run.results[place + 1].measures[measure.id].value
+            if not _is_as_expected(actual, expected):
+                yield path, f"{measure.id} is {shown(actual)} when the scripts run"
 
 
 def _proof_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems:
@@ -342,10 +495,10 @@ def _lucky_predictions(lesson: Lesson) -> Iterator[LessonProblem]:
 
 def _story_problems(lesson: Lesson) -> YamlProblems:
     """Check the claims for the scripts, and those that hold also for learners who do the tasks by hand."""
-    script_problems = list(_false_claims(lesson, lesson.run))
-    yield from script_problems
+    false_claims = list(_false_claims(lesson, lesson.run))
+    yield from false_claims
 
-    reported_paths = {path for path, _ in script_problems}
+    reported_paths = {path for path, _ in false_claims}
     for pace, think_s in _PACES.items():
         learner_run = lesson.run_part(lesson.experiment.story, think_s)
         for path, reason in _false_claims(lesson, learner_run):
@@ -419,7 +572,7 @@ def _mistakes_shown(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str |
                 changed_us[change.id] = change.at_us
             elif isinstance(change.fields, GoalState) and change.fields.done_us is not None:
                 met_goals.add(change.id)
-        if all(task.id in met_goals for task in step.tasks):
+        if all(goal.id in met_goals for goal in step.impossible or step.tasks):
             return [*mistakes, None]
         current = [near.id for near in step.near if counts[near.id] >= near.at_least and near.until not in met_goals]
         mistakes.append(max(current, key=lambda mistake: changed_us[mistake], default=None))
@@ -454,7 +607,12 @@ WORDS = {word: number for number, word in enumerate(_WORDS.split(), start=2)}
 GENERAL = "general"
 
 # These elements can refer to a part of the experiment, or to the glossary.
-_REFERRING_TAGS = ("q-term", "q-number", "q-run", "q-goal", "figure", "p")
+_REFERRING_TAGS = ("q-term", "q-number", "q-run", "q-goal", "q-node", "figure", "p", "tr")
+
+# Selects the marks for the learner's own results. A table may have gaps, and a mistake may not have happened.
+_SHOWN_MEASURES = etree.XPath(
+    ".//*[self::q-number or self::q-node][@of][not(ancestor::td or ancestor::*[@data-near or @data-hint])]"
+)
 
 # Doesn't match digits in names, such as n1 or v2.
 _NUMBER = re.compile(rf"(?<![\w.])(?:\d+(?:\.\d+)?|{'|'.join(WORDS)})(?![\w])", re.IGNORECASE)
@@ -489,15 +647,14 @@ def _block_warnings(block: Element) -> Iterator[str]:
 
 
 def _section_warnings(section: Element, step_kind: str | None) -> Iterator[str]:
-    words = 0
-    for block in section.iter("p", "li"):
-        appears_only_if_needed = any(f"data-{kind}" in block.attrib for kind in CONDITIONAL)
-        if not appears_only_if_needed:
-            words += sum(map(_word_count, _sentences(block)))
+    # Of the two texts for a case and its opposite, only one is shown.
+    optional = {f"data-{kind}" for kind in (*CONDITIONAL, "unless")}
+    blocks = [block for block in section.iter("p", "li") if optional.isdisjoint(block.attrib)]
+    words = sum(_word_count(sentence) for block in blocks for sentence in _sentences(block))
     if words > STEP_WORDS_MAX:
         yield f"this step has {words} words. Aim for {STEP_WORDS_MAX} at most"
 
-    sentences = sum(len(_sentences(block)) for block in section.iter("p"))
+    sentences = sum(len(_sentences(block)) for block in blocks if block.tag == "p")
     if step_kind == "why" and sentences != WHY_SENTENCES:
         yield f"the explanation should have {WHY_SENTENCES} sentences, not {sentences}"
 
@@ -525,15 +682,21 @@ def _unknown_marks(lesson: Lesson) -> Iterator[LessonProblem]:
     """Check that the goals, glossary terms, and numbers that the text names with ``of`` exist."""
     prose = lesson.prose
     measures = {measure.id for measure in lesson.experiment.measures}
-    puzzle_goals = {goal.id for step in lesson.experiment.steps if step.kind == "puzzle" for goal in step.tasks}
+    goals = {
+        step.id: [goal.id for goal in step.impossible or step.tasks] for step in lesson.experiment.steps if step.is_goal
+    }
     for element in prose.root.iter(*_REFERRING_TAGS):
         name = element.get("of")
-        if element.tag == "q-goal" and name not in puzzle_goals:
-            yield prose.problem(element, f"the puzzle has no goal {name}")
+        if element.tag == "q-goal" and name not in goals.get(element.xpath("string(ancestor::section/@id)"), ()):
+            yield prose.problem(element, f"this step has no goal {name}")
         if element.tag == "q-term" and name not in TERMS:
             yield prose.problem(element, f"the glossary has no term {name}. Choose from {', '.join(TERMS)}")
-        if element.tag in ("q-number", "q-run") and name not in measures:
-            yield prose.problem(element, f"unknown number {name}")
+        numbers = [element.get("data-if"), element.get("data-unless")]
+        if element.tag in ("q-number", "q-run", "q-node"):
+            numbers.append(name)
+        for number in numbers:
+            if number is not None and number not in measures:
+                yield prose.problem(element, f"unknown number {number}")
 
 
 def _figure_problems(lesson: Lesson) -> Iterator[LessonProblem]:

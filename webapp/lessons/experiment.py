@@ -184,7 +184,8 @@ def _parts(node: Node | None) -> dict[str, tuple[Node, Node]]:
 
 Id: TypeAlias = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9-]{0,39}\Z")]
 Ms: TypeAlias = Annotated[float, Meta(ge=0, le=600_000)]
-Kind: TypeAlias = Literal["claim", "predict", "do", "number", "change", "why", "puzzle"]
+Kind: TypeAlias = Literal["claim", "predict", "do", "goal", "number", "change", "why", "puzzle"]
+Expected: TypeAlias = float | str | Annotated[tuple[float | str | None, ...], Meta(min_length=1, max_length=50)] | None
 Picture: TypeAlias = Literal["stage", "spacetime", "ring"]
 
 # The parts of the page that a step can show. ``settings:<name>`` shows an additional setting.
@@ -255,18 +256,20 @@ class Number(Measure, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A measure, and its expected value at the end of the step, when the scripts have run.
 
     Attributes:
-        expected: ``is`` in the file. None if it isn't checked.
+        expected: ``is`` in the file: the value, or all that the learner's moves can give. None if it isn't checked.
         expected_in_comparison: ``comparison`` in the file: the value in the comparison cluster.
     """
 
-    expected: float | str | None = field(default=None, name="is")
-    expected_in_comparison: float | str | None = field(default=None, name="comparison")
+    expected: Expected = field(default=None, name="is")
+    expected_in_comparison: Expected = field(default=None, name="comparison")
 
 
 class LessonStep(_Part, frozen=True, kw_only=True):
     """A step of a lesson.
 
-    A puzzle has a cluster of its own: ``scenario``, or the lesson's cluster from the start. Its script is a solution.
+    In a step of the kind ``goal``, the learner finds their own way to meet the tasks, and the script is one solution.
+    A puzzle is a goal with limited moves, and a cluster of its own: ``scenario``, or the lesson's from the start.
+    Other steps with tasks are *guided*: the page points at each move.
 
     Attributes:
         right: The correct choice.
@@ -275,7 +278,10 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         lasts_ms: How long the script takes, in virtual time. For a prediction: how long the run continues after it.
         stops: Whether time stops when all tasks are done. The next command or prediction lets it continue.
         near: Typical mistakes. Each has a text that says what to do instead.
-        allowed: For a puzzle: the commands that learners may use. In each, one field can be a list of options.
+        allowed: The commands that learners may use. In each, one field can be a list of options. In a guided step,
+            they can take the place of the script's commands of the same type.
+        impossible: For a goal: what the text asks for, and no moves can meet. Its tasks are then the closest try.
+        situation: Measures that tell situations apart, if the state of the cluster doesn't (see situations.py).
         actions: For a puzzle: how many of these commands they may use.
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
@@ -294,6 +300,8 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     tasks: tuple[Goal, ...] = ()
     numbers: tuple[Number, ...] = ()
     proofs: tuple[Goal, ...] = ()
+    impossible: tuple[Goal, ...] = ()
+    situation: tuple[Measure, ...] = ()
     script: tuple[Cue, ...] = ()
     lasts_ms: Ms = 0
     stops: bool = False
@@ -307,6 +315,25 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     select: Id | None = None
     hides_threshold: bool = False
     lucky_proof: bool = False
+
+    @property
+    def is_goal(self) -> bool:
+        """Whether the learner finds their own way."""
+        return self.kind in ("goal", "puzzle")
+
+    @property
+    def goals(self) -> tuple[Goal, ...]:
+        return (*self.tasks, *self.proofs, *self.impossible)
+
+    @property
+    def commands(self) -> list[Command]:
+        """All commands that ``allowed`` stands for. Raises msgspec.ValidationError."""
+        return [command for row in self.options for command in row]
+
+    def equivalents(self, task: str) -> list[Command]:
+        """Return the allowed commands that may take the place of those that a guided task asks for."""
+        types = {type(command) for move in self.moves(task) for command in move}
+        return [command for command in self.commands if type(command) in types]
 
     def moves(self, task: str) -> list[list[Command]]:
         """Return the moves that a task asks for. Commands at the same time are one move."""
@@ -335,6 +362,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
     Attributes:
         stated: Maps each number in the text to the measures or settings that it comes from.
         hides_quorums: Whether the picture leaves out the quorums' areas, because no lesson has explained them yet.
+        hides_impossible: Whether its goals lack the answer “It can’t be done”, which no lesson has introduced yet.
     """
 
     scenario: LessonCluster = LessonCluster()
@@ -343,6 +371,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
     steps: Annotated[tuple[LessonStep, ...], Meta(min_length=1, max_length=STEPS_MAX)]
     stated: dict[str, str | tuple[str, ...]] = {}
     hides_quorums: bool = False
+    hides_impossible: bool = False
 
     def place(self, step: str) -> int:
         """Return the position of a step. Raises Refused("unknown_step")."""
@@ -361,8 +390,15 @@ class Experiment(_Part, frozen=True, kw_only=True):
         """Return the goal that the run must meet before a step is shown, because the step tells the result."""
         if place == 0:
             return None
+        if claimed := self.closest_try(place):
+            return claimed.tasks[-1].id
         previous = self.steps[place - 1]
         return previous.proof if previous.lasts_ms else None
+
+    def closest_try(self, place: int) -> LessonStep | None:
+        """Return the impossible goal whose closest try a step is about. The one in between asks for the reason."""
+        claimed = self.steps[place - 2] if place >= 2 else None
+        return claimed if claimed and claimed.impossible and claimed.tasks else None
 
     def is_stopped(self, place: int) -> bool:
         """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
@@ -390,7 +426,9 @@ class Experiment(_Part, frozen=True, kw_only=True):
     def story(self) -> "Experiment":
         """The lesson without what happens in its puzzle. The steps stay the same."""
         steps = (
-            structs.replace(step, tasks=(), near=(), script=(), lasts_ms=0) if step.kind == "puzzle" else step
+            structs.replace(step, tasks=(), near=(), situation=(), script=(), lasts_ms=0)
+            if step.kind == "puzzle"
+            else step
             for step in self.steps
         )
         return structs.replace(self, steps=tuple(steps))
@@ -405,20 +443,24 @@ class Experiment(_Part, frozen=True, kw_only=True):
 
     @property
     def goals(self) -> tuple[Goal, ...]:
-        """The tasks and proofs of all steps."""
-        return tuple(goal for step in self.steps for goal in (*step.tasks, *step.proofs))
+        """The tasks, proofs, and impossible goals of all steps."""
+        return tuple(goal for step in self.steps for goal in step.goals)
 
     @property
     def measures(self) -> tuple[Measure, ...]:
         """The measures of all steps, without their expected values, and how often each typical mistake happens."""
         measures: list[Measure] = []
         for step in self.steps:
-            measures += msgspec.convert(step.numbers, tuple[Measure, ...], from_attributes=True)
-            for near in step.near:
-                # As goals, they would stay met, but a mistake can be corrected.
-                pattern = {name: getattr(near, name) for name in Pattern.__struct_fields__}
-                measures.append(Measure(id=near.id, what="count", **pattern))
+            measures += [Measure(**_fields_of(number, Measure)) for number in step.numbers]
+            measures += step.situation
+            # As goals, they would stay met, but a mistake can be corrected.
+            measures += [Measure(id=near.id, what="count", **_fields_of(near, Pattern)) for near in step.near]
         return tuple(measures)
+
+
+def _fields_of(pattern: Pattern, base: type[Pattern]) -> dict[str, Any]:
+    """Return the fields that a pattern has from one of its base classes."""
+    return {name: getattr(pattern, name) for name in base.__struct_fields__}
 
 
 def read_text(path: Path) -> str:

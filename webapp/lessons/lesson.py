@@ -9,6 +9,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
+from math import ceil
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -161,8 +162,8 @@ def cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
     return begins_us(experiment, place) + _virtual_us(experiment, LEAD_S) + round(cue.at_ms * MS)
 
 
-class _Player:
-    """A lesson's run. ``bare`` is its cluster before the first step."""
+class Player:
+    """A lesson's run, taken step by step. ``bare`` is its cluster before the first step. It can be forked."""
 
     def __init__(self, bare: Scenario, experiment: Experiment) -> None:
         self._experiment = experiment
@@ -177,12 +178,12 @@ class _Player:
         """Take all steps, and return the results of the cluster and its comparison cluster. See ``Lesson.run_part``."""
         results_by_cluster = {cluster: [_results(cluster)] for cluster in self._run.clusters}
         if think_s is not None:
-            self._run.apply("lesson", SetStops(self._experiment.stops_from(0)))
+            self.hand_over(0)
         for place, step in enumerate(self._experiment.steps):
             if think_s is None:
-                self._run_script(place, step)
+                self.run_script(place, step)
             else:
-                self._take_step(step, think_s)
+                self.take_step(step, think_s)
             for cluster, results in results_by_cluster.items():
                 results.append(_results(cluster))
 
@@ -193,11 +194,26 @@ class _Player:
         comparison = runs[1] if len(runs) > 1 else None
         return structs.replace(runs[0], comparison=comparison)
 
+    @property
+    def clusters(self) -> tuple[MonitoredCluster, ...]:
+        """The first cluster, and the comparison cluster if there's one."""
+        return self._run.clusters
+
+    @property
+    def results(self) -> list[StepResults]:
+        """The results of each cluster so far."""
+        return [_results(cluster) for cluster in self._run.clusters]
+
+    def hand_over(self, place: int) -> None:
+        """Let a learner continue from the start of a step, as in a room that ``Lesson.opening`` returns."""
+        self._run.apply("lesson", SetStops(self._experiment.stops_from(place)))
+        self._is_stopped = self._experiment.is_stopped(place)
+
     def luck_decides(self, place: int) -> bool:
         """Run the scripts up to a prediction. Return True if its proof can fail with other luck from there on."""
         steps = self._experiment.steps
         for earlier in range(place):
-            self._run_script(earlier, steps[earlier])
+            self.run_script(earlier, steps[earlier])
 
         work = 0
         for seed, copy in zip(range(OTHER_SEEDS), forks(self), strict=False):
@@ -215,7 +231,7 @@ class _Player:
         """Run the scripts from a prediction on, until its proof is met. Return False if it never is."""
         steps = self._experiment.steps
         for later in range(place, len(steps)):
-            self._run_script(later, steps[later])
+            self.run_script(later, steps[later])
             if steps[place].proof in _results(self._run.first).met:
                 return True
         return False
@@ -227,7 +243,7 @@ class _Player:
             if self._run.work > WORK_MAX:
                 raise Refused("too_long", max=WORK_MAX)
 
-    def _run_script(self, place: int, step: LessonStep) -> None:
+    def run_script(self, place: int, step: LessonStep) -> None:
         """Give each of a step's commands at its time, and run to the end of the step. Raises RefusedCue."""
         end_us = begins_us(self._experiment, place + 1)
         for number, cue in enumerate(step.script):
@@ -241,57 +257,93 @@ class _Player:
                 raise RefusedCue(place, number, refused) from None
         self._advance(end_us)
 
-    def _take_step(self, step: LessonStep, think_s: float) -> None:
-        """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
-        if step.kind == "puzzle":
+    def take_step(self, step: LessonStep, think_s: float) -> None:
+        """Take a step with its script's moves, by the same rules as the page (static/js/lessons/coach.js)."""
+        if step.is_goal:
             for cue in step.script:
                 self._make_move([cue.command], think_s)
         for task in step.tasks:
-            for move in step.moves(task.id):
-                self._make_move(move, think_s, task.id)
-            self._wait_until(lambda task=task: self._is_met(task.id))
+            self.do_task(step, task.id, think_s)
+        self.leave_step(step, think_s)
+
+    def do_task(self, step: LessonStep, task: str, think_s: float) -> None:
+        """Make the script's moves for a task, and wait until it's met."""
+        for move in step.moves(task):
+            self._make_move(move, think_s, task)
+        self._wait_until(lambda: self.has_met(task))
+
+    def leave_step(self, step: LessonStep, think_s: float) -> None:
+        """Go on from a step whose tasks are done."""
         if step.stops:
             self._wait_until(lambda: self._run.is_at_stop)
             self._run.apply("lesson", SetStops(self._run.stops[1:]))
             self._is_stopped = True
-        self._wait(think_s)
+        self.wait(think_s)
 
         # After a prediction, the run continues until it shows the answer.
         proof = step.proof
         if step.lasts_ms and proof:
             self._is_stopped = False
-            self._wait_until(lambda: self._is_met(proof))
+            self._wait_until(lambda: self.has_met(proof))
+
+    def accepts(self, command: Command) -> bool:
+        """Return True if the first cluster would accept a command now."""
+        try:
+            self._run.first.simulation.check(command)
+        except Refused:
+            return False
+        return True
+
+    def send(self, command: Command) -> None:
+        """Give a command now. After a stop, time continues. Raises Refused."""
+        self._run.apply("lesson", command)
+        self._is_stopped = False
 
     def _make_move(self, move: list[Command], think_s: float, task: str | None = None) -> None:
         """Make a move once the last one has finished (static/js/lessons/turns.js), unless its task is already done."""
-        self._wait(think_s)
-        self._wait_until(self._is_settled)
-        if task is not None and self._is_met(task):
+        self.wait(think_s)
+        self.settle()
+        if task is not None and self.has_met(task):
             return
         for command in move:
             # After a refusal, the task stays open, which the check reports.
             with suppress(Refused):
-                self._run.apply("lesson", command)
-                self._is_stopped = False
+                self.send(command)
 
-    def _wait(self, wall_s: float) -> None:
+    def wait(self, wall_s: float) -> None:
+        """Let this much wall-clock time pass, unless a step has stopped it."""
         if not self._is_stopped:
             self._advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
 
+    def settle(self) -> None:
+        """Wait until the last move has finished."""
+        self._wait_until(self._is_settled)
+
     def _wait_until(self, is_true: Callable[[], bool]) -> None:
         """Let time pass until the condition holds, or until a learner would give up."""
-        for _ in range(round(PATIENCE_S / REACTION_S)):
-            if is_true():
-                return
-            self._wait(REACTION_S)
+        reaction_us = max(1, _virtual_us(self._experiment, REACTION_S))
+        reactions_left = round(PATIENCE_S / REACTION_S)
+        while reactions_left > 0 and not self._is_stopped and not is_true():
+            # Nothing changes before the next event, or before the clock stops.
+            now_us = self._run.now_us
+            due_us = [at_us for at_us in (self._run.stop_us, self._run.next_event_us) if at_us is not None]
+            reactions = ceil((min(due_us) - now_us) / reaction_us) if due_us else reactions_left
+            reactions = max(1, min(reactions, reactions_left))
+            self._advance(now_us + reactions * reaction_us)
+            reactions_left -= reactions
 
-    def _is_met(self, goal: str) -> bool:
-        return goal in _results(self._run.first).met
+    def has_met(self, *goals: str) -> bool:
+        """Return True if the first cluster has met all these goals."""
+        states = map(self._run.first.goal, goals)
+        return all(state is not None and state.done_us is not None for state in states)
 
     def _is_settled(self) -> bool:
         next_us = self._run.next_event_us
-        next_event_s = None if next_us is None else (next_us - self._run.now_us) / (self._experiment.speed * SECOND)
-        return has_settled([entity.fields for entity in self._run.first.present() if entity.fields], next_event_s)
+        if next_us is None:
+            return True
+        next_event_s = (next_us - self._run.now_us) / (self._experiment.speed * SECOND)
+        states = [entity.fields for entity in self._run.first.simulation.snapshot() if entity.fields]
+        return has_settled(states, next_event_s)
 
 
 def has_settled(states: Sequence[State], next_event_s: float | None) -> bool:
@@ -351,6 +403,8 @@ class Lesson:
         # The result of ``measure``, once it's known. Anyone can send files, so showing them must never run them.
         self.measured: dict[str, str] | None = {} if files else None
         self._is_uploaded = files is not None
+        # Where ``quorumscope lessons check --write-hints`` saves the maps of its steps.
+        self.hints_file = None if files else path.with_suffix(".hints.json")
 
     @cached_property
     def scenario(self) -> Scenario:
@@ -382,18 +436,23 @@ class Lesson:
 
         With ``think_s``, act like a learner who thinks for that many seconds before each move.
         """
-        return _Player(self._scenario(part), part).play(think_s)
+        return self.player(part).play(think_s)
+
+    def player(self, part: Experiment) -> Player:
+        """Return a run of the puzzle or the story, before its first step. Raises Refused."""
+        return Player(self._scenario(part), part)
 
     def luck_decides(self, place: int) -> bool:
         """Return True if the right choice of the prediction at this place needs luck. Raises like ``run_part``."""
-        story = self.experiment.story
-        return _Player(self._scenario(story), story).luck_decides(place)
+        return self.player(self.experiment.story).luck_decides(place)
 
     def result(self, name: str, *, in_comparison: bool) -> str:
         """Return the result of a measure as text: the expected one or, if the file doesn't say, that of the run."""
-        (number,) = (number for step in self.experiment.steps for number in step.numbers if number.id == name)
-        expected = number.expected_in_comparison if in_comparison else number.expected
-        if expected is not None:
+        numbers = [number for step in self.experiment.steps for number in step.numbers if number.id == name]
+        expected = None
+        for number in numbers:
+            expected = number.expected_in_comparison if in_comparison else number.expected
+        if isinstance(expected, float | str):
             return shown(expected)
         if self.measured is None:
             self.measured = self.measure()
@@ -408,7 +467,7 @@ class Lesson:
                 (number.id, number.expected, self.run),
                 (f"{number.id} comparison", number.expected_in_comparison, self.run.comparison),
             ):
-                if expected is not None or run is None:
+                if isinstance(expected, float | str) or run is None:
                     continue
                 if measure := run.results[-1].measures.get(number.id):
                     results[name] = shown(measure.value)

@@ -5,7 +5,7 @@ and attributes. For how the page shows them, see webapp.lessons.rendering.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, TypeAlias
 
 from lxml import etree
@@ -24,14 +24,16 @@ FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody",
 MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number", "q-run", "q-goal"})
 INLINE = MARKS | {"strong", "em", "code", "cite", "sup", "sub", "br", "a"}
 
-# Paragraphs with ``data-hint`` and so on appear only when they're needed.
+# Paragraphs with ``data-hint`` and so on appear only when they're needed. See ``applies`` for two more.
 CONDITIONAL = ("hint", "near", "next", "feedback", "won")
 
 ATTRIBUTES = {
     "article": {"data-minutes"},
     "section": {"id"},
-    "p": {"class", *(f"data-{kind}" for kind in CONDITIONAL)},
+    "p": {"class", "data-if", "data-unless", *(f"data-{kind}" for kind in CONDITIONAL)},
+    "tr": {"data-if", "data-unless"},
     "li": {"data-choice", "data-task"},
+    "q-node": {"of", "side"},
     "q-term": {"of"},
     "q-number": {"of", "side"},
     "q-run": {"of", "side"},
@@ -162,6 +164,15 @@ def _image_errors(image: Element) -> Iterator[str]:
         picture(image.get("src", ""), "src")
     except Refused as refused:
         yield f"src must be a data: URL. {explain(refused)}"
+
+
+def applies(element: Element, result: Callable[[str], str]) -> bool:
+    """Return True if an element's ``data-if`` names a number that isn't 0, and its ``data-unless`` one that is.
+
+    ``result`` returns a number as text, or a dash if it has no value, which counts as 0.
+    """
+    wanted = {element.get("data-if"): True, element.get("data-unless"): False}
+    return all((result(name) not in ("0", "–")) == is_wanted for name, is_wanted in wanted.items() if name)
 
 
 def source(block: Element) -> str:

@@ -147,7 +147,7 @@ def puzzle_of(lesson: Lesson) -> Puzzle:
     return Puzzle(
         start=room,
         solution=text_of(solution.scenario),
-        allowed=[command for row in step.options for command in row],
+        allowed=step.commands,
         actions=step.actions,
         tasks=[task.id for task in step.tasks],
         patience_us=round(PATIENCE_S * start.speed * SECOND),

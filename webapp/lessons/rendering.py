@@ -2,13 +2,14 @@
 
 import copy
 import re
+from functools import partial
 
 from lxml import etree
 
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Lesson
-from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, plain, source
+from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, applies, plain, source
 
 # A task looks like the goal of a puzzle.
 GOAL_CLASSES = "card small accent goal"
@@ -20,7 +21,9 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     for block in list(section.iter(*BLOCKS)):
         # The block's attributes stay.
         _move_content(_translated(block, lesson, language), to=block)
-    for mark in list(section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")):
+    for mark in list(section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")) + section.findall(
+        ".//q-node[@of]"
+    ):
         _render_mark(mark, lesson, language)
     for figure in section.findall(".//figure[@data-figure]"):
         _render_figure(figure, lesson)
@@ -28,6 +31,9 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     _set_step_attributes(section, step)
     if step.kind == "puzzle":
         _render_puzzle(section, lesson, step, language)
+    _render_goals(section, language)
+    for element in section.xpath(".//*[@data-if or @data-unless]"):
+        element.set("data-applies", "false")
     for kind in CONDITIONAL:
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})
@@ -66,8 +72,19 @@ def _render_puzzle(section: Element, lesson: Lesson, puzzle: LessonStep, languag
     explanation = next((step for step in lesson.experiment.steps if step.kind == "why"), None)
     if explanation:
         section.insert(1, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
-    for paragraph in section.xpath("p[*[@data-goal]]"):
+
+
+def _render_goals(section: Element, language: Language) -> None:
+    """Turn each paragraph with a goal into a card. The first one says that it's a goal."""
+    paragraphs = section.xpath("p[*[@data-goal]]")
+    for paragraph in paragraphs:
         paragraph.set("class", GOAL_CLASSES)
+    for first in paragraphs[:1]:
+        label = etree.Element("em")
+        label.text = language.words["lesson.goal"]
+        label.tail = f" {first.text or ''}"
+        first.text = None
+        first.insert(0, label)
 
 
 def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
@@ -133,10 +150,11 @@ def _render_mark(mark: Element, lesson: Lesson, language: Language) -> None:
         case "q-goal":
             mark.tag = "b"
             mark.set("data-goal", name)
-        case "q-number":
+        case "q-number" | "q-node":
+            mark.attrib.update({"class": "number" if mark.tag == "q-number" else "nodes"})
+            mark.attrib.update({"data-number": name, "aria-live": "off"})
             mark.tag = "output"
             mark.text = "–"
-            mark.attrib.update({"class": "number", "data-number": name, "aria-live": "off"})
             if after := next(measure.after for measure in lesson.experiment.measures if measure.id == name):
                 mark.set("data-after", after)
             if side:
@@ -197,17 +215,27 @@ def plain_translation(block: Element, lesson: Lesson, language: Language) -> str
     return plain(_translated(block, lesson, language))
 
 
-def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], if_chosen: str) -> None:
+def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], language: Language) -> None:
     """Add what only static/css/lesson_article.css shows: the scripted run's numbers, and labels for feedback."""
     for output in section.findall(".//output"):
         result = lesson.result(output.get("data-number"), in_comparison="data-side" in output.attrib)
-        output.addprevious(etree.Element("span", {"data-scripted": result}))
+        text = _listed(result.split(), language) if output.get("class") == "nodes" else _sample(result, language)
+        output.addprevious(etree.Element("span", {"data-scripted": text}))
+    for element in section.iterfind(".//*[@data-applies]"):
+        element.set("data-on-paper", str(applies(element, partial(lesson.result, in_comparison=False))).lower())
     for paragraph in section.iterfind(".//p[@data-feedback]"):
         if labels := [choices[name] for name in paragraph.get("data-feedback").split() if name in choices]:
-            paragraph.set("data-if-chosen", if_chosen.replace("{choice}", " / ".join(labels)))
+            paragraph.set("data-if-chosen", language.words["lesson.if_chosen"].replace("{choice}", " / ".join(labels)))
     # Such a step is only about using its figure.
     if section.find(".//figure[@data-figure='majorities']") is not None:
         section.set("data-needs-scripts", "")
+
+
+def _listed(names: list[str], language: Language) -> str:
+    """Join names, like ``listed`` in static/js/lib/words.js."""
+    *others, last = names
+    conjunction = language.words["language.and" if len(others) == 1 else "language.last_and"]
+    return language.words["language.comma"].join(others) + conjunction + last if others else last
 
 
 def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = False) -> str:
@@ -218,7 +246,7 @@ def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = Fa
         fields = (field for section in sections for field in section.iter("input"))
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
         for section in sections:
-            _for_paper(section, lesson, choices, language.words["lesson.if_chosen"])
+            _for_paper(section, lesson, choices, language)
     return "\n".join(
         etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
     )

@@ -5,7 +5,7 @@ from typing import Any
 from unicodedata import normalize
 
 import msgspec
-from flask import json
+from flask import Response, json, request, url_for
 from jinja2.utils import htmlsafe_json_dumps
 
 from engine.model.commands import Command, Gossip, Workload, Write
@@ -13,6 +13,7 @@ from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson, Experiment
 from webapp.lessons.lesson import Lesson, Library, begins_us, built_in
+from webapp.lessons.maps import saved_hints
 from webapp.lessons.outline import ANSWERS, NUMBERS
 from webapp.lessons.prose import TERMS
 from webapp.lessons.rendering import plain_translation, render
@@ -66,6 +67,17 @@ def prose(slug: str) -> str:
     return f'{data["prose"]}<script type="application/json" id="plan">{plan}</script>'
 
 
+@feature.get("/hints/<slug>.json")
+def hints(slug: str) -> Response:
+    """Return a lesson's maps by step, or none if they're out of date. Raises Refused("unknown_lesson")."""
+    saved = saved_hints(site()[Library].get(slug))
+    response = Response(msgspec.json.encode(saved.steps if saved else {}), mimetype="application/json")
+    response.cache_control.no_cache = True
+    response.add_etag()
+    response.make_conditional(request)
+    return response
+
+
 @feature.get("/glossary")
 def glossary() -> str:
     """Show the short answers. Then show all terms in alphabetical order, each with the first lesson that uses it."""
@@ -91,7 +103,12 @@ def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
         "prepared_us": begins_us(lesson.experiment, 0),
         "has_gossip": any(isinstance(command, Gossip) for command in _commands(lesson.experiment)),
     }
-    boot = {"lesson": {"slug": lesson.slug, "title": summary["title"], "steps": steps, **picture}}
+    has_hints = lesson.hints_file is not None and lesson.hints_file.exists()
+    goals = {
+        "hints": url_for("lessons.hints", slug=lesson.slug) if has_hints else None,
+        "hides_impossible": lesson.experiment.hides_impossible,
+    }
+    boot = {"lesson": {"slug": lesson.slug, "title": summary["title"], "steps": steps, **picture, **goals}}
     text = render(lesson, current_language(), printable=printable)
     return {"boot": boot, "lesson": summary, "prose": text}
 
@@ -119,6 +136,9 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     writes = [command for command in commands if isinstance(command, Write)]
     return {name: getattr(step, name) for name in fields} | {
         "tasks": tasks,
+        "is_goal": step.is_goal,
+        "impossible": [goal.id for goal in step.impossible],
+        "numbers": [number.id for number in step.numbers],
         "proofs": [goal.id for goal in step.proofs] if tasks else [],
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
         "stopped": experiment.is_stopped(place) and not is_puzzle,
@@ -126,8 +146,8 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "prepared_us": begins_us(experiment.part_of(step.id)[0], 0),
         "awaits": experiment.awaited(place),
         "allowed": msgspec.to_builtins(step.options),
-        "solution": msgspec.to_builtins(commands if is_puzzle else []),
-        "near": [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near],
+        "solution": msgspec.to_builtins(commands if step.is_goal else []),
+        "near": [{name: getattr(near, name) for name in ("id", "at_least", "until", "together")} for near in step.near],
         "writes": [{"client": write.client, "value": write.value} for write in writes],
         "workload": _first_workload(commands),
         "bystanders": [] if is_puzzle else _bystanders(experiment.story),
@@ -135,7 +155,9 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
 
 
 def _commands(experiment: Experiment) -> list[Command]:
-    return [cue.command for step in experiment.steps for cue in step.script]
+    """Return the commands of the scripts, and those that the story's steps allow."""
+    scripted = [cue.command for step in experiment.steps for cue in step.script]
+    return scripted + [command for step in experiment.steps if step.kind != "puzzle" for command in step.commands]
 
 
 def _bystanders(story: Experiment) -> list[str]:

@@ -220,9 +220,9 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
     def relative(url: re.Match[str]) -> str:
         """Return a link as seen from the current page, and make sure that the site gets what it leads to."""
         link_language, target = site.app.extensions["languages"].split(url[1])
-        if target.startswith("words/") and target not in files:
+        if target.startswith(("words/", "hints/")) and target not in files:
             files[target] = client.get(f"/{target}").data
-        if target.startswith(("static/", "words/", _DOCS)):
+        if target.startswith(("static/", "words/", "hints/", _DOCS)):
             return top + target
         if "." in target:
             return top + url[1]

@@ -43,10 +43,15 @@ class ClassCard extends Card {
     const { app, course } = this;
     const step = course.steps[place];
     const from = course.place;
-    if (!step || place === from || app.classroom?.ownView?.role !== "teacher") return;
-    const answer = await app.classroom.do({ type: "go_to_step", step: step.id });
+    if (!step || place === from || !this.mayGo) return;
+    const answer = await app.classroom?.do({ type: "go_to_step", step: step.id });
     // The update of the class may arrive before this answer.
     if (answer?.accepted) this.enter(place, from);
+  }
+
+  /** @override */
+  get mayGo() {
+    return this.app.classroom?.ownView?.role === "teacher";
   }
 
   /** @override */
@@ -151,6 +156,8 @@ export class LiveLesson {
     }
     // If students do the tasks, the teacher only moves on.
     if (!isTrying && card.isWaiting) return watch;
+    if (!isTrying && course.step.is_goal && !course.isDone && coach.advice.type !== "closest")
+      return coach.advice.type === "wait" ? watch : { label: t("live.show_move"), go: () => coach.followAdvice() };
     if (!isTrying && !coach.button.hidden)
       return {
         label: coach.label,

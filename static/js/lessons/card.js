@@ -26,10 +26,12 @@ export class Card {
     this.unsure = byId("lesson-unsure", HTMLButtonElement);
     this.back = byId("lesson-back", HTMLButtonElement);
     this.next = byId("lesson-next", HTMLButtonElement);
+    this.claim = byId("lesson-impossible", HTMLButtonElement);
+    this.skip = byId("lesson-skip", HTMLButtonElement);
     this.exitLink = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
     /** What any step's story may end with. */
-    this.remarks = ["lesson-detour", "lesson-note"].map((id) => byId(id, HTMLElement));
+    this.remarks = ["lesson-detour", "lesson-advice", "lesson-note"].map((id) => byId(id, HTMLElement));
     this.details = byId("lesson-details", HTMLButtonElement);
     /** Figures that take the stage's place, each with its step. */
     this.largeFigures = this.sections.flatMap((section) =>
@@ -42,13 +44,13 @@ export class Card {
     this.coach = new CoachView(
       app,
       course,
+      this.sections,
       () => this.mayBegin,
       () => {
         this.showBack();
         this.showNote();
       },
     );
-    this.help = new Help(this.coach, course, this.sections);
     showDetailsIn(this.frame, app);
     /** Whether the last click on Back took back a move. */
     this.hasUndone = false;
@@ -69,6 +71,9 @@ export class Card {
       if (this.isWaiting && this.mayBegin) void this.coach.dispatch({ type: "restarted", show: false });
       else this.go(course.place + 1);
     });
+    // The second click of a double click on Next would be a claim.
+    this.claim.addEventListener("click", ({ detail }) => detail < 2 && this.answerClaim());
+    this.skip.addEventListener("click", () => (course.step.kind === "puzzle" ? this.exitLink : this.next).click());
     // The browser moves the focus to the address's target first. Run after that.
     addEventListener("popstate", () => requestAnimationFrame(() => this.follow()));
     history.scrollRestoration = "manual";
@@ -96,6 +101,28 @@ export class Card {
     this.course.goTo(place);
     this.coach.enter(from);
     this.arrive(true);
+  }
+
+  /** The learner says that the goal can't be reached. If they're right, the next step asks why. */
+  answerClaim() {
+    const { help } = this.coach;
+    const { step, place } = this.course;
+    if (!help.hasTried) help.ask("early_claim");
+    else if (step.impossible.length === 0) help.ask("claim");
+    else if (this.mayGo) this.go(place + 1);
+    else help.ask("right_claim");
+  }
+
+  /** Whether this page decides when to go to another step. */
+  get mayGo() {
+    return true;
+  }
+
+  /** Whether "It can't be done" has the place of the way forward. Whoever has solved a puzzle knows better. */
+  get offersClaim() {
+    const { step, isDone, known } = this.course;
+    const isOpen = step.is_goal && !isDone && !this.isWaiting && !(step.kind === "puzzle" && known.finished);
+    return isOpen && this.mayBegin && !this.app.boot.lesson?.hides_impossible;
   }
 
   /** Whether the page may start a new room for skipped tasks. */
@@ -131,6 +158,7 @@ export class Card {
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
     const wasWaiting = document.activeElement === this.waiting;
     this.waiting.hidden = !isWaiting;
+    setText(this.waiting, t(steps[place - 2]?.impossible.length ? "lesson.closest" : "lesson.watch"));
     if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
@@ -139,8 +167,8 @@ export class Card {
     this.frame.showSteps({ place, count: steps.length, reached: this.furthest, titles, go: (i) => this.go(i) });
     this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
     this.choices.show();
-    this.help.show();
     this.showNavigation();
+    this.coach.help.show();
     this.showNote();
   }
 
@@ -158,7 +186,12 @@ export class Card {
     const isLast = place === steps.length - 1;
     this.showBack();
     this.unsure.hidden = step.kind !== "predict" || isLast || this.isWaiting || course.isLocked(place);
-    this.next.hidden = isLast;
+    const { offersClaim } = this;
+    const hadFocus = [this.claim, this.coach.help.hint].some((button) => button === document.activeElement);
+    this.claim.hidden = !offersClaim;
+    this.skip.hidden = !offersClaim || !this.mayGo;
+    setText(this.skip, t(step.kind === "puzzle" ? "lesson.leave" : "lesson.skip"));
+    this.next.hidden = isLast || offersClaim;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
     const leadsToResult = steps[place + 1]?.awaits && !course.isLocked(place);
@@ -166,10 +199,11 @@ export class Card {
     if (isOpen && !wasPassed) setLabel(this.next, t("lesson.skip"));
     else setLabel(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
 
-    this.exitLink.hidden = !isLast;
+    this.exitLink.hidden = !isLast || offersClaim;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
     setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.leave"));
+    if (hadFocus && isDone) (isLast ? this.exitLink : this.next).focus({ preventScroll: true });
   }
 
   /** Move the remarks to the step's story. If the row of actions has room, the button for details saves a line there. */
@@ -205,63 +239,14 @@ export class Card {
 
     // In an assignment, the class knows that. Someone else may have used this browser.
     const wasSolved = course.known.finished && !isAssigned();
+    if (step.kind === "goal" && isDone && this.mayBegin && this.coach.moveCount === 0)
+      return t("lesson.reached_before");
     return step.kind === "puzzle" && wasSolved && !isDone ? t("lesson.solved_before") : "";
   }
 
   /** The last step that the learner can open. */
   get furthest() {
     return this.course.reached;
-  }
-}
-
-/**
- * Help with tasks: show hints one by one, play a puzzle's solution, or start the step again. The last two open a new
- * room, so they work whatever happened in the current one.
- */
-class Help {
-  /** @param {CoachView} coach @param {Course} course @param {HTMLElement[]} sections one per step */
-  constructor(coach, course, sections) {
-    this.course = course;
-    this.row = byId("lesson-help", HTMLElement);
-    this.hint = byId("lesson-hint", HTMLButtonElement);
-    this.solution = byId("lesson-show", HTMLButtonElement);
-    this.again = byId("lesson-again", HTMLButtonElement);
-    this.status = byId("lesson-status", HTMLElement);
-    this.hints = sections.map((section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll("[data-hint]")]));
-    this.hint.addEventListener("click", () => this.showNextHint());
-    const restart = async (/** @type {MouseEvent} */ { detail }, /** @type {boolean} */ showsSolution) => {
-      // Ignore the second click of a double click.
-      if (detail > 1) return;
-      await coach.dispatch({ type: "restarted", show: showsSolution });
-      sections[course.place]?.querySelector(".frame-story")?.scrollTo(0, 0);
-    };
-    this.solution.addEventListener("click", (event) => restart(event, true));
-    this.again.addEventListener("click", (event) => restart(event, false));
-  }
-
-  show() {
-    const { step, place, known } = this.course;
-    this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
-    this.solution.hidden = step.kind !== "puzzle" || isAssigned();
-    for (const [i, hints] of this.hints.entries()) {
-      const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
-      for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;
-    }
-    const hasMoreHints = this.hints[place]?.some((hint) => hint.hidden) ?? false;
-    // Move the focus before the button disappears. On the next button, one more key would give away the solution.
-    const last = this.hints[place]?.at(-1);
-    if (last && !hasMoreHints && document.activeElement === this.hint) {
-      last.tabIndex = -1;
-      last.focus({ preventScroll: true });
-    }
-    this.hint.hidden = !hasMoreHints || this.row.hidden || this.course.isDone;
-  }
-
-  showNextHint() {
-    const next = this.hints[this.course.place]?.find((hint) => hint.hidden);
-    this.course.hint();
-    this.status.textContent = next?.textContent ?? "";
-    next?.scrollIntoView({ block: "nearest" });
   }
 }
 

@@ -12,7 +12,7 @@
  *
  * Only a page that controls its room (`facts.leads`) may replace the room, or stop its time.
  *
- * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
+ * `Player` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
  * @import { RewindRequest } from "../wire.js"
  * @import { CoachFacts, SentCommand } from "./facts.js"
@@ -55,8 +55,9 @@
  *   | { type: "rewind", id: number, to: RewindRequest }
  *   | { type: "run" | "pause" | "count" | "send", id: number }
  *   | { type: "forget_room" | "announce_start" | "announce_script" | "announce_undo" }
+ *   | { type: "demonstrate", command: LessonCommand }
  *   | { type: "close_card", node: string }} CoachCommand those with an ID get an answer; start: begin in a
- *   copy of this room as it was then
+ *   copy of this room as it was then; demonstrate: make a move of the closest try
  * @typedef {{ state: CoachState, commands: CoachCommand[] }} Transition
  */
 import { isOperation } from "../model/operations.js";
@@ -149,9 +150,13 @@ function watch(next, facts) {
     state.phase = { name: "counting", id: ++state.lastId, before: activityOf(state) };
     commands.push({ type: "count", id: state.lastId });
   }
+  const { closestTry } = facts;
   // If the learner has run the clock past a stop, the result may never come.
-  if (facts.awaitsResult && facts.isOver && leads) begin(next);
-  else resume(next, facts);
+  const isOutOfReach = closestTry ? closestTry === "script" : facts.awaitsResult && facts.isOver;
+  if (isOutOfReach && leads) return begin(next);
+  resume(next, facts);
+  if (closestTry && typeof closestTry === "object" && leads)
+    commands.push({ type: "demonstrate", command: closestTry });
 }
 
 /**

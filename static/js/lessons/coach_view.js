@@ -12,18 +12,25 @@
 import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
+import { adviceFor } from "./advice.js";
 import { loadAttempt, storeAttempt } from "./attempt.js";
+import { Board } from "./board.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
 import { detourOf, needsUndo } from "./detours.js";
 import { factsOf, isMet } from "./facts.js";
+import { Help } from "./help.js";
+import { Maps } from "./maps.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 import { commandsOf, StepControls, stageControl } from "./step_controls.js";
-import { Turns } from "./turns.js";
+import { hasSettled, Turns } from "./turns.js";
 
 /** Another tab or an assistant may have been faster. */
 const ALREADY = new Set(["already_running", "already_paused"]);
+
+/** The pause before each move of a closest try, so that the learner can follow. */
+const DEMONSTRATION_MS = 600;
 
 /** @implements {Part} */
 export class CoachView {
@@ -39,10 +46,11 @@ export class CoachView {
 
   /**
    * @param {App} app @param {Course} course
+   * @param {HTMLElement[]} sections the text of each step
    * @param {() => boolean} leads whether this page controls its room
    * @param {() => void} onDraw called when the learner's moves, or the moment on screen, may have changed
    */
-  constructor(app, course, leads, onDraw) {
+  constructor(app, course, sections, leads, onDraw) {
     this.app = app;
     this.course = course;
     this.leads = leads;
@@ -59,6 +67,9 @@ export class CoachView {
     const observer = new ResizeObserver(() => this.scrollToAnswer());
     for (const story of document.querySelectorAll("#prose .frame-story")) observer.observe(story);
     this.puzzle = new Puzzle(app, course);
+    this.board = new Board(app);
+    this.maps = new Maps(app);
+    this.help = new Help(this, course, sections);
     this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
     app.lessonControls = () => (leads() ? this.controls : null);
@@ -66,6 +77,10 @@ export class CoachView {
     app.lessonClock = new LessonClock(this);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
+    // The first step has no use for them, and its first click shouldn't wait.
+    const loadMaps = () => course.place > 0 && void this.maps.load();
+    loadMaps();
+    course.onChange(loadMaps);
     course.onChange(() => this.draw());
     course.onChange(() => app.wake());
   }
@@ -89,15 +104,54 @@ export class CoachView {
     return factsOf(this, sentBy(this.state, moment_us), moment_us);
   }
 
+  /** How many commands the learner has given in this step, including those that wait for their turn. */
+  get moveCount() {
+    return this.state.sent.length + this.turns.queued.length;
+  }
+
+  /** Whether a goal is met on screen. The next step goes on with this cluster, so it has to stay as it is. */
+  get isReached() {
+    return this.course.step.kind === "goal" && !this.factsOnScreen.task;
+  }
+
+  /** What to do next for the step's goal. */
+  get advice() {
+    const { app, course, maps, state, turns } = this;
+    const { step } = course;
+    const { timeline } = app.run;
+    const awaitsServer = "id" in state.phase || state.sent.some(({ id }) => id !== null) || maps.isLoading;
+    // A pause doesn't end a move.
+    const isHalfway = state.isPaused && !hasSettled(timeline, Infinity);
+    return adviceFor({
+      step,
+      sent: state.sent,
+      isSettled: turns.isSettled && turns.queued.length === 0 && !awaitsServer && !isHalfway,
+      hasMetTasks: step.tasks.every((task) => isMet(timeline, task)),
+      wayFrom: maps.has(step) ? (at_us) => maps.wayFrom(step, at_us) : null,
+    });
+  }
+
+  /** Do what the advice says. A teacher can show a solution this way, move by move. */
+  async followAdvice() {
+    const { advice, app } = this;
+    app.playhead.goLive();
+    if (advice.type === "move") await app.actions.send(advice.command);
+    if (advice.type === "undo") await this.undo();
+    if (advice.type === "restart") await this.dispatch({ type: "restarted", show: false });
+  }
+
   /** Whether the learner has a move in this step that `undo` would take back. */
   get canUndo() {
-    return mayRewind(this.state, this.facts) && this.state.sent.length + this.turns.queued.length > 0;
+    return mayRewind(this.state, this.facts) && this.moveCount > 0;
   }
 
   /** Whether the page says that the last moves missed the goal, and `undo` is the way on. */
   get hasMissed() {
     const { facts, state } = this;
     if (!this.canUndo || !facts.task) return false;
+    if (this.help.advice?.type === "undo") return true;
+    // With unlimited tries, a miss is no reason to go back.
+    if (facts.step.kind === "goal") return facts.nearMiss !== undefined && this.advice.type === "undo";
     if (facts.nearMiss) return true;
     if (facts.step.kind !== "puzzle") return needsUndo(detourOf(state, facts));
     return state.sent.length >= facts.step.actions && !this.isPuzzleBusy(facts);
@@ -152,6 +206,7 @@ export class CoachView {
       return answer;
     }
     if (type === "begin") return this.begin(command);
+    if (type === "demonstrate") return this.demonstrate(command.command);
     if (type === "forget_room") course.forgetRoom();
     if (type === "announce_start") this.status.textContent = t("lesson.begun");
     if (type === "announce_undo") this.status.textContent = t("lesson.undone");
@@ -159,6 +214,20 @@ export class CoachView {
     // On a phone, a node's card would cover the next task.
     if (type === "close_card" && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
       byId("inspector-close", HTMLElement).click();
+  }
+
+  /** Make a move for the learner. If the room doesn't take it, the script has to do. @param {LessonCommand} command */
+  async demonstrate(command) {
+    const { app, course } = this;
+    const { place } = course;
+    const { room } = app.run;
+    await this.turns.take([command], async () => {
+      await new Promise((done) => setTimeout(done, DEMONSTRATION_MS));
+      if (place !== course.place || room !== app.run.room) return null;
+      const answer = await app.actions.deliver(command);
+      if (answer?.error) await this.dispatch({ type: "restarted", show: false });
+      return answer;
+    });
   }
 
   /** Join a room at the start of the step, and return the server's answer. @param {CoachCommand & { type: "begin" }} command */
@@ -207,8 +276,15 @@ export class CoachView {
     if (hasCaughtUp) void this.dispatch({ type: "played" });
 
     const pastChanges = playhead.isLive ? null : timeline.changesBy(playhead.now());
-    const ofRun = [timeline, timeline.size, comparison?.size, running, stops_left, turns.isOver];
-    const inputs = [...ofRun, pastChanges, course.place, app.classroom?.classView?.mode, app.joined];
+    const ofRun = [timeline, timeline.size, comparison?.size, running, stops_left, turns.isOver, turns.isSettled];
+    const inputs = [
+      ...ofRun,
+      pastChanges,
+      this.maps.isLoading,
+      course.place,
+      app.classroom?.classView?.mode,
+      app.joined,
+    ];
     const isSame = inputs.every((input, i) => input === this.seen[i]);
     if (isSame || isChangingRoom(this.state) || room !== app.joined?.room) return;
     this.seen = inputs;
@@ -248,7 +324,9 @@ export class CoachView {
     if (!this.leads()) return send();
     // The learner may have looked at the past while the move was waiting. A lesson has no branches.
     this.app.playhead.goLive();
-    const isExpected = this.facts.movesLeft.flat().some((expected) => matches(command, expected));
+    const { step, movesLeft, equivalents } = this.facts;
+    const expected = step.kind === "goal" ? step.allowed.flat() : [...movesLeft.flat(), ...equivalents];
+    const isExpected = expected.some((other) => matches(command, other));
     const answer = this.dispatch({ type: "acted", command, isExpected, continuesMove }, send);
     this.answered = Promise.all([this.answered, answer]).then(() => {});
     return answer;
@@ -260,10 +338,19 @@ export class CoachView {
     const { state, moment_us } = this;
     const queued = moment_us < Infinity ? 0 : this.turns.queued.length;
     if (step.kind === "puzzle" && state.phase.name === "counting") return t("puzzle.busy");
-    if (step.kind === "puzzle") return this.puzzle.refusal(command, sentBy(state, moment_us).length + queued);
     if (isWaiting && this.leads()) return t("lesson.watch_first");
+    if (step.is_goal) return this.goalRefusal(command, sentBy(state, moment_us).length + queued);
     const isStop = step.kind === "predict" ? step.stopped : step.stops && !this.factsOnScreen.task;
     return isStop && !this.app.playhead.pace.running ? t("lesson.stopped") : "";
+  }
+
+  /** Return why a goal's rules forbid a command, or "". @param {LessonCommand} command @param {number} used */
+  goalRefusal(command, used) {
+    const { step } = this.course;
+    if (this.isReached) return t("lesson.reached");
+    if (this.course.isDone && step.kind === "puzzle") return "";
+    if (!step.allowed.flat().some((allowed) => matches(command, allowed))) return t("puzzle.not_allowed");
+    return step.kind === "puzzle" && used >= step.actions ? t("puzzle.none_left") : "";
   }
 
   /** Return what the button does: send a move, start over, or nothing. @param {CoachFacts} facts */
@@ -315,15 +402,18 @@ export class CoachView {
 
   draw() {
     const { facts, state } = this;
-    const { step, nearMiss } = facts;
+    const { nearMiss } = facts;
     const awaitsServer = "id" in state.phase;
     // The controls stay in place during an undo. A move then waits for it.
     const mayAct = facts.leads && (!awaitsServer || state.phase.name === "rewinding");
-    if (step.kind === "puzzle") this.showPuzzle(facts, mayAct);
-    else this.puzzle.ending.show(false, false);
-    this.showOffer(facts, mayAct);
+    this.help.followMoves();
+    const { advice } = this.help;
+    const hinted = advice?.type === "move" ? advice.command : undefined;
+    this.showGoal(facts, mayAct, hinted);
+    this.showOffer(facts, mayAct && !this.isReached, hinted);
     for (const answer of this.nearMissTexts) this.reveal(answer, answer.dataset.near === nearMiss);
     this.showDetour(nearMiss ? "" : this.detourText(facts));
+    this.help.show();
     this.onDraw();
   }
 
@@ -335,13 +425,22 @@ export class CoachView {
     this.reveal(this.detour, text !== "");
   }
 
-  /** @param {CoachFacts} facts @param {boolean} mayAct */
-  showPuzzle(facts, mayAct) {
-    const { course, state, turns, puzzle } = this;
+  /** @param {CoachFacts} facts @param {boolean} mayAct @param {LessonCommand} [hinted] */
+  showGoal(facts, mayAct, hinted) {
+    const { course, state, puzzle } = this;
+    const { step } = facts;
+    const { queued } = this.turns;
     const isShowing = activityOf(state) === "showing";
-    const usedActions = isShowing ? facts.step.solution : sentBy(state, this.moment_us).map(({ command }) => command);
-    if (!isChangingRoom(state)) puzzle.credit(isShowing);
-    puzzle.show(course.isWatching ? [] : usedActions, turns.queued, mayAct, this.isPuzzleBusy(facts));
+    const made = isShowing ? step.solution : sentBy(state, this.moment_us).map(({ command }) => command);
+    const used = course.isWatching ? [] : made;
+    const isPuzzle = step.kind === "puzzle";
+    if (isPuzzle && !isChangingRoom(state)) puzzle.credit(isShowing);
+    if (isPuzzle) puzzle.show(used.length + queued.length, mayAct, this.isPuzzleBusy(facts));
+    else puzzle.ending.show(false, false);
+
+    const isDone = isPuzzle ? puzzle.isSolved : this.isReached;
+    const hasBoard = step.is_goal && (mayAct || (isPuzzle && isDone)) && !(isPuzzle && puzzle.isSolvedByLearner);
+    this.board.show(step, hasBoard ? { used, queued, hinted, mayAct, isDone } : null);
   }
 
   /** Whether the actions so far may still solve the puzzle. @param {CoachFacts} facts */
@@ -351,21 +450,22 @@ export class CoachView {
 
   /**
    * Highlight the next move's control, or offer the move as a button.
-   *  @param {CoachFacts} facts  @param {boolean} mayAct
+   * @param {CoachFacts} facts @param {boolean} mayAct @param {LessonCommand} [hinted] a goal's only highlighted move
    */
-  showOffer(facts, mayAct) {
+  showOffer(facts, mayAct, hinted) {
     const { button } = this;
     const { step, leads } = facts;
     const offer = this.offer(facts);
     const isOpen = leads && !this.course.isDone && step.tasks.length > 0;
-    const isOffered = isOpen && step.kind !== "puzzle";
+    const isOffered = isOpen && !step.is_goal;
     if (!isOffered && document.activeElement === button)
       byId("lesson-next", HTMLElement).focus({ preventScroll: true });
     const move = isOffered && Array.isArray(offer) ? offer : [];
     // In the past, the controls are those for that moment, because that's where a move would be made.
-    const { task, movesLeft } = this.factsOnScreen;
+    const { task, movesLeft, best } = this.factsOnScreen;
     const nextMove = this.moment_us < Infinity ? (movesLeft[0] ?? []) : move;
-    const targets = nextMove.filter((command, i) => i === 0 || !isOperation(command.type));
+    const guided = nextMove.length > 0 && best.length > 0 ? best : nextMove;
+    const targets = hinted ? [hinted] : guided.filter((command, i) => i === 0 || !isOperation(command.type));
     this.controls.show({ task, movesLeft, targets, leads, mayAct });
 
     this.label = this.offerText(offer, facts);

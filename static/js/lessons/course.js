@@ -57,9 +57,9 @@ export class Course {
 
   /** Whether the step has nothing left to do. */
   get isDone() {
-    const { kind, id, tasks } = this.step;
+    const { kind, id, tasks, impossible } = this.step;
     if (kind === "predict") return this.answer(id) !== null;
-    return tasks.every((task) => this.met.has(task));
+    return impossible.length === 0 && tasks.every((task) => this.met.has(task));
   }
 
   /**

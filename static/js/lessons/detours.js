@@ -14,13 +14,13 @@ import { matches } from "./moves.js";
  */
 export function detourOf({ sent, hasStrayed }, { step, task, isBusy, movesLeft }) {
   const last = sent.at(-1);
-  if (!task || !last || !hasStrayed || step.kind === "puzzle") return null;
+  if (!task || !last || !hasStrayed || step.is_goal) return null;
   const isAmong = (/** @type {LessonCommand[][]} */ moves = []) =>
     moves.flat().some((expected) => matches(last.command, expected));
 
   // An early move that's still in effect, such as a crash, isn't among those that are left.
   if (last.task !== task) return !last.isAsked && isAmong(movesLeft) ? "was_early" : null;
-  if (isAmong(step.moves[task])) return isBusy || movesLeft.length > 0 ? null : "stuck";
+  if (last.isAsked || isAmong(step.moves[task])) return isBusy || movesLeft.length > 0 ? null : "stuck";
   const laterTasks = step.tasks.slice(step.tasks.indexOf(task) + 1);
   return laterTasks.some((later) => isAmong(step.moves[later])) ? "too_early" : "other_move";
 }

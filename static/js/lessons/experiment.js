@@ -8,7 +8,7 @@
  * @import { Course } from "./course.js"
  */
 import { byId, setText } from "../lib/dom.js";
-import { sampleText, t } from "../lib/words.js";
+import { listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
 import { showFigures } from "./figures.js";
@@ -18,6 +18,8 @@ const SETTING = "settings:";
 const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
 /** The stage on which each cluster of a comparison is. */
 const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
+/** A goal that needs this many of something, such as a workload's reads, shows its count. */
+const COUNTED_MIN = 10;
 /** @type {readonly Kind[]} */
 const KINDS = ["operation", "node", "client", "message", "link"];
 
@@ -50,9 +52,9 @@ export class Controls {
     const { app } = this;
     const { steps, place, reached, step } = this.course;
     const limit = this.limit();
-    const hasOpenPuzzle = step.kind === "puzzle" && !this.course.isDone;
-    app.hasOpenQuestion = hasOpenPuzzle || steps.slice(place).some(({ kind }) => kind === "predict");
-    const signature = `${place} ${reached} ${hasOpenPuzzle} ${limit ? [...limit].join() : ""}`;
+    const hasOpenGoal = step.is_goal && !this.course.isDone;
+    app.hasOpenQuestion = hasOpenGoal || steps.slice(place).some(({ kind }) => kind === "predict");
+    const signature = `${place} ${reached} ${hasOpenGoal} ${limit ? [...limit].join() : ""}`;
     if (signature === this.last_shown) return;
     this.last_shown = signature;
     const introduced = controlsOf(steps.slice(0, reached + 1), limit);
@@ -169,11 +171,10 @@ export class Results {
     const results = [...this.prose.querySelectorAll(".step:not([hidden]) :is(table, figure)")];
     // If they don't all fit, the first one wins.
     for (const result of results.reverse()) result.scrollIntoView({ block: "nearest" });
-    const texts = newlyMet.map((task) =>
-      t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
-    );
+    const shown = newlyMet.flatMap((task) => this.tasks.get(task)?.querySelector(".text") ?? []);
+    const texts = shown.map((text) => t("lesson.did", { task: text.textContent }));
     if (course.isDone) texts.push(t("lesson.did_all"));
-    byId("lesson-status", HTMLElement).textContent = texts.join(" ");
+    if (texts.length > 0) byId("lesson-status", HTMLElement).textContent = texts.join(" ");
   }
 }
 
@@ -185,16 +186,22 @@ export function colorValues(chips, timeline) {
   }
 }
 
-/** Mark the goals of a puzzle that are met, and their card once all are. @param {HTMLElement} prose @param {Timeline} timeline */
+/** Mark the goals that are met, and their card once all are. @param {HTMLElement} prose @param {Timeline} timeline */
 export function markGoals(prose, timeline) {
   for (const goal of prose.querySelectorAll("[data-goal]")) {
-    goal.classList.toggle("met", isMet(timeline, goal.getAttribute("data-goal") ?? ""));
+    const {
+      done_us = null,
+      count = 0,
+      needed = 0,
+    } = timeline.at("goal", goal.getAttribute("data-goal") ?? "", Infinity) ?? {};
+    goal.classList.toggle("met", done_us !== null);
+    goal.setAttribute("data-count", done_us === null && count > 0 && needed >= COUNTED_MIN ? `${count}/${needed}` : "");
     const card = goal.closest(".goal");
     card?.classList.toggle("met", !card.querySelector("[data-goal]:not(.met)"));
   }
 }
 
-/** Fill in the numbers and figures from the run. @param {HTMLElement} prose @param {App["run"]} run */
+/** Fill in the numbers, names, and figures from the run, and choose the paragraphs that apply to it. @param {HTMLElement} prose @param {App["run"]} run */
 export function showNumbers(prose, { timeline, comparison }) {
   showFigures(prose, { timeline, comparison });
   for (const output of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-number]"))) {
@@ -203,9 +210,23 @@ export function showNumbers(prose, { timeline, comparison }) {
     // Before the counting starts, 0 would look like a result.
     const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
     const measure = isCounting ? run?.at("measure", number, Infinity) : null;
-    setText(output, numberText(measure?.value ?? null));
+    if (output.classList.contains("nodes")) showNodes(output, numberText(measure?.value ?? null));
+    else setText(output, numberText(measure?.value ?? null));
   }
+  const isZero = (/** @type {string} */ number) => !timeline.at("measure", number, Infinity)?.value;
+  for (const { dataset } of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-applies]")))
+    dataset.applies = String(!(dataset.if && isZero(dataset.if)) && !(dataset.unless && !isZero(dataset.unless)));
   for (const table of prose.querySelectorAll("table")) sizeBars(table);
+}
+
+/** List nodes, each with the look that it has in a text. @param {HTMLElement} output @param {string} value as in "n1 n4" */
+function showNodes(output, value) {
+  const names = value.split(" ");
+  const text = listed(names, (name) => name);
+  if (output.textContent === text) return;
+  const parts = text.split(/(n\d+)/);
+  const chip = (/** @type {string} */ name) => Object.assign(document.createElement("q-node"), { textContent: name });
+  output.replaceChildren(...parts.map((part) => (names.includes(part) ? chip(part) : part)));
 }
 
 /** Compare each number with the largest one in its column. @param {HTMLElement} table */

@@ -4,8 +4,10 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Timeline } from "../model/timeline.js"
  * @import { Course } from "./course.js"
+ * @import { Maps } from "./maps.js"
  * @import { LessonCommand } from "./moves.js"
  * @import { Turns } from "./turns.js"
+ * @typedef {{ app: App, course: Course, turns: Turns, maps: Maps, leads: () => boolean }} Page
  * @typedef {ReturnType<typeof factsOf>} CoachFacts
  *
  * @typedef {object} SentCommand
@@ -44,24 +46,58 @@ function remainingMoves(moves, sentCommands, timeline, at_us) {
 
 /**
  * Return the ID of the latest typical mistake that still matters.
- *  @param {LessonStep} step  @param {Timeline} timeline
+ * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent
  */
-function latestNearMiss(step, timeline) {
+function latestNearMiss(step, timeline, sent) {
+  if (step.kind === "goal" && sent.length === 0) return undefined;
+  // With unlimited tries, a mistake only matters while it lasts, or until the next move.
+  const since_us = step.kind === "goal" ? (sent.at(-1)?.at_us ?? Infinity) : -Infinity;
   const mistakes = [];
-  for (const { id, at_least, until } of step.near) {
+  for (const { id, at_least, until, together } of step.near) {
     const measure = timeline.versions("measure", id).at(-1);
     const wasMade = measure && measure.fields?.count >= at_least;
-    if (wasMade && !isMet(timeline, until)) mistakes.push({ id, at_us: measure.at_us });
+    const matters = wasMade && (together || measure.at_us >= since_us) && !isMet(timeline, until);
+    if (matters) mistakes.push({ id, at_us: measure.at_us });
   }
   return mistakes.sort((a, b) => b.at_us - a.at_us)[0]?.id;
 }
 
 /**
- * @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page
+ * Return the moves that a guided task still needs, and the commands that are just as good as the first one.
+ * @param {Page} page @param {string} task @param {LessonCommand[]} sentForTask @param {number} at_us
+ */
+function guidance({ app, course: { step }, turns, maps }, task, sentForTask, at_us) {
+  const scripted = step.moves[task] ?? [];
+  const types = new Set(scripted.flat().map(({ type }) => type));
+  const alternatives = step.allowed.flat().filter(({ type }) => types.has(type));
+  const best = alternatives.length > 0 ? (maps.wayFrom(step, at_us)?.moves ?? []) : [];
+  if (best.length > 0) return { movesLeft: [best.slice(0, 1)], best, equivalents: best };
+  // The map only knows the cluster at rest, and the script may be about other nodes.
+  const awaitsRest = alternatives.length > 0 && maps.has(step) && at_us === Infinity && !turns.isSettled;
+  const movesLeft = awaitsRest ? [] : remainingMoves(scripted, sentForTask, app.run.timeline, at_us);
+  return { movesLeft, best, equivalents: alternatives };
+}
+
+/**
+ * Return what leads to the closest try at an impossible goal, if the step waits for that: the next move, "wait", or
+ * "script" if the way from this run is unknown.
+ * @param {Page} page
+ */
+function closestTryOf({ app, course, turns, maps }) {
+  const claimed = course.steps[course.place - 2];
+  if (!claimed?.impossible.length || isMet(app.run.timeline, course.step.awaits)) return null;
+  if (maps.isLoading || !turns.isSettled || app.run.waiting) return "wait";
+  const way = maps.wayFrom(claimed);
+  return way?.distance === 0 ? "wait" : (way?.moves[0] ?? "script");
+}
+
+/**
+ * @param {Page} page
  * @param {SentCommand[]} sent
  * @param {number} [at_us] the moment that `task` and `movesLeft` are about. All other facts are about the present
  */
-export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
+export function factsOf(page, sent, at_us = Infinity) {
+  const { app, course, turns, leads } = page;
   const { step, steps } = course;
   const { room, timeline, now_us, seq } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
@@ -70,14 +106,17 @@ export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
   const goals = story.flatMap(goalsOf);
   const lastMet = goals.some(isOpen) ? goals[goals.findIndex(isOpen) - 1] : goals.at(-1);
   const isAtStop = !goalsOf(step).some(isOpen) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === lastMet);
+  const place = story.indexOf(step);
   const earlierGoals = story
-    .slice(0, story.indexOf(step))
+    .slice(0, place)
+    // The closest try at an impossible goal can still be made in the second step after it.
+    .filter(({ impossible }, i) => impossible.length === 0 || i + 2 < place)
     .flatMap((earlier) => [...goalsOf(earlier), ...earlier.proofs]);
 
-  const task = step.tasks.find((goal) => !isMet(timeline, goal, at_us));
+  const task = [...step.tasks, ...step.impossible].find((goal) => !isMet(timeline, goal, at_us));
   const sentForTask = sent.filter((entry) => entry.task === task).map(({ command }) => command);
   const lastCommand = sentForTask.at(-1);
-  const movesLeft = remainingMoves(step.moves[task ?? ""] ?? [], sentForTask, timeline, at_us);
+  const { movesLeft, best, equivalents } = guidance(page, task ?? "", sentForTask, at_us);
 
   const hasWorkload = timeline.at("workload", "workload", Infinity) !== null;
   const isActive = hasWorkload || timeline.inFlight(timeline.momentBefore(Infinity) ?? 0).length > 0;
@@ -94,6 +133,11 @@ export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
     step,
     task,
     movesLeft,
+    /** The commands that are known to be as good as the next one in `movesLeft`, including that. */
+    best,
+    /** The commands that the task accepts in its place. */
+    equivalents,
+    closestTry: closestTryOf(page),
     hasWorkload,
     isActive,
     leads: leads(),
@@ -102,7 +146,9 @@ export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
     stopsLeft: stops_left,
     isInClass: app.classroom !== null,
     isLessonRoom: app.joined?.scenario === `lesson-${course.slug}`,
-    lacksGoals: goals.some((goal) => !timeline.at("goal", goal, Infinity)),
+    lacksGoals:
+      goals.some((goal) => !timeline.at("goal", goal, Infinity)) ||
+      story.some(({ numbers }) => numbers.some((number) => !timeline.at("measure", number, Infinity))),
     lacksStops: stops_left < stopsAhead,
     awaitsResult: step.awaits !== null && isOpen(step.awaits),
     /** Whether what the learner did for the task is still in progress. */
@@ -113,6 +159,6 @@ export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
     isAtStop,
     /** Whether the room has made its stop, and only a move or a later step may continue time. */
     isHeld: !running && stops_left <= stopsAhead && (isAtStop || awaitsFirstMove),
-    nearMiss: task ? latestNearMiss(step, timeline) : undefined,
+    nearMiss: task ? latestNearMiss(step, timeline, sent) : undefined,
   };
 }

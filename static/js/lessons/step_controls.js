@@ -11,6 +11,7 @@
  */
 import { t } from "../lib/words.js";
 import { isOperation, reads } from "../model/operations.js";
+import { matches } from "./moves.js";
 
 /** Return all commands that a step asks for, or allows. @param {LessonStep} step @returns {LessonCommand[]} */
 export const commandsOf = ({ allowed, moves }) => [...allowed.flat(), ...Object.values(moves).flat(2)];
@@ -55,11 +56,11 @@ export class StepControls {
     this.highlighted = [];
   }
 
-  /** The commands that the step has controls for. In a story, those that come next are first. */
+  /** The commands that the step has controls for. In a guided step, those that come next are first. */
   get commands() {
     const { movesLeft, task } = this.offer;
-    const { kind, allowed, tasks, moves } = this.course.step;
-    if (kind === "puzzle") return allowed.flat();
+    const { is_goal, allowed, tasks, moves } = this.course.step;
+    if (is_goal) return allowed.flat();
     const commandsFor = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
     const laterTasks = task ? tasks.slice(tasks.indexOf(task) + 1) : [];
     return [...movesLeft.flat(), ...commandsFor(laterTasks), ...commandsFor(tasks).reverse()];
@@ -68,11 +69,11 @@ export class StepControls {
   /** Whether the step lets the learner use a kind of control. @param {string} control */
   offers(control) {
     const { app, course } = this;
-    return course.step.tasks.length > 0 && (course.step.kind === "puzzle" || app.introduced?.has(control) === true);
+    return course.step.tasks.length > 0 && (course.step.is_goal || app.introduced?.has(control) === true);
   }
 
   /**
-   * Return the buttons on a client's card. A puzzle has all its writes, and a story only the next one. There, a client
+   * Return the buttons on a client's card. A goal has all its writes, and a guided step only the next one. There, a client
    * with nothing to do can still read.
    * @param {string} client @returns {Action[]}
    */
@@ -87,15 +88,15 @@ export class StepControls {
     const writes = operations.filter(({ type }) => !reads(type));
     const read = operations.find(({ type }) => reads(type));
     /** @type {(LessonCommand | undefined)[]} */
-    const ofStory = operations.length > 0 ? [writes[0], read] : [{ type: "read", client, key: app.key }];
-    const offered = course.step.kind === "puzzle" ? [...writes, read] : ofStory;
+    const ofGuidedStep = operations.length > 0 ? [writes[0], read] : [{ type: "read", client, key: app.key }];
+    const offered = course.step.is_goal ? [...writes, read] : ofGuidedStep;
     return offered
       .filter((command) => command !== undefined)
       .map((command, i) => ({
         name: offered.slice(0, i).some((other) => other?.type === command.type) ? `${command.type}-${i}` : command.type,
         label: t(`hands.${command.type}`),
         value: command.value,
-        isPrimary: targets.includes(command),
+        isPrimary: targets.some((target) => matches(command, target)),
         // Operations at the same moment still have an order, and the story depends on it.
         isDisabled: !mayAct || (movesLeft[0]?.indexOf(command) ?? 0) > 0,
         run: () => void app.actions.send(command),
@@ -109,7 +110,7 @@ export class StepControls {
     // A story that only cuts the network has no use for them.
     const types = new Set(steps.flatMap(commandsOf).map(({ type }) => type));
     const isOnlyAboutCuts = types.has("partition") && !types.has("crash") && !types.has("restart");
-    return this.offers("nodes") && (step.kind === "puzzle" ? this.commands.some(isAllowed) : !isOnlyAboutCuts);
+    return this.offers("nodes") && (step.is_goal ? this.commands.some(isAllowed) : !isOnlyAboutCuts);
   }
 
   /** Whether a click on a data center's label cuts it off. @param {string[]} nodes the data center's */
@@ -117,7 +118,14 @@ export class StepControls {
     const cuts = this.commands.filter(({ type }) => type === "partition" || type === "heal");
     const isAllowed = (/** @type {LessonCommand} */ { groups }) =>
       !groups || nodes.every((node) => groups[0].includes(node));
-    return this.offers("nodes") && cuts.some((cut) => this.course.step.kind !== "puzzle" || isAllowed(cut));
+    return this.offers("nodes") && cuts.some((cut) => !this.course.step.is_goal || isAllowed(cut));
+  }
+
+  /** Return a command's controls. A card can have several buttons for one type of operation. @param {LessonCommand} command */
+  controlsFor(command) {
+    if (!isOperation(command.type) || !stageControl(command)) return controlsOf(command);
+    const name = this.actionsOf(command.client).find(({ isPrimary }) => isPrimary)?.name ?? command.type;
+    return [...document.querySelectorAll(`.stage-actions[data-client="${command.client}"] [data-do="${name}"]`)];
   }
 
   /** Highlight the controls of the offer's targets, and no others. @param {Offer} offer */
@@ -126,7 +134,7 @@ export class StepControls {
     const drawn = JSON.stringify([offer, this.commands]);
     if (drawn !== this.drawn) this.app.redraw();
     this.drawn = drawn;
-    const controls = offer.targets.flatMap(controlsOf);
+    const controls = offer.targets.flatMap((command) => this.controlsFor(command));
     for (const control of [...this.highlighted, ...controls])
       control.toggleAttribute("data-next-move", controls.includes(control));
     this.highlighted = controls;

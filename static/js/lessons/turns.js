@@ -2,7 +2,7 @@
  * The pace of a lesson: each move finishes before the next one begins, however fast the learner clicks. While time is
  * paused, moves don't wait, so the learner can still act at an exact moment.
  *
- * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
+ * `Player` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
  * @import { App } from "../app.js"
  * @import { Timeline } from "../model/timeline.js"

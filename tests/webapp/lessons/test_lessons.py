@@ -11,7 +11,7 @@ from engine import Simulation
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
 from webapp.i18n.catalog import sentence
 from webapp.i18n.translations import TRANSLATIONS, Translation, read_all
-from webapp.lessons.checking import check
+from webapp.lessons.checking import script_problems
 from webapp.lessons.experiment import LessonProblem
 from webapp.lessons.lesson import Lesson, begins_us, built_in
 from webapp.lessons.outline import NUMBERS
@@ -77,12 +77,13 @@ def test_translations_have_the_markup_of_the_english_text(lesson: Lesson, transl
 
 @each
 def test_lessons_are_complete_and_match_their_runs(lesson: Lesson) -> None:
-    assert [str(problem) for problem in check(lesson)] == []
+    assert [str(problem) for problem in script_problems(lesson)] == []
     kinds = [step.kind for step in lesson.experiment.steps]
     # ``in`` consumes the iterator, so this finds kinds only in this order.
     rest = iter(kinds)
-    assert all(kind in rest for kind in ("claim", "predict", "number", "change", "why", "puzzle"))
-    assert "do" in kinds
+    assert all(kind in rest for kind in ("claim", "predict", "why", "puzzle"))
+    assert "number" in kinds
+    assert sum(kind in ("do", "change", "goal") for kind in kinds) >= 2, "an experiment, and a variation of it"
     assert lesson.experiment.stated or not any(step.numbers for step in lesson.experiment.steps)
 
 

@@ -32,63 +32,88 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     select: some-old
 
+  # Luck can give 100 fresh reads with any settings, so these goals ask for the settings. Right after a change, a read
+  # can still miss a write from before it, so the counts of stale reads have no `is`.
   - id: over
-    kind: change
-    controls: [quorum, guarantees]
+    kind: goal
+    view: stage
+    allowed:
+      - &w {type: configure, w: [1, 2, 3]}
+      - &r {type: configure, r: [1, 2, 3]}
     tasks:
-      - {id: over, kind: cluster, where: {n: 3, w: 2, r: 2}, after: reads}
-      - {id: more-reads, kind: operation, where: {type: read, outcome: ok}, after: over, at_least: 100}
-    proofs:
-      - {id: shared, kind: operation, where: {type: read, outcome: ok, saw: ok}, after: over, at_least: 20}
+      - {id: more-reads, kind: operation, where: {type: read, outcome: ok}, after: reads, at_least: 100,
+         while: [{kind: cluster, where: {overlap: true, w: {max: 2}}}]}
     numbers:
-      - {id: old-2, kind: operation, where: {type: read, stale: {min: 1}}, after: over, until: more-reads, what: count, is: 0}
-      - {id: write-2, kind: operation, where: {type: write, outcome: ok}, after: over, until: more-reads, what: mean, of: took_ms}
-      - {id: read-2, kind: operation, where: {type: read, outcome: ok}, after: over, until: more-reads, what: mean, of: took_ms}
+      - {id: w-2, kind: cluster, together: true, until: more-reads, what: last, of: w, is: [1, 2]}
+      - {id: r-2, kind: cluster, together: true, until: more-reads, what: last, of: r, is: [2, 3]}
+      - {id: old-2, kind: operation, where: {type: read, stale: {min: 1}}, after: reads, until: more-reads, while: &each-try [{kind: cluster}], what: count}
+      - {id: tried, kind: operation, where: {type: read}, after: reads, until: more-reads, what: count}
+      - {id: reads-2, kind: operation, where: {type: read, outcome: ok}, after: reads, until: more-reads, while: *each-try, what: count}
+      - {id: write-2, kind: operation, where: {type: write, outcome: ok}, after: reads, until: more-reads, while: *each-try, what: mean, of: took_ms}
+      - {id: read-2, kind: operation, where: {type: read, outcome: ok}, after: reads, until: more-reads, while: *each-try, what: mean, of: took_ms}
     near:
-      - {id: too-many, kind: cluster, where: {r: 3}, together: true, after: reads, until: more-reads,
-         example: [{command: {type: configure, r: 3}}]}
-      - {id: wrong-letter, kind: cluster, where: {w: {not: 2}}, together: true, after: reads, until: more-reads,
+      - {id: hot-tray, kind: cluster, where: {w: 3}, together: true, after: reads, until: more-reads,
          example: [{command: {type: configure, w: 3}}]}
+      - {id: room, kind: cluster, where: {overlap: false}, together: true, after: reads, until: more-reads,
+         example: [{command: {type: configure, w: 1}}]}
     script:
-      - {at_ms: 0, task: over, command: {type: configure, r: 2}}
+      - {at_ms: 0, command: {type: configure, r: 2}}
     lasts_ms: 145
     stops: true
 
-  - id: crossed
-    kind: number
-    select: shared
-
   - id: other
-    kind: change
+    kind: goal
+    allowed: [*w, *r]
     tasks:
-      - {id: all-copies, kind: cluster, where: {w: 3, r: 1}, after: more-reads}
-      - {id: last-reads, kind: operation, where: {type: read, outcome: ok}, after: settled, at_least: 100}
-    proofs:
-      # Until then, a node may have missed a write that needed only two acknowledgments.
-      - {id: settled, kind: operation, where: {type: write, outcome: ok, needed: 3}, after: all-copies}
-      - {id: slow-write, kind: operation, where: {type: write, outcome: ok}, after: settled, at_least: 3}
-      - {id: shared-again, kind: operation, where: {type: read, outcome: ok, saw: ok}, after: settled, at_least: 20}
+      # Until then, a node may have missed a write that needed fewer acknowledgments.
+      - {id: settled, kind: operation, where: {type: write, outcome: ok, needed: 3}, after: more-reads,
+         while: &first-reply [{kind: cluster, where: {overlap: true, r: 1}}]}
+      - {id: last-reads, kind: operation, where: {type: read, outcome: ok}, after: settled, at_least: 100, while: *first-reply}
     numbers:
-      - {id: old-3, kind: operation, where: {type: read, stale: {min: 1}}, after: settled, until: last-reads, what: count, is: 0}
-      - {id: write-3, kind: operation, where: {type: write, outcome: ok}, after: settled, until: last-reads, what: mean, of: took_ms}
-      - {id: read-3, kind: operation, where: {type: read, outcome: ok}, after: settled, until: last-reads, what: mean, of: took_ms}
+      - {id: w-3, kind: cluster, together: true, until: last-reads, what: last, of: w, is: 3}
+      - {id: write-3, kind: operation, where: {type: write, outcome: ok}, after: settled, until: last-reads, while: *first-reply, what: mean, of: took_ms}
+      - {id: read-3, kind: operation, where: {type: read, outcome: ok}, after: settled, until: last-reads, while: *first-reply, what: mean, of: took_ms}
     near:
       - {id: old-deal, kind: cluster, where: {r: 1, overlap: false}, together: true, after: more-reads, until: last-reads,
          example: [{command: {type: configure, r: 1}}]}
     script:
-      - {at_ms: 0, task: all-copies, command: {type: configure, w: 3, r: 1}}
+      - {at_ms: 0, command: {type: configure, w: 3}}
+      - {at_ms: 0, command: {type: configure, r: 1}}
     lasts_ms: 165
     stops: true
 
   - id: price
-    kind: number
-    select: slow-write
+    kind: goal
+    controls: [nodes]
+    allowed:
+      - {type: crash, node: [n1, n2, n3]}
+      - {type: restart, node: [n1, n2, n3]}
+      - *w
+    impossible:
+      - {id: both, kind: operation, where: {type: write, outcome: ok}, after: last-reads,
+         while: &one-down [{kind: cluster, where: {overlap: true}}, {kind: node, where: {status: down}}]}
+    tasks:
+      - {id: refused, kind: operation, where: {type: write, outcome: fail, needed: 3}, after: last-reads, while: *one-down}
+    near:
+      - {id: gap-again, kind: cluster, where: {overlap: false}, together: true, after: last-reads,
+         example: [{command: {type: configure, w: 2}}]}
+      - {id: no-ok, kind: operation, where: {type: write, outcome: fail}, after: last-reads, while: *one-down,
+         example: [{command: {type: crash, node: n3}}]}
+    script:
+      - {at_ms: 0, command: {type: crash, node: n3}}
+    lasts_ms: 30
+
+  - id: reason
+    kind: predict
+    choices: [crash, slow, all]
+    right: all
 
   - id: why
     kind: why
-    select: shared-again
+    select: refused
 
   - id: puzzle
     kind: puzzle
@@ -122,14 +147,13 @@ steps:
     lasts_ms: 9
 
 stated:
-  "100": [reads, more-reads, last-reads]
+  "100": reads
   "1": r
   "2": [w, r]
-  "3": [w, puzzle.r]
+  "3": puzzle.r
   "4": puzzle.w
   "5": puzzle.nodes
   two: [w, r]
   three: nodes
-  four: general
   five: puzzle.nodes
   six: general

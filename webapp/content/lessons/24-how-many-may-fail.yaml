@@ -11,34 +11,21 @@ steps:
   - id: down
     kind: do
     controls: [clients, nodes]
+    allowed:
+      - &crash {type: crash, node: [n1, n2, n3, n4, n5]}
     tasks:
-      - {id: one-down, kind: node, where: {id: n5, status: down}, together: true}
-      - {id: one-ok, kind: operation, where: {type: write, client: A, value: fig, outcome: ok}, after: one-down}
+      - {id: two-down, kind: node, where: {status: down}, together: true, at_least: 2}
+      - {id: still-reads, kind: operation, where: {type: read, client: B, outcome: ok}, after: two-down}
+      - {id: sent, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: still-reads,
+         while: &three-up [{kind: node, where: {status: up}, at_least: 3, at_most: 3}]}
     near:
-      - {id: wrong-node, kind: node, where: {id: {not: n5}, status: down}, together: true, until: one-ok,
-         example: [{command: {type: crash, node: n1}}]}
-      - {id: other-fruit, kind: operation, where: {type: write, value: {not: fig}}, after: one-down, until: one-ok,
-         example: [{command: {type: crash, node: n5}}, {at_ms: 8, command: {type: write, client: A, key: x, value: apple}}]}
-    script:
-      - {at_ms: 0, task: one-down, command: {type: crash, node: n5}}
-      - {at_ms: 1, task: one-ok, command: {type: write, client: A, key: x, value: fig}}
-    lasts_ms: 4
-
-  - id: second
-    kind: do
-    tasks:
-      - {id: two-down, kind: node, where: {id: n4, status: down}, together: true, after: one-ok}
-      - {id: still-reads, kind: operation, where: {type: read, client: B, value: fig, outcome: ok}, after: two-down}
-      - {id: sent, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: still-reads}
-    near:
-      - {id: other-node, kind: node, where: {id: [n1, n2, n3], status: down}, together: true, after: one-ok, until: sent,
-         example: [{command: {type: crash, node: n3}}]}
-      - {id: too-early, kind: operation, where: {type: write, value: {not: fig}}, after: one-ok, until: still-reads,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: too-many, kind: node, where: {status: down}, together: true, at_least: 3, until: sent,
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {command: {type: crash, node: n3}}]}
     script:
       - {at_ms: 0, task: two-down, command: {type: crash, node: n4}}
-      - {at_ms: 1, task: still-reads, command: {type: read, client: B, key: x}}
-      - {at_ms: 4, task: sent, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 0, task: two-down, command: {type: crash, node: n5}}
+      - {at_ms: 1, task: still-reads, command: &read {type: read, client: B, key: x}}
+      - {at_ms: 4, task: sent, command: &plum {type: write, client: A, key: x, value: plum}}
     lasts_ms: 4.4
     stops: true
 
@@ -55,48 +42,81 @@ steps:
     proofs:
       - {id: write-fails, kind: operation, where: {type: write, client: A, value: plum, code: quorum_impossible}, after: still-reads}
     numbers:
-      - {id: needed, kind: operation, where: {type: write, outcome: fail}, until: swapped, what: last, of: needed, is: 4}
+      - {id: needed, kind: operation, where: {type: write, outcome: fail}, until: write-fails, what: last, of: needed, is: 4}
       - {id: up, kind: node, where: {status: up}, together: true, until: write-fails, what: count, is: 3}
 
-  - id: swap
-    kind: change
-    controls: [quorum, guarantees]
+  - id: share
+    kind: goal
+    allowed:
+      - &w {type: configure, w: [2, 3, 4]}
+      - &r {type: configure, r: [2, 3, 4]}
+      - *plum
+      - *read
+    # Each asks for settings that let the other one work, too.
     tasks:
-      - {id: swapped, kind: cluster, where: {n: 5, w: 2, r: 4}, after: write-fails}
-      - {id: writes-again, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: swapped}
-      - {id: read-fails, kind: operation, where: {type: read, client: B, outcome: fail}, after: writes-again}
+      - {id: both-write, kind: operation, where: {type: write, outcome: ok}, after: write-fails,
+         while: [{kind: cluster, where: {overlap: true, r: {max: 3}}}]}
+      - {id: both-read, kind: operation, where: {type: read, outcome: ok}, after: write-fails,
+         while: [{kind: cluster, where: {overlap: true, w: {max: 3}}}]}
     numbers:
-      - {id: replies, kind: operation, where: {type: read, outcome: fail}, after: swapped, until: shared, what: last, of: needed, is: 4}
+      - {id: w-now, kind: cluster, together: true, what: last, of: w, is: 3}
+      - {id: r-now, kind: cluster, together: true, what: last, of: r, is: 3}
     near:
-      - {id: gap, kind: cluster, where: {overlap: false}, together: true, after: write-fails, until: read-fails,
+      - {id: gap, kind: cluster, where: {overlap: false}, together: true, after: write-fails,
          example: [{command: {type: configure, w: 2}}]}
+      - {id: no-write, kind: operation, where: {type: write, outcome: fail}, after: write-fails,
+         example: [{command: *plum}]}
+      - {id: no-read, kind: operation, where: {type: read, outcome: fail}, after: write-fails,
+         example: [{command: {type: configure, r: 4}}, {at_ms: 1, command: *read}]}
+      - {id: only-ada, kind: operation, where: {type: write, outcome: ok}, after: write-fails,
+         while: [{kind: cluster, where: {r: 4}}],
+         example: [{command: {type: configure, r: 4}}, {command: {type: configure, w: 2}}, {at_ms: 1, command: *plum}]}
+      - {id: only-ben, kind: operation, where: {type: read, outcome: ok}, after: write-fails,
+         while: [{kind: cluster, where: {w: 4}}],
+         example: [{command: *read}]}
     script:
-      - {at_ms: 0, task: swapped, command: {type: configure, w: 2, r: 4}}
-      - {at_ms: 1, task: writes-again, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 4, task: read-fails, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: {type: configure, w: 3}}
+      - {at_ms: 0, command: {type: configure, r: 3}}
+      - {at_ms: 1, command: *plum}
+      - {at_ms: 4, command: *read}
     lasts_ms: 7
 
-  - id: share
-    kind: change
+  - id: third
+    kind: goal
+    allowed: [*crash, *w, *r, *plum, *read]
+    impossible:
+      - {id: still-open, kind: operation, where: {outcome: ok},
+         while: [&three-down {kind: node, where: {status: down}, at_least: 3},
+                 {kind: cluster, where: {overlap: true, w: {max: 2}, r: {max: 2}}}]}
     tasks:
-      - {id: shared, kind: cluster, where: {n: 5, w: 3, r: 3}, after: read-fails}
-      - {id: both-write, kind: operation, where: {type: write, client: A, value: apple, outcome: ok}, after: shared}
-      - {id: both-read, kind: operation, where: {type: read, client: B, value: apple, outcome: ok}, after: both-write}
+      - {id: one-works, kind: operation, where: {outcome: ok}, while: [*three-down, {kind: cluster, where: {overlap: true}}]}
+    numbers:
+      - {id: left, kind: node, where: {status: up}, together: true, until: one-works, what: count, is: 2}
     near:
-      - {id: still-four, kind: operation, where: {type: read, outcome: fail, needed: {min: 4}}, after: read-fails, until: shared,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: gap-again, kind: cluster, where: {overlap: false}, together: true, after: both-read,
+         example: [{command: {type: configure, w: 2}}]}
+      - {id: too-few, kind: operation, where: {outcome: fail}, while: [*three-down],
+         example: [{command: {type: crash, node: n3}}, {at_ms: 1, command: *plum}]}
+      - {id: just-one, kind: operation, where: {outcome: ok}, while: [*three-down, {kind: cluster, where: {overlap: true}}],
+         example: [{command: {type: crash, node: n3}}, {command: {type: configure, r: 4}}, {command: {type: configure, w: 2}},
+                   {at_ms: 1, command: *plum}]}
+      - {id: blackout, kind: node, where: {status: down}, together: true, at_least: 4,
+         example: [{command: {type: crash, node: n3}}, {command: {type: crash, node: n2}}]}
     script:
-      - {at_ms: 0, task: shared, command: {type: configure, w: 3, r: 3}}
-      - {at_ms: 1, task: both-write, command: {type: write, client: A, key: x, value: apple}}
-      - {at_ms: 4, task: both-read, command: {type: read, client: B, key: x}}
-    lasts_ms: 7
+      - {at_ms: 0, command: {type: crash, node: n3}}
+      - {at_ms: 1, command: {type: configure, r: 4}}
+      - {at_ms: 1, command: {type: configure, w: 2}}
+      - {at_ms: 2, command: *plum}
+    lasts_ms: 5
+
+  - id: reason
+    kind: predict
+    choices: [majority, sum, lost]
+    right: sum
 
   - id: price
     kind: number
-    select: both-read
-    numbers:
-      - {id: read, kind: operation, where: {type: read, client: B, outcome: ok}, after: both-write, what: last, of: value, is: apple}
-      - {id: waits, kind: operation, where: {type: read, client: B, outcome: ok}, after: both-write, what: last, of: needed, is: 3}
+    select: one-works
 
   # tests/webapp/lessons/test_lessons.py recomputes the table.
   - id: nines

@@ -10,39 +10,47 @@ steps:
     kind: claim
 
   - id: cancel
-    kind: do
+    kind: goal
     controls: [clients, nodes]
+    allowed:
+      - &delete {type: delete, client: A, key: x}
+      - &crash {type: crash, node: [n1, n2, n3]}
+      - &restart {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: down, kind: node, where: {id: n3, status: down}}
-      - {id: deleted, kind: operation, where: {type: delete, client: A, outcome: ok}, after: down}
-      - {id: gone, kind: operation, where: {type: read, client: B, outcome: ok, value: null}, after: deleted}
+      - {id: deleted, kind: operation, where: {type: delete, outcome: ok}, while: &one-plum [{kind: record, where: {value: plum}}]}
+    numbers:
+      - {id: sleeper, kind: record, where: {value: plum}, together: true, until: deleted, what: list, of: node}
+      - {id: awake, kind: record, where: {value: ∅}, together: true, until: deleted, what: list, of: node}
+      - {id: tombstones, kind: record, where: {value: ∅}, together: true, until: deleted, what: count, is: 2}
     near:
-      - {id: all-have-it, kind: record, where: {node: n3, value: ∅}, until: gone,
-         example: [{command: {type: delete, client: A, key: x}}]}
-      - {id: wrong-node, kind: node, where: {id: [n1, n2], status: down}, together: true, until: gone,
-         example: [{command: {type: crash, node: n1}}]}
+      - {id: all-have-it, kind: record, where: {value: ∅}, together: true, at_least: 3, until: deleted,
+         example: [{command: *delete}]}
+      - {id: no-quorum, kind: operation, where: {type: delete, outcome: fail},
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {at_ms: 1, command: *delete}]}
     script:
-      - {at_ms: 0, task: down, command: {type: crash, node: n3}}
-      - {at_ms: 1, task: deleted, command: {type: delete, client: A, key: x}}
-      - {at_ms: 4, task: gone, command: {type: read, client: B, key: x}}
-    lasts_ms: 7
+      - {at_ms: 0, command: {type: crash, node: n3}}
+      - {at_ms: 1, command: *delete}
+    lasts_ms: 4
 
   - id: vacation
     kind: do
     tasks:
+      - {id: gone, kind: operation, where: {type: read, client: B, outcome: ok, value: null}, after: deleted}
       - {id: purged, kind: note, where: {code: purged}, at_least: 2, after: gone}
     script:
-      - {at_ms: 0, task: purged, command: {type: skip_time, duration_us: 950400000000}}
-    lasts_ms: 2
+      - {at_ms: 0, task: gone, command: &read {type: read, client: B, key: x}}
+      - {at_ms: 3, task: purged, command: &skip {type: skip_time, duration_us: 950400000000}}
+    lasts_ms: 5
 
   - id: return
     kind: do
+    allowed: [*restart]
     tasks:
-      - {id: back, kind: note, where: {code: node_up, facts.node: n3}, after: purged}
+      - {id: back, kind: node, where: {status: up}, together: true, at_least: 3, after: purged}
       - {id: repairing, kind: note, where: {code: repair_begins}, after: back}
     script:
       - {at_ms: 0, task: back, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: repairing, command: {type: repair}}
+      - {at_ms: 1, task: repairing, command: &repair {type: repair}}
     lasts_ms: 1.4
     stops: true
 
@@ -65,35 +73,49 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     numbers:
-      - {id: copies, kind: record, where: {value: plum}, together: true, after: repairing, until: careful, what: count, is: 3}
+      - {id: copies, kind: record, where: {value: plum}, together: true, after: repairing, until: undead, what: count, is: 3}
 
   - id: change
     kind: change
-    controls: ["settings:tombstone_gc"]
+    view: stage
+    allowed: [*crash]
     tasks:
-      - {id: careful, kind: cluster, where: {tombstone_gc: repair}}
-      - {id: down-again, kind: note, where: {code: node_down, facts.node: n3}, after: returns}
-      - {id: deleted-again, kind: operation, where: {type: delete, client: A, outcome: ok}, after: down-again}
-      - {id: skipped, kind: note, where: {code: time_skipped}, after: deleted-again}
+      - {id: down-again, kind: node, where: {status: down}, together: true, after: undead}
+      - {id: deleted-again, kind: operation, where: {type: delete, outcome: ok}, after: down-again, while: *one-plum}
+    numbers:
+      - {id: sleeper-again, kind: record, where: {value: plum}, together: true, after: undead, until: deleted-again, what: list, of: node}
     script:
-      - {at_ms: 0, task: careful, command: {type: configure, tombstone_gc: repair}}
-      - {at_ms: 1, task: down-again, command: {type: crash, node: n3}}
-      - {at_ms: 2, task: deleted-again, command: {type: delete, client: A, key: x}}
-      - {at_ms: 5, task: skipped, command: {type: skip_time, duration_us: 950400000000}}
-    lasts_ms: 6
+      - {at_ms: 0, task: down-again, command: {type: crash, node: n3}}
+      - {at_ms: 1, task: deleted-again, command: *delete}
+    lasts_ms: 4
 
   - id: finish
-    kind: do
+    kind: goal
+    allowed:
+      - {type: configure, tombstone_gc: [timeout, repair]}
+      - *skip
+      - *repair
+      - *restart
     tasks:
-      - {id: back-again, kind: note, where: {code: node_up, facts.node: n3}, after: skipped}
-      - {id: clean, kind: note, where: {code: purged}, at_least: 3, after: back-again}
-      - {id: stays-gone, kind: operation, where: {type: read, client: B, outcome: ok, value: null}, after: clean}
+      - {id: skipped, kind: note, where: {code: time_skipped}, after: deleted-again}
+      - {id: clean, kind: node, where: {status: up}, together: true, at_least: 3, after: skipped,
+         while: [{kind: record, where: {value: plum}, at_least: 0, at_most: 0}]}
+    numbers:
+      - {id: left-behind, kind: record, where: {value: plum}, together: true, after: deleted-again, until: skipped, what: count, is: [0, 1]}
+    near:
+      - {id: unproven, kind: record, where: {value: plum}, together: true, after: skipped,
+         while: [{kind: record, where: {value: ∅}, at_least: 0, at_most: 0}],
+         example: [{command: *skip}]}
+      - {id: absent, kind: note, where: {code: repair_fails}, after: deleted-again,
+         example: [{command: *repair}]}
     script:
-      - {at_ms: 0, task: back-again, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: clean, command: {type: repair}}
-      - {at_ms: 8, task: stays-gone, command: {type: read, client: B, key: x}}
-    lasts_ms: 11
+      - {at_ms: 0, command: {type: configure, tombstone_gc: repair}}
+      - {at_ms: 1, command: *skip}
+      - {at_ms: 2, command: {type: restart, node: n3}}
+      - {at_ms: 3, command: *repair}
+    lasts_ms: 10
 
   - id: price
     kind: number
@@ -137,6 +159,7 @@ steps:
 
 stated:
   "2": [w, r]
+  two: w
   three: nodes
   "10": general
   "11": general

@@ -20,37 +20,23 @@ steps:
   - id: claim
     kind: claim
 
-  - id: local
-    kind: do
-    controls: [clients]
-    tasks:
-      - {id: arrived, kind: record, where: {value: apple}, together: true, at_least: 9}
-    near:
-      - {id: not-apple, kind: operation, where: {type: write, value: {not: apple}}, until: arrived,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-    script:
-      - {at_ms: 0, task: arrived, command: {type: write, client: A, key: x, value: apple}}
-    lasts_ms: 85
-
   - id: cable
     kind: do
-    controls: [nodes]
+    controls: [clients, nodes]
     tasks:
-      - {id: cut, kind: link, where: {source: [n1, n4], target: n7, cut: true}, together: true, at_least: 2}
+      - {id: arrived, kind: record, where: {value: apple}, together: true, at_least: 9}
+      - {id: cut, kind: link, where: {source: [n1, n4], target: n7, cut: true}, together: true, at_least: 2, after: arrived}
       - {id: plum, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: cut}
       - {id: asks, kind: operation, where: {type: read, client: B, outcome: pending}, after: plum}
     near:
       - {id: wrong-place, kind: link, where: {source: n1, target: n4, cut: true}, together: true,
          example: [{command: {type: partition, groups: [[n4, n5, n6], [n1, n2, n3, n7, n8, n9, A, B]]}}]}
-      - {id: too-soon, kind: operation, where: {type: write, value: plum}, until: cut,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: too-early, kind: operation, where: {type: read}, after: arrived, until: plum,
-         example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, task: cut, command: &cut {type: partition, groups: [[n7, n8, n9, B], [n1, n2, n3, n4, n5, n6, A]]}}
-      - {at_ms: 1, task: plum, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 11, task: asks, command: {type: read, client: B, key: x}}
-    lasts_ms: 11.4
+      - {at_ms: 0, task: arrived, command: {type: write, client: A, key: x, value: apple}}
+      - {at_ms: 85, task: cut, command: &cut {type: partition, groups: [[n7, n8, n9, B], [n1, n2, n3, n4, n5, n6, A]]}}
+      - {at_ms: 86, task: plum, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 96, task: asks, command: &read {type: read, client: B, key: x}}
+    lasts_ms: 96.4
     stops: true
 
   - id: guess
@@ -70,39 +56,74 @@ steps:
       - {id: read, kind: operation, where: {type: read, client: B, outcome: ok}, until: stale, what: last, of: value, is: apple}
 
   - id: change
-    kind: change
-    controls: [quorum]
+    kind: goal
+    allowed:
+      - &write-level {type: configure, write_level: [LOCAL_QUORUM, QUORUM, EACH_QUORUM]}
+      - &read-level {type: configure, read_level: [LOCAL_QUORUM, QUORUM]}
+      - &pear {type: write, client: A, key: x, value: pear}
+      - *read
     tasks:
-      - {id: everywhere, kind: cluster, where: {write_level: QUORUM, read_level: QUORUM}}
-      - {id: pear, kind: operation, where: {type: write, client: A, value: pear, level: QUORUM, outcome: ok}, after: everywhere}
-      - {id: refused, kind: operation, where: {type: read, client: B, code: unavailable}, after: pear}
+      - {id: closed, kind: operation, where: {code: unavailable}, after: stale, while: &safe [{kind: cluster, where: {overlap: true}}]}
+    numbers:
+      - {id: ben-pays, kind: operation, where: {type: read, code: unavailable}, until: closed, while: *safe, what: count, is: [0, 1]}
+      - {id: ada-pays, kind: operation, where: {type: write, code: unavailable}, until: closed, while: *safe, what: count, is: [0, 1]}
     near:
-      - {id: still-local, kind: operation, where: {level: LOCAL_QUORUM, outcome: pending}, after: stale, until: everywhere,
-         example: [{command: {type: write, client: A, key: x, value: pear}}]}
-      - {id: each, kind: cluster, where: {write_level: [EACH_QUORUM, ALL]}, together: true,
-         example: [{command: {type: configure, write_level: EACH_QUORUM}}]}
+      - {id: still-stale, kind: operation, where: {type: read, outcome: ok}, after: stale,
+         while: &unsafe [{kind: cluster, where: {overlap: false}}],
+         example: [{command: *read}]}
+      - {id: lucky, kind: operation, where: {type: read, code: unavailable}, after: stale, while: *unsafe,
+         example: [{command: {type: configure, read_level: QUORUM}}, {at_ms: 1, command: *read}]}
+      - {id: from-before, kind: operation, where: {type: read, outcome: ok}, after: stale, while: *safe,
+         example: [{command: {type: configure, write_level: EACH_QUORUM}}, {at_ms: 1, command: *read}]}
     script:
-      - {at_ms: 0, task: everywhere, command: {type: configure, write_level: QUORUM, read_level: QUORUM}}
-      - {at_ms: 1, task: pear, command: {type: write, client: A, key: x, value: pear}}
-      - {at_ms: 86, task: refused, command: {type: read, client: B, key: x}}
-    lasts_ms: 89
+      - {at_ms: 0, command: {type: configure, write_level: QUORUM}}
+      - {at_ms: 0, command: {type: configure, read_level: QUORUM}}
+      - {at_ms: 1, command: *read}
+    lasts_ms: 5
 
   - id: none
-    kind: number
-    select: refused
-    numbers:
-      - {id: refused-ms, kind: operation, where: {type: read, client: B, code: unavailable}, what: last, of: took_ms, is: 2}
+    kind: goal
+    allowed:
+      - *write-level
+      - *read-level
+      - &cherry {type: write, client: A, key: x, value: cherry}
+      - *read
+    impossible:
+      - {id: both-open, kind: operation, where: {type: read, outcome: ok, value: cherry}}
+    tasks:
+      - {id: worldwide, kind: operation, where: {type: write, value: cherry, level: QUORUM, outcome: ok}}
+      - {id: refused, kind: operation, where: {type: read, code: unavailable}, after: worldwide}
+    near:
+      - {id: old-news, kind: operation, where: {type: read, outcome: ok}, after: closed,
+         example: [{command: {type: configure, read_level: LOCAL_QUORUM}}, {at_ms: 1, command: *read}]}
+      - {id: no-news, kind: operation, where: {type: read, code: unavailable}, after: closed,
+         example: [{command: *read}]}
+      - {id: no-cherries, kind: operation, where: {type: write, code: unavailable}, after: closed,
+         example: [{command: {type: configure, write_level: EACH_QUORUM}}, {at_ms: 1, command: *cherry}]}
+    script:
+      - {at_ms: 0, command: *cherry}
+      - {at_ms: 85, command: *read}
+    lasts_ms: 89
+
+  - id: reason
+    kind: predict
+    choices: [levels, minority, cut]
+    right: cut
 
   - id: cap
     kind: claim
+    select: refused
 
   - id: pacelc
     kind: number
+    view: spacetime
+    select: worldwide
     numbers:
       - {id: far-ms, kind: operation, where: {type: write, client: A, level: QUORUM, outcome: ok}, what: last, of: took_ms, is: 84}
 
   - id: why
     kind: why
+    view: stage
 
   - id: puzzle
     kind: puzzle

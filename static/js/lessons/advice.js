@@ -1,0 +1,46 @@
+/**
+ * What to do next for a goal, from wherever the learner is. Pure.
+ *
+ * @import { LessonStep } from "../app.js"
+ * @import { SentCommand } from "./facts.js"
+ * @import { Way } from "./maps.js"
+ * @import { LessonCommand } from "./moves.js"
+ *
+ * @typedef {{ type: "move", command: LessonCommand }
+ *   | { type: "undo", command: LessonCommand, isDeadEnd: boolean }
+ *   | { type: "wait" | "restart" | "closest" }} Advice undo: go back to before this command. Unless it's a dead end,
+ *   there may be a way that we don't know; restart: there's nothing to undo; closest: the closest try has been made
+ *
+ * @typedef {object} Position
+ * @property {LessonStep} step
+ * @property {SentCommand[]} sent the learner's moves in the step
+ * @property {boolean} isSettled whether they've had all their effects
+ * @property {boolean} hasMetTasks
+ * @property {((at_us?: number) => Way | null) | null} wayFrom looks a moment up on the step's map; null: it has none
+ */
+import { matches } from "./moves.js";
+
+/** @param {Position} position @returns {Advice} */
+export function adviceFor({ step, sent, isSettled, hasMetTasks, wayFrom }) {
+  if (!isSettled) return { type: "wait" };
+  if (hasMetTasks) return { type: "closest" };
+  if (!wayFrom) return adviceByScript(step.solution, sent);
+
+  const fits = (/** @type {Way | null} */ way, /** @type {number} */ used) =>
+    way !== null && way.distance < Infinity && (step.actions === 0 || used + way.distance <= step.actions);
+  const way = wayFrom();
+  if (fits(way, sent.length)) return way?.moves[0] ? { type: "move", command: way.moves[0] } : { type: "wait" };
+
+  const hadWay = (/** @type {SentCommand} */ { at_us = Infinity }, /** @type {number} */ used) =>
+    fits(wayFrom(at_us - 1), used);
+  const wrongTurn = sent.findLast(hadWay) ?? sent[0];
+  return wrongTurn ? { type: "undo", command: wrongTurn.command, isDeadEnd: way !== null } : { type: "restart" };
+}
+
+/** Lead back to a known solution, and along it. @param {LessonCommand[]} solution @param {SentCommand[]} sent @returns {Advice} */
+function adviceByScript(solution, sent) {
+  const wrongTurn = sent.find(({ command }, i) => !solution[i] || !matches(command, solution[i]));
+  if (wrongTurn) return { type: "undo", command: wrongTurn.command, isDeadEnd: false };
+  const command = solution[sent.length];
+  return command ? { type: "move", command } : { type: "restart" };
+}

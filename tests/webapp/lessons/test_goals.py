@@ -1,0 +1,124 @@
+"""Goals: every right way counts, the hints lead there from anywhere, and the check finds what's planted."""
+
+from itertools import combinations
+from pathlib import Path
+
+import pytest
+
+from engine.model.commands import Crash, Write
+from tests.support.simulated_learner import simulate
+from webapp.lessons.checking import check, ending_problems, hint_problems
+from webapp.lessons.lesson import SHIPPED, Lesson, LessonFiles, built_in
+from webapp.lessons.maps import saved_hints
+
+LESSONS = list(built_in())
+
+each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
+
+
+def changed(name: str, *replacements: tuple[str, str]) -> Lesson:
+    """Return a built-in lesson with some texts of its files replaced."""
+    html, yaml = ((SHIPPED / f"{name}.{suffix}").read_text() for suffix in ("html", "yaml"))
+    for old, new in replacements:
+        assert old in html + yaml
+        html, yaml = html.replace(old, new, 1), yaml.replace(old, new, 1)
+    return Lesson(Path(name), LessonFiles(html, yaml))
+
+
+def errors(lesson: Lesson) -> list[str]:
+    return [problem.reason for problem in check(lesson).problems if not problem.is_warning]
+
+
+@each
+def test_every_goal_has_its_map(lesson: Lesson) -> None:
+    hints = saved_hints(lesson)
+    assert hints, "run `quorumscope lessons check --write-hints`"
+    assert {step.id for step in lesson.experiment.steps if step.is_goal} <= hints.steps.keys()
+
+
+@pytest.mark.parametrize(
+    "lesson",
+    [
+        pytest.param(lesson, id=lesson.slug, marks=pytest.mark.slow if lesson.slug == "deletes" else pytest.mark.long)
+        for lesson in LESSONS
+    ],
+)
+def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: Lesson) -> None:
+    report = check(lesson)
+    assert [str(problem) for problem in (*report.problems, *hint_problems(lesson, report))] == []
+
+
+@each
+@pytest.mark.parametrize(
+    "learners", [pytest.param(3, marks=pytest.mark.slow), pytest.param(200, marks=pytest.mark.long)]
+)
+def test_learners_who_wander_and_then_follow_the_hints_finish_with_true_texts(lesson: Lesson, learners: int) -> None:
+    goals = sum(step.is_goal for step in lesson.experiment.steps)
+    assert simulate(lesson, learners)["finished"] == learners * goals
+
+
+def test_any_two_nodes_can_miss_the_write() -> None:
+    lesson = built_in().get("read-by-majority")
+    story = lesson.experiment.story
+    step = story.steps[story.place("write")]
+    for pair in combinations(["n1", "n2", "n3", "n4", "n5"], 2):
+        player = lesson.player(story)
+        for node in pair:
+            player.send(Crash(node))
+        player.send(Write("A", "x", "pear"))
+        player.settle()
+        assert list(ending_problems(lesson, step, player)) == []
+        assert player.results[0].measures["missed"].value == " ".join(pair)
+
+
+def test_a_loophole_in_an_impossible_goal_is_found() -> None:
+    heal = ("      - &cherry", "      - {type: heal}\n      - &cherry")
+    (error,) = errors(changed("64-data-centers", heal))
+    assert error.startswith("this can be done, after: ")
+    assert "heal" in error
+
+
+@pytest.mark.slow
+def test_a_goal_that_accepts_too_much_makes_the_next_text_false() -> None:
+    any_delete = (", while: &one-plum [{kind: record, where: {value: plum}}]}", ", while: &one-plum []}")
+    assert "tombstones is 3, after: delete A x" in errors(changed("42-deletes", any_delete))
+
+
+@pytest.mark.slow
+def test_a_number_that_is_only_true_for_the_script_is_found() -> None:
+    (error,) = errors(changed("42-deletes", ("what: count, is: [0, 1]", "what: count, is: 1")))
+    assert error.startswith("left-behind is 0, after: ")
+
+
+@pytest.mark.slow
+def test_a_number_in_the_text_has_to_hold_in_every_ending() -> None:
+    lesson = changed(
+        "42-deletes",
+        ("<p>Nodes with plum:", "<p>1 node had it. Nodes with plum:"),
+        ("what: count, is: [0, 1]", "what: count"),
+        ("stated:\n", 'stated:\n  "1": left-behind\n'),
+    )
+    (error,) = errors(lesson)
+    assert error.startswith("left-behind is 0, after: ")
+
+
+def test_a_guided_step_that_only_fits_the_scripts_node_is_found() -> None:
+    only_n3 = ("    allowed: [*restart]\n", "")
+    assert any(error.startswith("back isn't met, after: crash n1") for error in errors(changed("42-deletes", only_n3)))
+
+
+@pytest.mark.slow
+def test_a_quick_check_says_what_it_has_left_unchecked() -> None:
+    report = check(changed("15-read-by-majority"), is_quick=True)
+    (problem,) = report.problems
+    assert problem.is_warning
+    assert "not all endings are checked" in problem.reason
+    assert report.hints is None
+
+
+def test_hints_for_another_version_of_a_lesson_are_not_used(tmp_path: Path) -> None:
+    for file in SHIPPED.glob("64-*"):
+        (tmp_path / file.name).write_text(file.read_text().replace("value: cherry", "value: peach"))
+    lesson = Lesson(tmp_path / "64-data-centers.html")
+    assert saved_hints(lesson) is None
+    assert "out of date" in hint_problems(lesson, check(lesson))[0].reason
