@@ -63,10 +63,14 @@
  * @property {"stage" | "spacetime" | "ring" | null} view
  * @property {"first" | "comparison" | null} cluster the only one of two to show
  * @property {string | null} select a goal: the page selects what reached it
+ * @property {ExcerptGoals} excerpt
  * @property {string[]} bystanders the clients that have no part in its story
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
+ *
+ * @typedef {readonly (string | [first: string, last: string])[]} ExcerptGoals the space-time diagram shows only what met
+ *   these goals, and all that happened between those of a pair; empty: the whole run
  *
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
@@ -96,6 +100,7 @@
  * @property {boolean} [hidesQuorums] whether no text has explained their areas yet
  * @property {0 | 1 | null} [side] the only cluster of a comparison to show; null: both
  * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
+ * @property {ExcerptGoals} [excerpt]
  * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
@@ -188,6 +193,8 @@ export class App {
     this.side = null;
     /** The clients that have no part in the story. @type {readonly string[]} */
     this.bystanders = [];
+    /** @type {ExcerptGoals} */
+    this.excerpt = [];
     /** Completes the picture of a protocol that the stage doesn't know. @type {View["describe"]} */
     this.describe = undefined;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
@@ -478,6 +485,7 @@ export class App {
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       hasGossip: this.boot.lesson?.has_gossip,
       bystanders: this.bystanders,
+      excerpt: this.excerpt,
       prepared_us: this.boot.lesson?.prepared_us,
       side: other ? this.side : null,
     };

@@ -129,6 +129,7 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
                 yield f".{part}[{number}]", f"{goal.id} isn't met"
     if step.select and not player.has_met(step.select):
         yield ".select", f"{step.select} isn't met"
+    yield from ((".excerpt", f"{goal} isn't met") for goal in step.excerpt_goals if not player.has_met(goal))
 
     section = lesson.prose.sections[step.id]
     marks = _SHOWN_MEASURES(section)
@@ -331,8 +332,13 @@ def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None)
         if control not in CONTROLS and control.removeprefix("settings:") not in declared_settings():
             yield f".controls[{number}]", f"unknown control {control}. Choose from {', '.join(CONTROLS)}"
 
+    goals = {goal.id for goal in lesson.experiment.goals}
+    yield from ((".excerpt", f"unknown goal {goal}") for goal in step.excerpt_goals if goal not in goals)
+    if step.excerpt and step.kind in _KINDS_WITH_TASKS:
+        yield ".excerpt", "a step with tasks shows the run as it goes on, so it can't have an excerpt"
+
     if step.select:
-        if step.select not in {goal.id for goal in lesson.experiment.goals}:
+        if step.select not in goals:
             yield ".select", f"unknown goal {step.select}"
         elif step.kind in _KINDS_WITH_TASKS:
             yield ".select", "a step with tasks shows the cluster as it is now, so it can't select anything"

@@ -287,6 +287,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         view: The view that the step opens.
         cluster: With a comparison: the only cluster to show. Without it, both are shown.
         select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
+        excerpt: Goals. The space-time diagram shows only what met them, and all that happened between those of a pair.
         hides_threshold: For a prediction: whether the earlier steps must hide how many answers an operation needs, too.
         lucky_proof: For a prediction: its proof needs the lesson's seed, but its right choice holds with any.
     """
@@ -313,8 +314,15 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     view: Picture | None = None
     cluster: Literal["first", "comparison"] | None = None
     select: Id | None = None
+    excerpt: Annotated[
+        tuple[Id | Annotated[tuple[Id, ...], Meta(min_length=2, max_length=2)], ...], Meta(max_length=8)
+    ] = ()
     hides_threshold: bool = False
     lucky_proof: bool = False
+
+    @property
+    def excerpt_goals(self) -> list[str]:
+        return [goal for entry in self.excerpt for goal in ((entry,) if isinstance(entry, str) else entry)]
 
     @property
     def is_goal(self) -> bool:

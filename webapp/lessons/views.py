@@ -136,6 +136,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     writes = [command for command in commands if isinstance(command, Write)]
     return {name: getattr(step, name) for name in fields} | {
         "tasks": tasks,
+        "excerpt": step.excerpt,
         "is_goal": step.is_goal,
         "impossible": [goal.id for goal in step.impossible],
         "numbers": [number.id for number in step.numbers],

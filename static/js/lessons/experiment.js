@@ -86,6 +86,7 @@ export class Controls {
 export function limitPicture(app, step) {
   app.hidesThreshold = step?.hides_threshold ?? false;
   app.bystanders = step?.bystanders ?? [];
+  app.excerpt = step?.excerpt ?? [];
   app.side = step?.cluster ? SIDES[step.cluster] : null;
   app.redraw();
 }

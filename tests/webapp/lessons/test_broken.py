@@ -88,6 +88,7 @@ def test_a_new_lesson_has_no_problems(tmp_path: Path) -> None:
         ("stated: {three: nodes}", "stated: {three: nodes, four: nodes}", "four"),
         ("controls: [clients, nodes]", "controls: [clients, knobs]", "unknown control knobs"),
         ("select: failed", "select: passed", "unknown goal passed"),
+        ("select: failed", "excerpt: [[failed, passed]]", "unknown goal passed"),
         ("task: written", "task: wrote", "task must be one of down, written"),
         ("[{command: {type: write, client: A, key: x, value: apple}}]", "[{command: {type: gossip}}]", "with nothing"),
         ("until: down,", "until: written,", "the script looks like the mistake early"),

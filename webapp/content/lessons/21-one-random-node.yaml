@@ -30,7 +30,10 @@ steps:
 
   - id: stale
     kind: number
+    view: spacetime
+    cluster: first
     select: some-old
+    excerpt: [some-old]
     numbers:
       - {id: requests-per-read, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, comparison: 5}
 

@@ -34,12 +34,12 @@ steps:
     kind: number
     view: spacetime
     select: some-old
+    excerpt: [some-old]
 
   # Luck can give 100 fresh reads with any settings, so these goals ask for the settings. Right after a change, a read
   # can still miss a write from before it, so the counts of stale reads have no `is`.
   - id: over
     kind: goal
-    view: stage
     allowed:
       - &w {type: configure, w: [1, 2, 3]}
       - &r {type: configure, r: [1, 2, 3]}

@@ -31,7 +31,9 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     select: far-off
+    excerpt: [far-off]
 
   - id: disks
     kind: change
@@ -75,7 +77,9 @@ steps:
 
   - id: price
     kind: number
+    view: spacetime
     select: stale-again
+    excerpt: [stale-again]
 
   - id: why
     kind: why

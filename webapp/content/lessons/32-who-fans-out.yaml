@@ -66,7 +66,9 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     select: unheard
+    excerpt: [unheard]
     proofs:
       - {id: unheard, kind: operation, where: {type: write, client: A, value: plum, outcome: unknown}}
     numbers:

@@ -50,6 +50,7 @@ steps:
   - id: count
     kind: number
     view: spacetime
+    excerpt: [[frozen, elected]]
     cluster: first
     numbers:
       - {id: crowns, kind: node, where: {role: leader}, together: true, until: elected, what: count, is: 2}
@@ -74,6 +75,8 @@ steps:
 
   - id: lost
     kind: number
+    view: spacetime
+    excerpt: [trusted, gone]
     cluster: first
     numbers:
       - {id: read, kind: operation, where: {type: read, outcome: ok}, after: trusted, until: gone, what: last, of: value, is: pear}

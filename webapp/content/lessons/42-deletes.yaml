@@ -74,12 +74,12 @@ steps:
   - id: count
     kind: number
     view: spacetime
+    excerpt: [deleted, purged, [repairing, returns], undead]
     numbers:
       - {id: copies, kind: record, where: {value: plum}, together: true, after: repairing, until: undead, what: count, is: 3}
 
   - id: change
     kind: change
-    view: stage
     allowed: [*crash]
     tasks:
       - {id: down-again, kind: node, where: {status: down}, together: true, after: undead}

@@ -35,6 +35,7 @@ steps:
   - id: count
     kind: number
     view: spacetime
+    excerpt: [first, both-applied]
     proofs:
       - {id: first, kind: operation, where: {type: cas, applied: true}}
       - {id: both-applied, kind: operation, where: {type: cas, applied: true}, at_least: 2}
@@ -68,6 +69,8 @@ steps:
 
   - id: loser
     kind: predict
+    view: spacetime
+    excerpt: [[both-again, rejected]]
     choices: [sells, fails, retries]
     right: retries
     proof: too-late
@@ -76,6 +79,8 @@ steps:
 
   - id: price
     kind: number
+    view: spacetime
+    excerpt: [taken, too-late]
     proofs:
       - {id: taken, kind: operation, where: {type: cas, applied: true}, after: free}
       - {id: too-late, kind: operation, where: {type: cas, client: A, applied: false}, after: free}

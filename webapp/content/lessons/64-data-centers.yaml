@@ -118,12 +118,12 @@ steps:
     kind: number
     view: spacetime
     select: worldwide
+    excerpt: [plum, worldwide]
     numbers:
       - {id: far-ms, kind: operation, where: {type: write, client: A, level: QUORUM, outcome: ok}, what: last, of: took_ms, is: 84}
 
   - id: why
     kind: why
-    view: stage
 
   - id: puzzle
     kind: puzzle

@@ -63,12 +63,15 @@ export class Diagram {
     return this.lanes;
   }
 
-  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "visibleTo" | "now_us" | "isTight" | "isFramed">} range */
+  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "visibleTo" | "now_us" | "isTight" | "isFramed" | "isExcerpt">} range */
   draw(shown, range) {
     const { lanes, timeline } = this;
     const { scale, from, to } = range;
     const { scene, selection } = shown;
     const picture = pictureOf(shown);
+    const { verdict } = scene;
+    // An excerpt may leave out the operation that commits it.
+    const hasViolation = verdict?.word === "violated" && this.boxes.of.has(verdict.witness[0]);
     const withoutCuts = {
       ...range,
       lanes,
@@ -76,7 +79,7 @@ export class Diagram {
       // The diagram also shows the ballots that come after the playhead.
       picture: { ...picture, toBallot: ballotsIn({ ...shown, scene: { ...scene, at_us: Infinity } }, picture.toValue) },
       selected: selection.thing,
-      violation: scene.verdict?.word === "violated" ? scene.verdict : null,
+      violation: hasViolation ? verdict : null,
       key: `${from} ${to} ${lanes.key}`,
     };
     const withCuts = { ...withoutCuts, cuts: this.conditions.cuts(withoutCuts) };
@@ -166,7 +169,7 @@ export function drawAll(shown, from_us) {
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, PICTURE.height);
   const range = { scale, from: 0, to: width, visibleFrom: 0, visibleTo: width, now_us: to_us };
-  diagram.draw(shown, { ...range, isTight: false, isFramed: false });
+  diagram.draw(shown, { ...range, isTight: false, isFramed: false, isExcerpt: false });
   drawRuler(inner.appendChild(mark("g")), scale, 0, width);
   const height = lanes.bottom + 8;
   set(inner, { height: px(height), viewBox: `0 0 ${px(width)} ${px(height)}` });

@@ -18,7 +18,7 @@
  * @property {[source: string, target: string, bothWays: boolean][]} links the other cut links
  */
 import { leads } from "../../lib/protocols.js";
-import { clientName, t } from "../../lib/words.js";
+import { clientName, sampleText, t } from "../../lib/words.js";
 import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
@@ -28,6 +28,7 @@ import { ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
 import { shapeOf } from "../values.js";
 import { eventsOn } from "./causality.js";
+import { HEADING } from "./layout.js";
 import { crossingsAt } from "./messages.js";
 
 /** The font size of the words between lanes, and the width of a tooth of a cut. */
@@ -62,7 +63,7 @@ export class ConditionMarks {
   draw(viewport) {
     const laneMarks = viewport.lanes.list.flatMap((lane) => laneShapes(lane, this.stripes, viewport));
     const shapes = withoutCrowdedWords(
-      [...laneMarks, ...viewport.cuts.flatMap((cut) => cutShapes(cut, viewport))],
+      [...laneMarks, ...skipShapes(viewport), ...viewport.cuts.flatMap((cut) => cutShapes(cut, viewport))],
       viewport,
     );
     const signature = JSON.stringify(shapes);
@@ -108,6 +109,19 @@ function withoutCrowdedWords(shapes, { lanes, from, to, visibleTo }) {
   });
 }
 
+/** Return a line across the lanes wherever time was skipped, and say how much. @param {Viewport} viewport @returns {Shape[]} */
+function skipShapes({ timeline, scale, lanes, from, to }) {
+  const notes = timeline.notesBy(scale.time(to), NOTES_MAX);
+  const skips = notes.filter(({ note, at_us }) => note.code === "time_skipped" && scale.x(at_us) > from);
+  const [{ y, half, gap }] = lanes.list;
+  return skips.flatMap(({ note, at_us }) => {
+    const x = scale.x(at_us);
+    const text = t("spacetime.skipped", note.facts);
+    const line = path("st-skip", `M${px(x)} ${px(lanes.top)}V${px(lanes.bottom)}`);
+    return [line, word("skip", x, y + half + gap / 2 + 4, text)];
+  });
+}
+
 /** Return a jagged line, and its words. @param {Viewport["cuts"][number]} cut @param {Viewport} viewport @returns {Shape[]} */
 function cutShapes({ from, to, y, text }, viewport) {
   const { list, top, bottom } = viewport.lanes;
@@ -138,6 +152,7 @@ function laneShapes(lane, stripes, viewport) {
   );
   if (kind === "client") return shapes;
 
+  if (lane.heading) shapes.push(word("", viewport.visibleFrom, y - half - 4, sampleText(lane.heading)));
   shapes.push(...lifetimes.map(({ from, to }) => band("st-empty", lane, from, to)));
   const outages = spans(({ status }) => (status === "up" ? "" : status));
   shapes.push(...valueBands(lane, outages, viewport));
@@ -150,7 +165,7 @@ function laneShapes(lane, stripes, viewport) {
     shapes.push(word("", textStart(from, to, viewport), y + half + 16, label));
   }
 
-  const terms = spans((state) => (leads(state) && state.status === "up" ? roleName(state) : ""));
+  const terms = spans((state) => (leads(state) && state.status !== "down" ? roleName(state) : ""));
   for (const { from, to, label } of terms) {
     const x = textStart(from, to, viewport);
     shapes.push(path("st-leader", `M${px(from)} ${px(y - half - 1)}H${px(to)}`));
@@ -295,13 +310,17 @@ export function textStart(from, to, { visibleFrom }) {
   return to > visibleFrom + 50 ? Math.max(from, visibleFrom + 4) : from;
 }
 
+/** Return where things that last end. An excerpt's last state fills its box. @param {Omit<Viewport, "cuts" | "arrows">} viewport */
+const endOfRun = ({ scale, now_us, isExcerpt, visibleTo }) => (isExcerpt ? visibleTo : scale.x(now_us));
+
 /**
  * Return the time spans in the window in which an actor's state gives the same text.
  * @param {readonly { at_us: number, fields: any }[]} versions
  * @param {(state: any) => string} labelOf "": nothing to show
  * @param {Viewport} viewport
  */
-function spansOf(versions, labelOf, { scale, from, to, now_us }) {
+function spansOf(versions, labelOf, viewport) {
+  const { scale, from, to, now_us } = viewport;
   /** @type {LabeledSpan[]} */
   const spans = [];
   const versionsUntil = (/** @type {number} */ x) => countUntil(versions, scale.time(x), (version) => version.at_us);
@@ -311,7 +330,7 @@ function spansOf(versions, labelOf, { scale, from, to, now_us }) {
     const x = scale.x(at_us);
     if (last?.label === label) continue;
     if (last) Object.assign(last, { to: x, open: false });
-    spans.push({ from: x, to: scale.x(now_us), label, state: fields, open: true });
+    spans.push({ from: x, to: endOfRun(viewport), label, state: fields, open: true });
   }
   return spans.filter((span) => span.label && span.from <= to && span.from <= scale.x(now_us));
 }
@@ -320,13 +339,14 @@ function spansOf(versions, labelOf, { scale, from, to, now_us }) {
 function linesOf(cut, viewport) {
   const { scale, lanes, now_us } = viewport;
   const from = Math.max(viewport.from, scale.x(cut.from_us));
-  const to = Math.min(viewport.to, scale.x(Math.min(cut.to_us, now_us)));
+  const to = Math.min(viewport.to, cut.to_us < now_us ? scale.x(cut.to_us) : endOfRun(viewport));
   if (from > to) return [];
   // The line of a single link also crosses other messages. It's only worth that while the cut is news, and there's room.
   const showsLinks = !viewport.isTight && cut.from_us > scale.time(0);
   return [...labelsByGap(showsLinks ? cut : { ...cut, links: [] }, lanes)].map(([laneBelow, texts]) => {
-    const { y = 0, half = 0, gap = 0 } = lanes.list[laneBelow] ?? {};
-    return { from, to, y: y - half - gap / 2, text: texts.slice(0, 3).join(", ") + (texts.length > 3 ? ", …" : "") };
+    const { y = 0, half = 0, gap = 0, heading } = lanes.list[laneBelow] ?? {};
+    const top = y - half - (heading ? HEADING : 0);
+    return { from, to, y: top - gap / 2, text: texts.slice(0, 3).join(", ") + (texts.length > 3 ? ", …" : "") };
   });
 }
 

@@ -14,6 +14,7 @@
  * @property {number} y the middle of a node's band, or of a client's first row of operations
  * @property {number} half half the height of that band or row. Messages start and end at its edge
  * @property {number} gap the free space between two lanes
+ * @property {string} heading the name of the data center that starts with this lane; "": none does
  * @property {number} rows how many operations fit above each other
  * @property {1 | -1} outward the way that leads away from the nodes; 1: down
  *
@@ -29,6 +30,7 @@
  * @property {Lanes} lanes
  * @property {boolean} isTight whether there's only room for the messages that carry or acknowledge something
  * @property {boolean} isFramed whether it's in a frame, where it has fewer labels and marks each crash
+ * @property {boolean} isExcerpt whether the timeline has only what a lesson's step is about
  * @property {number} from the left edge, in pixels of the scale
  * @property {number} to the right edge
  * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
@@ -271,6 +273,8 @@ const SIZES = [
 ];
 /** The most space between two lanes. */
 const LANE_GAP_MAX = 96;
+/** The extra space above a data center's first lane, for its name. */
+export const HEADING = 12;
 /** The space between two rows of boxes. */
 export const ROW_GAP = 4;
 
@@ -287,6 +291,9 @@ export function layLanes(timeline, rowsOf, top, height) {
   const ids = [...above, ...byPlace(timeline, "node"), ...clients.slice(above.length)];
   const kindOf = (/** @type {string} */ id) => (clients.includes(id) ? "client" : "node");
   const outwardOf = (/** @type {string} */ id) => (above.includes(id) ? -1 : 1);
+  const datacenters = ids.map((id) => timeline.versions("node", id)[0]?.fields?.datacenter ?? "");
+  const headings = datacenters.map((name, i) => (name === datacenters[i - 1] ? "" : name));
+  const headingsHeight = HEADING * headings.filter(Boolean).length;
   const namedSides = offendersIn(timeline).map(outwardOf);
   /** @typedef {(typeof SIZES)[number]} Sizes */
   /** @param {1 | -1} side @param {Sizes} sizes */
@@ -296,12 +303,14 @@ export function layLanes(timeline, rowsOf, top, height) {
   /** @param {Sizes} sizes */
   const gapWith = (sizes) => {
     const used = ids.reduce((sum, id) => sum + heightOf(id, sizes), marginOf(-1, sizes) + marginOf(1, sizes));
-    return Math.floor((height - used) / Math.max(1, ids.length - 1));
+    return Math.floor((height - headingsHeight - used) / Math.max(1, ids.length - 1));
   };
   const sizes = SIZES.find((candidate) => gapWith(candidate) >= candidate.gap) ?? SIZES[SIZES.length - 1];
   const gap = clamp(gapWith(sizes), sizes.gap, LANE_GAP_MAX);
   let y = top + marginOf(-1, sizes);
-  const list = ids.map((id) => {
+  const list = ids.map((id, i) => {
+    const heading = headings[i];
+    if (heading) y += HEADING;
     const kind = kindOf(id);
     const laneHeight = heightOf(id, sizes);
     const half = sizes[kind] / 2;
@@ -309,7 +318,7 @@ export function layLanes(timeline, rowsOf, top, height) {
     // A client's first row is the one nearest to the nodes.
     const middle = outward < 0 ? y + laneHeight - half : y + half;
     y += laneHeight + gap;
-    return /** @type {Lane} */ ({ id, kind, y: middle, half, gap, rows: rowsOf.get(id) ?? 1, outward });
+    return /** @type {Lane} */ ({ id, kind, y: middle, half, gap, heading, rows: rowsOf.get(id) ?? 1, outward });
   });
   const key = list.map((lane) => `${lane.id} ${lane.y} ${lane.half} ${lane.rows}`).join();
   return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y - gap + marginOf(1, sizes), key };

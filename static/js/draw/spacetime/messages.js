@@ -13,6 +13,7 @@
 import { nothing, svg } from "lit";
 import { clientName, t } from "../../lib/words.js";
 import { contentsOf } from "../../model/message_contents.js";
+import { reads } from "../../model/operations.js";
 import { colorOf, valuesText } from "../../model/values.js";
 import { center, overlaps, xy } from "../geometry.js";
 import { around, chipWidth, grown, ICONS, icon, label, pill, valueBox, widthOf } from "../labels.js";
@@ -187,8 +188,11 @@ export class MessageMarks {
  * the word.
  * @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport
  */
-function needsLabel(flight, { value, about }, isLate, { isTight, isFramed, lanes, selected }) {
+function needsLabel(flight, { value, about, verdict }, isLate, { isTight, isFramed, isExcerpt, lanes, selected }) {
   const hasColor = Boolean(value || about);
+  // An excerpt names each round of Paxos, each rejection, and each value that came too late.
+  const startsRound = Boolean(about) && !value && sent(flight).role === "request";
+  if (isExcerpt && (isLate ? value : startsRound || verdict === "no")) return true;
   if (!isFramed) return !isTight || !hasColor;
   const hasRoom = !isTight && Number(lanes.list[0]?.gap) >= LABELED_GAP;
   const isObvious = hasColor || isLate || sent(flight).type === "get_request";
@@ -234,12 +238,13 @@ function isSelected(flight, selected) {
 
 /**
  * Return true if a tight diagram leaves a message out: a reply that came too late, or a client's request
- * for a value, unless its fate explains a failure.
- * @param {Flight} flight @param {boolean} isLate @param {Pick<Viewport, "selected" | "timeline">} viewport
+ * for a value, unless its fate explains a failure. An excerpt has room for all of a read's messages.
+ * @param {Flight} flight @param {boolean} isLate @param {Pick<Viewport, "selected" | "timeline" | "isExcerpt">} viewport
  */
-function isMinor(flight, isLate, { selected, timeline }) {
+function isMinor(flight, isLate, { selected, timeline, isExcerpt }) {
   const { type, source, operation } = sent(flight);
   const state = timeline.at("operation", operation ?? "", Infinity);
+  if (isExcerpt && state && reads(state.type)) return false;
   const onlyAsks = type === "get_request" && state?.client === source && state.outcome === "ok";
   return (isLate || onlyAsks) && selected?.id !== flight.id;
 }

@@ -24,6 +24,7 @@ import { chips, VERDICT_ICONS } from "../clients.js";
 import { center } from "../geometry.js";
 import { chipWidth, ICONS, label, pill, rect, widthOf } from "../labels.js";
 import { classes, px } from "../svg.js";
+import { hasSlowOperation } from "./excerpt.js";
 import { NOTES_MAX, textStart } from "./faults.js";
 import { ROW_GAP } from "./layout.js";
 import { Marks } from "./marks.js";
@@ -133,7 +134,9 @@ export class OperationMarks {
     const state = stateOf(box.versions);
     const outcome = outcomeOf(timeline, id, state);
     const frame = frameOf(box, viewport);
-    const values = clientValues(state, picture.toValue);
+    // A claim that wasn't applied returns the value that it found. After its verb, that would look like its own.
+    const values =
+      state.applied === false ? [picture.toValue(state.value ?? "", null)] : clientValues(state, picture.toValue);
 
     const words = [textOr(`spacetime.operation.${state.type}`, state.type)];
     if (picture.hasKeys || state.key !== picture.key) words.push(sampleText(state.key));
@@ -142,7 +145,8 @@ export class OperationMarks {
     const size = frame.height > 30 && !viewport.isTight ? 14 : 12;
     const note = noteOf(id, state, retryX > 0, picture);
     const right = Math.min(frame.x + frame.width, retryX ? retryX + 40 : Infinity);
-    const contents = { verb: words.join(" "), values, outcome, size, left, note, noteRight: right };
+    const verbs = verbsOf(words.join(" "), state, viewport);
+    const contents = { verbs, values, outcome, size, left, note, noteRight: right };
 
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const className = classes(`st-op ${outcome}`, { selected: isSelected, witness: isProof });
@@ -190,6 +194,17 @@ export class OperationMarks {
 const isOkRead = (state) => state.outcome === "ok" && reads(effectOf(state).type);
 
 /**
+ * Return the wordings that a box starts with, from long to short. If an excerpt compares a slow operation with a quick one,
+ * their durations matter more than their verb.
+ * @param {string} verb @param {OperationState} state @param {Viewport} viewport
+ */
+function verbsOf(verb, { invoked_us, responded_us }, { isExcerpt, timeline }) {
+  if (!isExcerpt || responded_us === null || !hasSlowOperation(timeline)) return [verb];
+  const took = t("spacetime.tick", { ms: Number(((responded_us - invoked_us) / 1000).toFixed(1)) });
+  return [`${took}: ${verb}`, took];
+}
+
+/**
  * Return the wordings of what an operation's box says about its wait, from long to short.
  * @param {string} id @param {OperationState} state @param {boolean} isRetried @param {Viewport["picture"]} picture
  */
@@ -206,9 +221,9 @@ function noteOf(id, state, isRetried, { clients }) {
  * Fill a box from left to right: the verb, the values, a note, and the verdict. If it's too narrow, leave out the note,
  * then the versions, and then the verb.
  * @param {OperationState} state @param {Box} frame
- * @param {{ verb: string, values: Value[], outcome: string, size: number, left: number, note: string[], noteRight: number }} contents
+ * @param {{ verbs: string[], values: Value[], outcome: string, size: number, left: number, note: string[], noteRight: number }} contents
  */
-function drawContents(state, frame, { verb, values, outcome, size, left, note, noteRight }) {
+function drawContents(state, frame, { verbs, values, outcome, size, left, note, noteRight }) {
   const { y } = center(frame);
   const height = Math.min(frame.height - 2, Math.round(size * 1.65));
 
@@ -219,26 +234,27 @@ function drawContents(state, frame, { verb, values, outcome, size, left, note, n
   const shownText = outcome === "ok" && isApplied && size < 14 && !isOkRead(state) ? "" : verdictText;
   const verdict = pill(isApplied ? outcome : "unknown", shownText, { size, weight: 700, height, path });
   const boxRight = frame.x + frame.width - 4;
-  const verbWidth = widthOf(verb, 600) * size + 5;
+  const widthOfVerb = (/** @type {string} */ verb) => (verb ? widthOf(verb, 600) * size + 5 : 0);
+  const shortVerb = verbs[verbs.length - 1];
   const widthOfChips = (/** @type {Value[]} */ shown) =>
     shown.reduce((sum, value) => sum + chipWidth(value) * size + 4, 0);
   // An OK read has its value, and a red frame if it's stale. Any other verdict may take the room of the value.
-  const roomBeforeVerdict = isOkRead(state) ? verbWidth + widthOfChips(values) : 0;
+  const roomBeforeVerdict = isOkRead(state) ? widthOfVerb(shortVerb) + widthOfChips(values) : 0;
   const hasVerdict = verdictText && left + roomBeforeVerdict + verdict.width <= boxRight;
   const right = hasVerdict ? boxRight - verdict.width : boxRight + 4;
 
   const plainValues = values.map((value) => ({ ...value, version: "" }));
   const choices = [
-    { hasVerb: true, shown: values },
-    { hasVerb: true, shown: plainValues },
-    { hasVerb: false, shown: plainValues },
-    { hasVerb: true, shown: [] },
+    { verb: verbs[0], shown: values },
+    ...verbs.map((verb) => ({ verb, shown: plainValues })),
+    ...(verbs.length > 1 ? [] : [{ verb: "", shown: plainValues }]),
+    { verb: shortVerb, shown: [] },
   ];
-  const endOfChoice = (/** @type {(typeof choices)[number]} */ { hasVerb, shown }) =>
-    left + (hasVerb ? verbWidth : 0) + widthOfChips(shown);
-  const choice = choices.find((candidate) => endOfChoice(candidate) <= right) ?? { hasVerb: false, shown: [] };
+  const endOfChoice = (/** @type {(typeof choices)[number]} */ { verb, shown }) =>
+    left + widthOfVerb(verb) + widthOfChips(shown);
+  const choice = choices.find((candidate) => endOfChoice(candidate) <= right) ?? { verb: "", shown: [] };
   const chipsBox = {
-    x: left + (choice.hasVerb ? verbWidth : 0),
+    x: left + widthOfVerb(choice.verb),
     y: y - height / 2,
     width: widthOfChips(choice.shown),
     height,
@@ -246,7 +262,7 @@ function drawContents(state, frame, { verb, values, outcome, size, left, note, n
 
   const noteEnd = Math.min(noteRight, right) - 8;
   const fittingNote = note.find((wording) => endOfChoice(choice) + widthOf(wording, 600) * NOTE.size + 4 <= noteEnd);
-  return svg`${label("st-text", choice.hasVerb ? verb : "", { x: left, y }, { size, weight: 600, anchor: "start" })}
+  return svg`${label("st-text", choice.verb, { x: left, y }, { size, weight: 600, anchor: "start" })}
     ${chips(choice.shown, chipsBox, size)}
     ${label("st-note", fittingNote ?? "", { x: noteEnd, y }, NOTE)}
     ${hasVerdict ? verdict.draw({ x: boxRight - verdict.width / 2, y }) : nothing}`;

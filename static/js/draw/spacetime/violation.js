@@ -29,8 +29,11 @@ export function proofOf(witness) {
   return offender && earlier ? [offender, earlier] : witness;
 }
 
-/** Return the caption about a violation, as long as it's news; null: the stage's caption says more. @param {Shown} shown @returns {Caption | null} */
-export function violationCaption(shown) {
+/**
+ * Return the caption about a violation, as long as it's news; null: the stage's caption says more.
+ * @param {Shown} shown @param {boolean} isExplained whether a lesson's text says what's wrong @returns {Caption | null}
+ */
+export function violationCaption(shown, isExplained = false) {
   const { verdict, clients } = shown.scene;
   const latest = clients.flatMap((client) => (client.latest ? [client.latest] : []));
   const [, offender] = latest.find(([id]) => id === verdict?.witness[0]) ?? [];
@@ -39,6 +42,7 @@ export function violationCaption(shown) {
 
   const inversion = verdict.code === "new_old_inversion" && inversionCaption(shown, verdict);
   if (inversion) return inversion;
+  if (isExplained) return null;
   const detail = t(`check.${verdict.code}`, withClientNames(verdict.facts));
   return { headline: [violationName(verdict)], detail, staleRead: null };
 }

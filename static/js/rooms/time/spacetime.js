@@ -16,6 +16,8 @@
 import { html, nothing, render } from "lit";
 import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
 import { Diagram, drawRuler, LABELS, RULER } from "../../draw/spacetime/diagram.js";
+import { Excerpt } from "../../draw/spacetime/excerpt.js";
+import { ExcerptScale } from "../../draw/spacetime/excerpt_scale.js";
 import { FRAMED_STRETCH_MAX, TimeScale } from "../../draw/spacetime/layout.js";
 import { proofOf, violationCaption } from "../../draw/spacetime/violation.js";
 import { mark, px, set } from "../../draw/svg.js";
@@ -72,6 +74,10 @@ export class SpaceTime {
     this.caption = addCaption(this.box, "st-caption");
     this.box.append(frame);
     this.scale = new TimeScale(0);
+    /** The only part of the run to show; null: all of it. @type {Excerpt | null} */
+    this.excerpt = null;
+    /** The runs that the diagrams are made of. @type {Timeline[]} */
+    this.runs = [];
     /** The width of the box when the scale was chosen. */
     this.fittedWidth = 0;
     this.isTight = false;
@@ -101,10 +107,10 @@ export class SpaceTime {
   draw(view) {
     this.view = view;
     const [first, second] = sidesOf(view);
-    const caption = second ? null : violationCaption(first);
+    this.fit(view);
+    const caption = second ? null : violationCaption(first, this.excerpt !== null);
     this.caption.hidden = !caption;
     if (caption) drawCaption(this.caption, caption);
-    this.fit(view);
     this.layOut();
     this.scrollToOffered(view);
     this.keepInView(caption ? first : null);
@@ -115,9 +121,13 @@ export class SpaceTime {
   /** Choose a new scale for another run or box, and for a run that has outgrown its box. @param {View} view */
   fit(view) {
     const timelines = sidesOf(view).map(({ timeline }) => timeline);
+    const excerpt = Excerpt.of(view.excerpt ?? [], view.timeline, timelines);
     const hasSameTimelines =
-      timelines.length === this.diagrams.length &&
-      timelines.every((timeline, i) => this.diagrams[i]?.timeline === timeline);
+      timelines.length === this.runs.length &&
+      timelines.every((timeline, i) => this.runs[i] === timeline) &&
+      excerpt?.key === this.excerpt?.key;
+    this.runs = timelines;
+    this.excerpt = excerpt;
     const { width, isTight } = this.scroll;
     const hasSameBox = width === this.fittedWidth && isTight === this.isTight;
     this.fittedWidth = width;
@@ -175,13 +185,17 @@ export class SpaceTime {
 
   /**
    * Start again with a new scale. It leaves out what has only set the scene.
-   * @param {View} view @param {Timeline[]} timelines @param {number} width for the whole run, if it can fit
+   * @param {View} view @param {Timeline[]} runs @param {number} width for the whole run, if it can fit
    * @param {number} [stretchMax]
    */
-  begin({ prepared_us = 0 }, timelines, width, stretchMax) {
+  begin({ prepared_us = 0 }, runs, width, stretchMax) {
+    const { excerpt, isTight } = this;
+    const timelines = excerpt?.timelines() ?? runs;
     const first_us = Math.max(prepared_us - 1, Math.min(...timelines.map(({ from_us }) => from_us)));
     this.scroll.keepMoment(() => {
-      this.scale = TimeScale.fitted(timelines, first_us, width, this.isTight, stretchMax);
+      this.scale = excerpt
+        ? new ExcerptScale(excerpt, timelines, width, isTight)
+        : TimeScale.fitted(timelines, first_us, width, isTight, stretchMax);
     });
     if (this.isWhole) this.scroll.setFollowing(true);
     this.last_drawn.ruler = "";
@@ -239,10 +253,11 @@ export class SpaceTime {
     }
     const signature = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
     const rulerEnd = this.isWhole ? scroll.width : to;
-    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, rulerEnd, this.isFramed);
+    if (signature !== this.last_drawn.ruler)
+      drawRuler(this.rulerLayer, scale, from, rulerEnd, this.isFramed && !this.excerpt);
     this.last_drawn.ruler = signature;
     // How far the run has got.
-    const now_us = Math.max(scale.last_us, this.app.playhead.present());
+    const now_us = this.excerpt?.to_us ?? Math.max(scale.last_us, this.app.playhead.present());
     const visibleFrom = scroll.left;
     Object.assign(this.placed, { now: scale.x(now_us), visibleFrom });
     const range = {
@@ -254,6 +269,7 @@ export class SpaceTime {
       now_us,
       isTight: this.isTight,
       isFramed: this.isFramed,
+      isExcerpt: this.excerpt !== null,
     };
     for (const [side, shown] of sidesOf(view).entries()) this.diagrams[side].draw(shown, range);
   }
@@ -265,7 +281,7 @@ export class SpaceTime {
 
   /** @param {View} view */
   move({ at_us, isLive, isMoving }) {
-    const x = Math.round(this.scale.x(at_us) * 4) / 4;
+    const x = Math.round(this.scale.x(Math.min(at_us, this.excerpt?.to_us ?? Infinity)) * 4) / 4;
     if (x !== this.placed.x) {
       this.placed.x = x;
       this.head.style.translate = this.grip.style.translate = `${x}px`;
