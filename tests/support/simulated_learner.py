@@ -1,12 +1,15 @@
-"""Learners who make random moves, and then follow the hints: ``python -m tests.support.simulated_learner SLUG [COUNT]``.
+"""Learners who make random moves, and then follow the hints.
 
 They judge the saved maps, because they take other ways than exploring did: longer ones, at any pace.
+To try one lesson, run ``python -m tests.support.simulated_learner SLUG [COUNT]``.
 """
 
 import sys
 from collections import Counter
 from math import inf
 from random import Random
+
+from msgspec import json
 
 from engine.kernel.copying import fork
 from engine.model.commands import Command
@@ -59,7 +62,7 @@ class SimulatedLearner:
         return (entry[0], [step_map.commands[index] for index in entry[1:]]) if entry else (inf, [])
 
     def _move(self, command: Command) -> None:
-        self.journal.append(f"  {command}")
+        self.journal.append(f"  {json.encode(command).decode()}")
         self.player.send(command)
         self.player.settle()
         self.player.wait(self.random.choice(THINK_S))

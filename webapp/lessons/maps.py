@@ -26,6 +26,9 @@ MOVES_MAX = 40_000
 # How long the learner thinks before each of a script's moves, in seconds.
 THINK_S = 1
 
+# How often to look at a cluster that goes on by itself after a move.
+_LOOKS = 16
+
 # The fields of a step that decide what moves lead to.
 _RULES = ("id", "goals", "situation", "script", "lasts_ms", "stops", "scenario", "speed", "allowed", "actions")
 
@@ -85,17 +88,6 @@ class Attempt(NamedTuple):
     moves: tuple[Command, ...] = ()
 
 
-def make_move(player: Player, part: Experiment, step: LessonStep, command: Command) -> Iterator[None]:
-    """Make a move, and wait for all its effects. Yield if the cluster comes to rest before some of them."""
-    player.send(command)
-    player.settle()
-    if any(cluster.simulation.next_event_us is not None for cluster in player.clusters):
-        yield
-    # Timers and workloads take no longer than in the script, give or take some luck.
-    player.wait(2 * step.lasts_ms / 1000 / part.speed)
-    player.settle()
-
-
 def description_of(player: Player, features: Features) -> str:
     return describe([cluster.present() for cluster in player.clusters], features)
 
@@ -135,12 +127,24 @@ class _Graph:
             accepted = [command for command in self._commands if first_copy.accepts(command)]
             for command, player in zip(accepted, players, strict=False):
                 count_move()
-                at_first = [self._describe(player) for _ in make_move(player, self._part, self._step, command)]
+                self._make_move(player, command)
                 attempt = Attempt(player, (*self.moves[situation], command))
                 target = self._edges[situation][command] = self._add(attempt, depth + 1)
-                self.passing.update(at_first)
                 if target in self.done:
                     yield attempt
+
+    def _make_move(self, player: Player, command: Command) -> None:
+        """Make a move, and wait for all its effects. Note the situations that a learner could see in the meantime."""
+        player.send(command)
+        player.settle()
+        # Timers and workloads take no longer than in the script, give or take some luck.
+        wait_s = 2 * self._step.lasts_ms / 1000 / self._part.speed
+        for _ in range(_LOOKS):
+            if all(cluster.simulation.next_event_us is None for cluster in player.clusters):
+                break
+            self.passing.add(self._describe(player))
+            player.wait(wait_s / _LOOKS)
+        player.settle()
 
     def _describe(self, player: Player) -> str:
         return description_of(player, self._features)
