@@ -133,15 +133,16 @@ test("a task highlights its control, and the button only helps", async () => {
 });
 
 test("the view in Show me doesn't change where a step's controls are", async () => {
-  const page = await openAt("swap", 99, "how-many-may-fail");
+  const page = await openAt("down", 99, "how-many-may-fail");
   const showMe = await until(() => page.all("#guarantees button").find((button) => /Show me/.test(button.textContent)));
   showMe.click();
   await page.shows("#counterexample .step-next", "Next");
   page.one("#counterexample").querySelector("[value=spacetime]").click();
   await until(() => page.one("#counterexample .world").dataset.view === "spacetime");
   page.one("#counterexample").close();
-  await act(page, { type: "configure", w: 2, r: 4 });
-  await page.shows("#stage [data-next-move]", "Write plum");
+  await act(page, { type: "crash", node: "n1" });
+  await act(page, { type: "crash", node: "n2" });
+  await page.shows("#stage [data-next-move]", "Read");
 });
 
 test("time waits until both clients have written, so they write at the same moment", async () => {
@@ -179,7 +180,7 @@ test("a puzzle allows only some actions, and can start over", async () => {
   );
   await page.gone("[data-switch]");
   assert.equal(await page.app.actions.crash("n1"), null);
-  await page.shows("#toasts", "This puzzle doesn’t allow that.");
+  await page.shows("#toasts", "That move isn’t allowed for this goal.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
   await page.shows(".actions-left", "No actions left");
   assert.equal(await page.app.actions.send(read("B")), null);

@@ -149,7 +149,7 @@ test("a puzzle gets its actions back, and a solution after Undo is the learner's
   const page = await openAt("five-masters", "puzzle");
   await act(page, crash("n1"), crash("n2"), READ, READ);
   await until(() => coachOf(page).hasMissed);
-  await page.reads("#lesson-on", "Leave unfinished");
+  assert.equal(inMenu(page, "#lesson-skip").textContent, "Leave unfinished");
   await page.goto("lessons/five-masters");
   await Promise.all([coachOf(page).undo(), coachOf(page).undo()]);
   assert.equal(coachOf(page).state.sent.length, 2);

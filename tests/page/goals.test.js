@@ -55,7 +55,7 @@ test("the first hint is a question, and later ones name a move, or the move to u
   await page.gone("#lesson-advice");
   await page.press("#lesson-hint");
   await page.shows("#lesson-advice", "Try this: Crash n4.");
-  await page.shows("[data-switch=n4][data-next-move]");
+  await page.shows("[data-switch=n4][data-next-move]", "");
 
   await play(page, PEAR, crash("n4"));
   await page.gone("#lesson-advice");

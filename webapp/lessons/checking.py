@@ -24,7 +24,7 @@ from engine.model.units import Us
 from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
-from webapp.lessons.maps import MOVES_MAX, Explorer, Hints, TooManyMoves, YamlProblems, fingerprint, saved_hints
+from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
 from webapp.rooms.scenarios import text_of
 
@@ -47,7 +47,7 @@ _SEEN_MAX = 8
 _QUICK_MOVES_MAX = 4_000
 
 
-class Report(Struct):
+class LessonReport(Struct):
     """The result of a check.
 
     Attributes:
@@ -58,21 +58,21 @@ class Report(Struct):
     """
 
     problems: list[LessonProblem] = []
-    hints: Hints | None = None
+    hints: HintFile | None = None
     moves: int = 0
     endings: int = 0
 
 
-def check(lesson: Lesson, *, is_quick: bool = False) -> Report:
+def check(lesson: Lesson, *, is_quick: bool = False) -> LessonReport:
     """Check a lesson. A quick check makes no hints, and warns if there are too many endings to check them all."""
-    report = Report(script_problems(lesson))
+    report = LessonReport(script_problems(lesson))
     if all(problem.is_warning for problem in report.problems):
         _explore(lesson, report, is_quick)
     report.problems.sort()
     return report
 
 
-def hint_problems(lesson: Lesson, report: Report) -> list[LessonProblem]:
+def hint_problems(lesson: Lesson, report: LessonReport) -> list[LessonProblem]:
     """Warn if a lesson has a file with hints, but they aren't those of its report."""
     file = lesson.hints_file
     if file is None or not file.exists() or report.hints in (None, saved_hints(lesson)):
@@ -81,7 +81,7 @@ def hint_problems(lesson: Lesson, report: Report) -> list[LessonProblem]:
     return [LessonProblem(file.name, 1, reason, is_warning=True)]
 
 
-def _explore(lesson: Lesson, report: Report, is_quick: bool) -> None:
+def _explore(lesson: Lesson, report: LessonReport, is_quick: bool) -> None:
     """Take the lesson in every way that it allows, and add the results to a report."""
     experiment = lesson.experiment
     story = Explorer(
@@ -96,7 +96,7 @@ def _explore(lesson: Lesson, report: Report, is_quick: bool) -> None:
     if is_quick:
         return
 
-    report.hints = Hints(fingerprint(lesson), story.maps)
+    report.hints = HintFile(fingerprint(lesson), story.maps)
     if not experiment.has_puzzle:
         return
     # A puzzle's text has no numbers from its run, and its script solves it. So only its hints need the map.
@@ -379,7 +379,7 @@ def _prediction_problems(step: LessonStep, *, needs_proof: bool) -> YamlProblems
 
 
 def _invalid_patterns(lesson: Lesson) -> YamlProblems:
-    """Check that the goals and measures fit together. Report their paths as in the file."""
+    """Check that the goals and measures fit together. LessonReport their paths as in the file."""
     # The engine numbers the goals and measures of all steps together, as in ``goals[3]``.
     paths_in_file: dict[str, list[str]] = {"goals": [], "measures": []}
     for place, step in enumerate(lesson.experiment.steps):

@@ -26,7 +26,7 @@ MOVES_MAX = 40_000
 # How long the learner thinks before each of a script's moves, in seconds.
 THINK_S = 1
 
-# How often to look at a cluster that goes on by itself after a move.
+# How often to look at a cluster that goes on changing after a move.
 _LOOKS = 16
 
 # The fields of a step that decide what moves lead to.
@@ -49,7 +49,7 @@ class StepMap(Struct, frozen=True):
     situations: dict[Situation, list[int]]
 
 
-class Hints(Struct, frozen=True):
+class HintFile(Struct, frozen=True):
     """The file ``NN-slug.hints.json``: the maps by the ID of their step, and the ``fingerprint`` of the lesson."""
 
     fingerprint: str
@@ -64,10 +64,10 @@ def fingerprint(lesson: Lesson) -> str:
     return sha256(msgspec.json.encode(rules)).hexdigest()[:16]
 
 
-def saved_hints(lesson: Lesson) -> Hints | None:
+def saved_hints(lesson: Lesson) -> HintFile | None:
     """Return the hints in a lesson's file. None: there's no such file, or it's for another version of the lesson."""
     try:
-        hints = msgspec.json.decode(lesson.hints_file.read_bytes(), type=Hints) if lesson.hints_file else None
+        hints = msgspec.json.decode(lesson.hints_file.read_bytes(), type=HintFile) if lesson.hints_file else None
     except (OSError, msgspec.DecodeError):
         return None
     return hints if hints and hints.fingerprint == fingerprint(lesson) else None
@@ -81,7 +81,7 @@ class TooManyMoves(Exception):
         self.step = step
 
 
-class Attempt(NamedTuple):
+class Playthrough(NamedTuple):
     """A learner's run, and the moves that they've chosen in it."""
 
     player: Player
@@ -101,25 +101,25 @@ class _Graph:
         self._commands = commands
         self._tasks = tasks
         self._features = features_of(part, step)
-        # The first attempt that reached each situation: its moves, and copies of its run.
+        # The first playthrough that reached each situation: its moves, and copies of its run.
         self.moves: dict[str, tuple[Command, ...]] = {}
         self._copies: dict[str, Iterator[Player]] = {}
         self._edges: dict[str, dict[Command, str]] = {}
         self._frontier: deque[tuple[str, Player, int]] = deque()
         self.starts: list[str] = []
         self.done: set[str] = set()
-        # Those that turn into another one by themselves.
+        # Those that only last until a timer or a workload changes them.
         self.passing: set[str] = set()
 
-    def explore(self, starts: Iterable[Attempt], count_move: Callable[[], None]) -> Iterator[Attempt]:
-        """Try each command in each situation, breadth first. Yield each attempt in which the tasks are done."""
-        for attempt in starts:
+    def explore(self, starts: Iterable[Playthrough], count_move: Callable[[], None]) -> Iterator[Playthrough]:
+        """Try each command in each situation, breadth first. Yield each playthrough in which the tasks are done."""
+        for playthrough in starts:
             known = len(self.moves)
-            situation = self._add(attempt, depth=0)
+            situation = self._add(playthrough, depth=0)
             if len(self.moves) > known:
                 self.starts.append(situation)
             if situation in self.done:
-                yield attempt
+                yield playthrough
 
         while self._frontier:
             situation, first_copy, depth = self._frontier.popleft()
@@ -128,10 +128,10 @@ class _Graph:
             for command, player in zip(accepted, players, strict=False):
                 count_move()
                 self._make_move(player, command)
-                attempt = Attempt(player, (*self.moves[situation], command))
-                target = self._edges[situation][command] = self._add(attempt, depth + 1)
+                playthrough = Playthrough(player, (*self.moves[situation], command))
+                target = self._edges[situation][command] = self._add(playthrough, depth + 1)
                 if target in self.done:
-                    yield attempt
+                    yield playthrough
 
     def _make_move(self, player: Player, command: Command) -> None:
         """Make a move, and wait for all its effects. Note the situations that a learner could see in the meantime."""
@@ -149,13 +149,13 @@ class _Graph:
     def _describe(self, player: Player) -> str:
         return description_of(player, self._features)
 
-    def _add(self, attempt: Attempt, depth: int) -> str:
-        situation = self._describe(attempt.player)
+    def _add(self, playthrough: Playthrough, depth: int) -> str:
+        situation = self._describe(playthrough.player)
         if situation in self.moves:
             return situation
-        self.moves[situation] = attempt.moves
+        self.moves[situation] = playthrough.moves
         self._edges[situation] = {}
-        if attempt.player.has_met(*self._tasks):
+        if playthrough.player.has_met(*self._tasks):
             self.done.add(situation)
 
         # The learner can go on after the closest try.
@@ -163,7 +163,7 @@ class _Graph:
         has_actions_left = self._step.kind != "puzzle" or depth < self._step.actions
         is_expanded = has_actions_left and not is_over
         if is_expanded or not self._step.is_goal:
-            self._copies[situation] = forks(attempt.player)
+            self._copies[situation] = forks(playthrough.player)
             # Only the first copy saves the run, which its owner is about to change.
             first_copy = next(self._copies[situation])
             if is_expanded:
@@ -193,9 +193,9 @@ class _Graph:
             command: target for command, target in self._edges[situation].items() if distances.get(target) == closer
         }
 
-    def attempt(self, situation: str) -> Attempt:
-        """Return an attempt in a situation of a guided step."""
-        return Attempt(next(self._copies[situation]), self.moves[situation])
+    def playthrough(self, situation: str) -> Playthrough:
+        """Return a playthrough in a situation of a guided step."""
+        return Playthrough(next(self._copies[situation]), self.moves[situation])
 
 
 class Explorer:
@@ -224,47 +224,47 @@ class Explorer:
     def explore(self) -> None:
         """Raises TooManyMoves, or like ``Lesson.run_part``."""
         scripted = self._lesson.player(self._part)
-        attempts: Iterable[Attempt] = ()
+        playthroughs: Iterable[Playthrough] = ()
         for place, step in enumerate(self._part.steps):
             if step.tasks or place == 0:
-                # Whoever skips a step continues with the script's cluster.
+                # After a skipped step, the learner continues with the script's cluster.
                 opening = fork(scripted)
                 opening.hand_over(place)
-                attempts = chain(attempts, [Attempt(opening)])
-            attempts = self._take(step, attempts)
+                playthroughs = chain(playthroughs, [Playthrough(opening)])
+            playthroughs = self._take(step, playthroughs)
             scripted.run_script(place, step)
-        # Each step passes its attempts on one by one, so that few runs are in memory.
-        deque(attempts, maxlen=0)
+        # Each step passes its playthroughs on one by one, so that few runs are in memory.
+        deque(playthroughs, maxlen=0)
 
-    def _take(self, step: LessonStep, attempts: Iterable[Attempt]) -> Iterator[Attempt]:
+    def _take(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
         """Yield the endings of a step."""
         if step.is_goal and step.tasks:
-            attempts = self._reach_goal(step, attempts)
+            playthroughs = self._reach_goal(step, playthroughs)
         else:
-            attempts = self._without_spoilers(step, attempts)
+            playthroughs = self._without_spoilers(step, playthroughs)
             for task in step.tasks:
-                attempts = self._follow_order(step, task.id, attempts)
-        for attempt in attempts:
-            attempt.player.leave_step(step, THINK_S)
+                playthroughs = self._follow_order(step, task.id, playthroughs)
+        for playthrough in playthroughs:
+            playthrough.player.leave_step(step, THINK_S)
             self.endings += bool(step.tasks)
-            for path, reason in self._ending_problems(step, attempt.player):
-                self._report(step, path, reason, attempt.moves)
-            yield attempt
+            for path, reason in self._ending_problems(step, playthrough.player):
+                self._report(step, path, reason, playthrough.moves)
+            yield playthrough
 
-    def _without_spoilers(self, step: LessonStep, attempts: Iterable[Attempt]) -> Iterator[Attempt]:
-        """Pass attempts on, and report those that have already done what a step asks for, or asks about."""
+    def _without_spoilers(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
+        """Pass playthroughs on, and report those that have already done what a step asks for, or asks about."""
         too_early = {f".tasks[{number}]": task.id for number, task in enumerate(step.tasks)}
         if step.proof:
             too_early[".proof"] = step.proof
-        for attempt in attempts:
+        for playthrough in playthroughs:
             for path, goal in too_early.items():
-                if attempt.player.has_met(goal):
-                    self._report(step, path, f"{goal} is already met before its step starts", attempt.moves)
-            yield attempt
+                if playthrough.player.has_met(goal):
+                    self._report(step, path, f"{goal} is already met before its step starts", playthrough.moves)
+            yield playthrough
 
-    def _reach_goal(self, step: LessonStep, attempts: Iterable[Attempt]) -> Iterator[Attempt]:
+    def _reach_goal(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
         graph = _Graph(self._part, step, self._commands(step), [task.id for task in step.tasks])
-        yield from graph.explore(attempts, lambda: self._count_move(step))
+        yield from graph.explore(playthroughs, lambda: self._count_move(step))
 
         distances = graph.distances()
         self._report_dead_starts(step, graph, distances)
@@ -277,22 +277,22 @@ class Explorer:
                 self._note(step, situation, [distances[situation], *self._indexes(step, best)] if best else [])
         self._note_passing(step, graph)
 
-    def _follow_order(self, step: LessonStep, task: str, attempts: Iterable[Attempt]) -> Iterator[Attempt]:
+    def _follow_order(self, step: LessonStep, task: str, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
         equivalents = step.equivalents(task)
         if not equivalents:
             features = features_of(self._part, step)
             seen = set()
-            for attempt in attempts:
-                if (situation := description_of(attempt.player, features)) not in seen:
+            for playthrough in playthroughs:
+                if (situation := description_of(playthrough.player, features)) not in seen:
                     seen.add(situation)
                     self._count_move(step)
-                    attempt.player.do_task(step, task, THINK_S)
-                    yield attempt
+                    playthrough.player.do_task(step, task, THINK_S)
+                    yield playthrough
             return
 
         usable = [*chain(*step.moves(task)), *equivalents]
         graph = _Graph(self._part, step, [command for command in self._commands(step) if command in usable], [task])
-        deque(graph.explore(attempts, lambda: self._count_move(step)), maxlen=0)
+        deque(graph.explore(playthroughs, lambda: self._count_move(step)), maxlen=0)
         distances = graph.distances()
         self._report_dead_starts(step, graph, distances)
 
@@ -300,7 +300,7 @@ class Explorer:
         # The list grows while it's read.
         for situation in on_the_way:
             if situation in graph.done:
-                yield graph.attempt(situation)
+                yield graph.playthrough(situation)
                 continue
             best = graph.best_moves(situation, distances)
             self._note(step, situation, [distances[situation], *self._indexes(step, best)])

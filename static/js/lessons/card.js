@@ -118,7 +118,7 @@ export class Card {
     return true;
   }
 
-  /** Whether "It can't be done" has the place of the way forward. Whoever has solved a puzzle knows better. */
+  /** Whether "It can't be done" has the place of the way forward. Not in a puzzle that was solved before. */
   get offersClaim() {
     const { step, isDone, known } = this.course;
     const isOpen = step.is_goal && !isDone && !this.isWaiting && !(step.kind === "puzzle" && known.finished);

@@ -4,8 +4,12 @@
  * happened in the current one.
  *
  * @import { Advice } from "./advice.js"
- * @import { CoachView } from "./coach_view.js"
+ * @import { App } from "../app.js"
+ * @import { CoachEvent, CoachState } from "./coach.js"
  * @import { Course } from "./course.js"
+ * @import { Maps } from "./maps.js"
+ * @typedef {{ app: App, maps: Maps, state: CoachState, advice: Advice, moveCount: number, draw: () => void,
+ *   dispatch: (event: CoachEvent) => Promise<unknown> }} Coach
  * @typedef {"hint" | "claim" | "early_claim" | "right_claim"} Request what the learner has pressed a button for
  */
 import { isAssigned } from "../lib/assignment.js";
@@ -22,7 +26,7 @@ export class Help {
   /** The step that `request` is about. */
   step = "";
 
-  /** @param {CoachView} coach @param {Course} course @param {HTMLElement[]} sections one per step */
+  /** @param {Coach} coach @param {Course} course @param {HTMLElement[]} sections one per step */
   constructor(coach, course, sections) {
     this.coach = coach;
     this.course = course;

@@ -1,6 +1,7 @@
 """Goals and measures are entities among a run's changes."""
 
 import copy
+from random import Random
 
 import msgspec
 import pytest
@@ -20,7 +21,7 @@ from engine.model.changes import (
     Sibling,
     State,
 )
-from engine.model.commands import Configure, Workload
+from engine.model.commands import Configure, Read, Workload
 from engine.model.goals import Goal, Measure
 from engine.model.scenario import Scenario
 from engine.model.values import Version
@@ -517,3 +518,51 @@ def test_one_record_can_meet_a_goal_about_records_and_one_about_copies() -> None
     record = RecordState("n1", "x", "a", Version(1, "A"), "1")
     live.watch([*changes_of("w(a) 0-?"), Change(5, "record", "n1/x", record)])
     assert [done(live.goal(name)) for name in ("record", "copy")] == [(5, "n1/x"), (5, "1")]
+
+
+TWO_DOWN = {"kind": "node", "where": {"status": "down"}, "at_least": 2, "at_most": 2}
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_with_conditions_only_what_happened_since_they_last_began_to_hold_counts(seed: int) -> None:
+    random = Random(seed)
+    live = watching(measure(kind="note", **{"while": [TWO_DOWN]}))
+    statuses: dict[str, str] = {}
+    notes: list[bool] = []
+    for at_us in range(100):
+        if is_note := random.random() < 0.5:
+            live.watch([note(at_us, at_us, "purged")])
+        else:
+            name = f"n{random.randint(1, 4)}"
+            statuses[name] = random.choice(["up", "down"])
+            live.watch([node(at_us, name, statuses[name])])
+        notes = [*notes, is_note] if list(statuses.values()).count("down") == 2 else []
+        assert number(final(live, "m")) == sum(notes)
+
+
+def test_a_state_meets_its_goal_as_soon_as_the_conditions_hold() -> None:
+    live = watching(goal(where={"status": "up"}, together=True, **{"while": [TWO_DOWN]}))
+    live.watch([node(0, "n1"), node(1, "n2", "down")])
+    assert done(final(live, "g")) == (None, None)
+    live.watch([node(2, "n3", "down"), node(3, "n3")])
+    assert done(final(live, "g")) == (2, "n1")
+
+
+def test_a_change_of_settings_starts_the_count_over_without_the_operations_in_flight() -> None:
+    reads = measure(kind="operation", where={"outcome": "ok"}, **{"while": [{"kind": "cluster"}]})
+    simulation = Simulation(EMPTY, 1)
+    live = watching(reads)
+    counts = []
+    for commands in ([Read("A", "x")], [Read("A", "x"), Configure(r=1)], [Read("A", "x")]):
+        for command in commands:
+            simulation.apply(command)
+        simulation.run_until(simulation.now_us + 100_000)
+        live.watch(simulation.take_changes())
+        counts.append(number(final(live, "m")))
+    assert counts == [1, 0, 1]
+
+
+def test_a_list_has_each_text_once_in_the_order_of_names() -> None:
+    live = watching(measure(where={"status": "down"}, together=True, what="list", of="id"))
+    live.watch([node(0, name, "down") for name in ("n10", "n2", "n9", "n2", "n1")] + [node(1, "n1")])
+    assert number(final(live, "m")) == "n2 n9 n10"

@@ -212,7 +212,7 @@ PAGES = routes("GET", """
     /account /teach /teach/<class_id> /teach/<class_id>/chapter /teach/<class_id>/live /teach/<class_id>/live/<slug>
     /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
-    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
+    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug> /hints/<slug>.json
 """)  # fmt: skip
 
 OF_ROOMS = routes("GET", """

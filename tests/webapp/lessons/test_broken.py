@@ -110,7 +110,7 @@ def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, rea
         ("</section>", "</sections>", "mismatch"),
         ("<h2>Why</h2>", '<h2>Why</h2><figure data-figure="pie"/>', "data-figure must be one of"),
         ("<h2>Why</h2>", '<h2>Why</h2><figure data-figure="reads" of="down"/>', "a goal that counts reads"),
-        ('<q-goal of="no-read">', '<q-goal of="down">', "the puzzle has no goal down"),
+        ('<q-goal of="no-read">', '<q-goal of="down">', "this step has no goal down"),
         ('<p class="topics">Write quorums, majorities</p>', "", '<p class="topics">, and then'),
         ("Write quorums, majorities", " ", "name the lesson's topics"),
         ("<h2>Why</h2>", "<h2>Why</h2> and more", "text in <section> must be"),

@@ -116,6 +116,7 @@ steps:
 
   - id: price
     kind: number
+    controls: [quorum, guarantees]
     select: one-works
 
   # tests/webapp/lessons/test_lessons.py recomputes the table.
