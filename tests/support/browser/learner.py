@@ -49,7 +49,8 @@ NUMBERS = """() => {
       const { number, side } = output.dataset;
       const timeline = side === "comparison" ? run.comparison : run.timeline;
       const value = timeline?.at("measure", number, Infinity)?.value ?? null;
-      return [number, side === "comparison", output.textContent, value];
+      const names = [...output.querySelectorAll("q-node")].map((node) => node.textContent).join(" ");
+      return [number, side === "comparison", names || output.textContent, value];
     });
 }"""
 
@@ -150,7 +151,7 @@ class Learner:
         room = self.room
         # Time may not have stopped yet.
         self._set_speed(1 if self.step.stops else 5)
-        self.device.press(self.next)
+        self.device.press(self.page.locator("#lesson-impossible") if self.step.impossible else self.next)
         self.place += 1
         if self.step.kind == "puzzle":
             self.arrive_after(room)
@@ -169,7 +170,7 @@ class Learner:
             is_required = bool(names.intersection(of))
             assert is_in == is_required, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
-        for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
+        for name in names - {"nodes", "inspector"} if not self.step.is_goal else ():
             if setting := re.fullmatch("settings:(.+)", name):
                 self._close_offered_card()
                 expect(reveal(self.page, f"#setting-{setting[1]}", self.device.press)).to_be_visible()
@@ -244,8 +245,8 @@ class Learner:
         )
 
     def do(self) -> None:
-        """Use each task's highlighted control, which must be in sight with the task. Or solve the puzzle."""
-        if self.step.kind == "puzzle":
+        """Use each task's highlighted control, which must be in sight with the task. Or reach the goal."""
+        if self.step.is_goal:
             self.perform(self.step.script)
         else:
             self._set_speed(1 if self.step.stops else 5)
@@ -264,17 +265,21 @@ class Learner:
     def _use(self, control: str, cue: Cue) -> None:
         assert (control == "#lesson-do") == self._is_off_stage(cue), f"{cue.command} is made with {control}"
         self.check_in_sight(control)
-        self.gestures.give(cue.command, self.page.locator(control).first)
+        # After a goal, the highlighted node can be another one than the script's.
+        if self.step.allowed:
+            self.device.press(self.page.locator(control).first)
+        else:
+            self.gestures.give(cue.command, self.page.locator(control).first)
 
     def perform(self, script: tuple[Cue, ...]) -> None:
-        """Give commands with the picture and the usual controls, or the puzzle's. Then let time run."""
+        """Give commands with the picture and the usual controls, or the goal's. Then let time run."""
         now_ms = 0.0
         self._set_speed(0.5)
         for cue in script:
             self.wait(cue.at_ms - now_ms)
             now_ms = cue.at_ms
             painted(self.page)
-            if self.step.kind == "puzzle":
+            if self.step.is_goal:
                 self.gestures.give(cue.command, self._option(cue))
             elif self._is_offered(cue, is_first=cue is script[0]):
                 self.gestures.give(cue.command, self.page.locator("#lesson-do"))
@@ -294,15 +299,14 @@ class Learner:
         return not isinstance(cue.command, Crash | Restart)
 
     def _option(self, cue: Cue) -> Locator | None:
-        """Return the button for a puzzle's action, or None if it has a switch. If it's in a menu, open that."""
+        """Return the button for a goal's move, or None if it has a switch. If it's in a menu, open that."""
         if isinstance(cue.command, OperationCommand) and not self._is_off_stage(cue):
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
             words, value = self.language.words, cue.command.value
             return buttons.filter(has_text=words.get(f"sample.{value}", value) if value else words["hands.read"])
         if not self._is_off_stage(cue):
             return None
-        commands = [command for row in self.step.options for command in row]
-        options = [command for command in commands if self._is_off_stage(replace(cue, command=command))]
+        options = [command for command in self.step.commands if self._is_off_stage(replace(cue, command=command))]
         button = self.section.locator(".options button").nth(options.index(cue.command))
         if not button.is_visible():
             self.device.press(button.locator("xpath=ancestor::details/summary"))
@@ -341,7 +345,12 @@ class Learner:
         if self.step.kind == "puzzle":
             expect(self.section.locator(".won")).to_be_visible()
             return
-        for task in self.step.tasks:
+        if self.step.impossible:
+            self.page.wait_for_function("() => quorumscope.lessonClock.coach.advice.type === 'closest'")
+            return
+        if self.step.is_goal:
+            expect(self.section.locator(".goal:not(.met)")).to_have_count(0)
+        for task in () if self.step.is_goal else self.step.tasks:
             expect(self.task(task.id)).to_have_class(re.compile(r"\bmet\b"))
             expect(self.task(task.id).locator("[data-state]")).to_have_text(self.language.words["lesson.done"])
         expect(self.next).to_have_class(re.compile(r"\bprimary\b"))
@@ -359,4 +368,5 @@ class Learner:
             if (expected := numbers.get((name, comparison))) is not None:
                 side = "[data-side=comparison]" if comparison else ":not([data-side=comparison])"
                 for number in self.section.locator(f"[data-number={name}]{side}").all():
-                    expect(number).to_have_text(shown(expected))
+                    values = expected if isinstance(expected, tuple) else (expected,)
+                    expect(number).to_have_text(re.compile(f"^({'|'.join(re.escape(shown(one)) for one in values)})$"))

@@ -10,6 +10,7 @@ from tests.support.simulated_learner import simulate
 from webapp.lessons.checking import check, ending_problems, hint_problems
 from webapp.lessons.lesson import SHIPPED, Lesson, LessonFiles, built_in
 from webapp.lessons.maps import saved_hints
+from webapp.lessons.prose import plain
 
 LESSONS = list(built_in())
 
@@ -122,3 +123,20 @@ def test_hints_for_another_version_of_a_lesson_are_not_used(tmp_path: Path) -> N
     lesson = Lesson(tmp_path / "64-data-centers.html")
     assert saved_hints(lesson) is None
     assert "out of date" in hint_problems(lesson, check(lesson))[0].reason
+
+
+def test_at_least_16_lessons_have_a_goal_before_their_puzzle() -> None:
+    with_goals = [lesson for lesson in LESSONS if any(step.kind == "goal" for step in lesson.experiment.steps)]
+    assert len(with_goals) >= 16
+
+
+@each
+def test_from_the_second_lesson_on_every_goal_can_be_called_impossible(lesson: Lesson) -> None:
+    assert lesson.experiment.hides_impossible == (lesson.number == "1.1")
+
+
+@each
+def test_the_hints_of_goals_and_puzzles_begin_with_a_question(lesson: Lesson) -> None:
+    for step in lesson.experiment.steps:
+        if step.is_goal:
+            assert "?" in plain(lesson.prose.sections[step.id].find("p[@data-hint='']")), step.id
