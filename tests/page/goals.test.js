@@ -68,6 +68,15 @@ test("the first hint is a question, and later ones name a move, or the move to u
   await page.gone("#lesson-advice");
 });
 
+test("a move that waits for messages says so", async () => {
+  const page = await openAt("write");
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await page.app.actions.send(PEAR);
+  await until(() => page.app.run.timeline.inFlight(page.app.run.timeline.until_us).length > 0);
+  void page.app.actions.send(crash("n1"));
+  await page.shows("#toasts", "That move waits until the messages have arrived.");
+});
+
 test("a wrong claim is answered by where the learner is", async () => {
   const page = await openAt("write");
   await page.press("#lesson-impossible");

@@ -653,8 +653,7 @@ def _block_warnings(block: Element) -> Iterator[str]:
 
 
 def _section_warnings(section: Element, step_kind: str | None) -> Iterator[str]:
-    # Of the two texts for a case and its opposite, only one is shown.
-    optional = {f"data-{kind}" for kind in (*CONDITIONAL, "unless")}
+    optional = {f"data-{kind}" for kind in (*CONDITIONAL, "if", "unless")}
     blocks = [block for block in section.iter("p", "li") if optional.isdisjoint(block.attrib)]
     words = sum(_word_count(sentence) for block in blocks for sentence in _sentences(block))
     if words > STEP_WORDS_MAX:

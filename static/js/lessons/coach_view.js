@@ -43,6 +43,8 @@ export class CoachView {
   answered = Promise.resolve();
   /** Whether the past was playing in the last frame. */
   wasReplaying = false;
+  /** The last step in which the page has said that moves wait. */
+  explainedStep = "";
 
   /**
    * @param {App} app @param {Course} course
@@ -254,6 +256,7 @@ export class CoachView {
     const hasRunToResult = steps.slice(place + 1, from + 1).some(({ awaits }) => awaits);
     const hasLaterResult = steps.slice(place + 1).some(({ awaits }) => isMet(run.timeline, awaits));
     this.turns.clear();
+    this.status.textContent = "";
     playhead.goLive();
     void this.dispatch({
       type: "entered",
@@ -306,7 +309,17 @@ export class CoachView {
     // A move that was meant for the past must not be made in the present.
     if (at_us < Infinity && !(await this.rewind({ type: "returned", at_us }))) return null;
     if (place !== course.place) return null;
+    this.explainWaiting();
     return this.turns.take([command], () => this.supervise(command, send));
+  }
+
+  /** Say once in each step that a move waits for the messages. In a goal, the learner may count on its moment. */
+  explainWaiting() {
+    const { step } = this.course;
+    const isInFlight = !this.turns.isSettled && !hasSettled(this.app.run.timeline, Infinity);
+    if (!step.is_goal || !isInFlight || this.explainedStep === step.id) return;
+    this.explainedStep = step.id;
+    toast(t("lesson.move_waits"));
   }
 
   /**

@@ -77,7 +77,7 @@ steps:
     kind: goal
     allowed: [*read, *crash, *restart]
     tasks:
-      - {id: refused, kind: operation, where: {type: read, outcome: fail}, after: met}
+      - {id: refused, kind: operation, where: {type: read, outcome: fail}}
     near:
       - {id: another, kind: operation, where: {type: read, outcome: ok, value: pear}, after: met,
          example: [{command: *read}]}

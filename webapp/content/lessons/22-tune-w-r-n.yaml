@@ -113,6 +113,7 @@ steps:
 
   - id: why
     kind: why
+    controls: [quorum, guarantees]
     select: refused
 
   - id: puzzle

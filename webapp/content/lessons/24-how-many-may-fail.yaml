@@ -89,7 +89,10 @@ steps:
          while: [&three-down {kind: node, where: {status: down}, at_least: 3},
                  {kind: cluster, where: {overlap: true, w: {max: 2}, r: {max: 2}}}]}
     tasks:
-      - {id: one-works, kind: operation, where: {outcome: ok}, while: [*three-down, {kind: cluster, where: {overlap: true}}]}
+      - {id: one-works, kind: operation, where: {type: write, outcome: ok},
+         while: [*three-down, {kind: cluster, where: {w: 2, r: 4}}]}
+      - {id: one-fails, kind: operation, where: {type: read, outcome: fail}, after: one-works,
+         while: [{kind: node, where: {status: up}, at_least: 2}, {kind: cluster, where: {w: 2, r: 4}}]}
     numbers:
       - {id: left, kind: node, where: {status: up}, together: true, until: one-works, what: count, is: 2}
     near:
@@ -107,7 +110,8 @@ steps:
       - {at_ms: 1, command: {type: configure, r: 4}}
       - {at_ms: 1, command: {type: configure, w: 2}}
       - {at_ms: 2, command: *plum}
-    lasts_ms: 5
+      - {at_ms: 5, command: *read}
+    lasts_ms: 8
 
   - id: reason
     kind: predict
@@ -117,7 +121,7 @@ steps:
   - id: price
     kind: number
     controls: [quorum, guarantees]
-    select: one-works
+    select: one-fails
 
   # tests/webapp/lessons/test_lessons.py recomputes the table.
   - id: nines
