@@ -37,7 +37,7 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
   --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
-BENCHMARKS := browser checker engine first_click lab large_class large_rooms load search
+BENCHMARKS := browser checker engine first_click hints lab large_class large_rooms load search
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
@@ -128,7 +128,7 @@ pictures: $(TEST_READY) $(NODE_READY)
 
 bench: $(TEST_READY) $(NODE_READY)
 	@$(if $(filter-out $(BENCHMARKS),$(NAME)),echo 'There is no benchmark $(NAME). Choose from: $(BENCHMARKS)' >&2; exit 2)
-	@$(if $(filter browser first_click,$(NAME)),$(PROVIDE) browser)
+	@$(if $(filter browser first_click hints,$(NAME)),$(PROVIDE) browser)
 	@for name in $(NAME); do echo "== $$name"; $(BIN)/python -m tests.bench.$$name $(ARGS) || exit; done
 
 # test.txt has every package, and keeps its versions if it can. The other two files are the parts of it that `make run`
