@@ -48,6 +48,8 @@ _URL = re.compile(rf"{_ROOT}([\w./-]*)")
 MANIFEST = "manifest.json"
 
 _DOCS = "docs/"
+# The lessons' maps. All languages share them.
+_HINTS = "hints/"
 
 _REDIRECT = b'<!doctype html><meta http-equiv="refresh" content="0; '
 
@@ -79,7 +81,8 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
                 language_files[language.folder + MANIFEST] = _manifest(language)
                 language_files[f"{language.folder}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
                 pages |= language_files
-                language_of |= dict.fromkeys([*language_files, runtime + language_file(language.code)], language.code)
+                translated = [name for name in language_files if not name.startswith(_HINTS)]
+                language_of |= dict.fromkeys([*translated, runtime + language_file(language.code)], language.code)
     static = _static_files()
     folder = _static_folder()
     files = pages | below(folder, static) | below(runtime, python) | below(_DOCS, docs)
@@ -220,9 +223,9 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
     def relative(url: re.Match[str]) -> str:
         """Return a link as seen from the current page, and make sure that the site gets what it leads to."""
         link_language, target = site.app.extensions["languages"].split(url[1])
-        if target.startswith(("words/", "hints/")) and target not in files:
+        if target.startswith(("words/", _HINTS)) and target not in files:
             files[target] = client.get(f"/{target}").data
-        if target.startswith(("static/", "words/", "hints/", _DOCS)):
+        if target.startswith(("static/", "words/", _HINTS, _DOCS)):
             return top + target
         if "." in target:
             return top + url[1]
