@@ -103,6 +103,7 @@
  * @property {ExcerptGoals} [excerpt]
  * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene
+ * @property {boolean} [hidesRule] whether to leave out that quorums have to overlap
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
  * @property {string} [question] what a class is voting on. It takes the headline's place
  * @property {(picture: Picture) => Picture} [describe]
@@ -187,6 +188,8 @@ export class App {
     this.hasOpenQuestion = false;
     /** Whether the answer to that question is how many answers an operation needs. */
     this.hidesThreshold = false;
+    /** Whether it's why a goal can't be reached. */
+    this.hidesRule = false;
     /** What the class is voting on; "": nothing. */
     this.question = "";
     /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */
@@ -482,6 +485,7 @@ export class App {
       hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote,
       question: this.question,
       describe: this.describe,
+      hidesRule: this.hidesRule,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       hasGossip: this.boot.lesson?.has_gossip,
       bystanders: this.bystanders,

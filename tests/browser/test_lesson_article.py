@@ -1,5 +1,7 @@
 """On paper and without scripts, a lesson is an article."""
 
+import re
+
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
@@ -15,9 +17,17 @@ def check_article(page: Page) -> None:
     expect(page.locator("h1:visible")).to_have_text("Reading from a majority")
     expect(page.locator(".article-head img")).to_have_js_property("naturalWidth", 1200)
     # Only the step that is about dragging a figure is missing.
-    expect(page.locator(".step:visible")).to_have_count(10)
+    expect(page.locator(".step:visible")).to_have_count(9)
     expect(page.locator(".feedback:visible")).to_have_count(3)
-    expect(page.locator("[data-scripted]:visible")).to_have_count(4)
+    scripted = page.locator("#step-count [data-scripted]:visible")
+    assert [mark.get_attribute("data-scripted") for mark in scripted.all()] == [
+        "n4 and n5",
+        "1",
+        "3",
+        "n4 and n5",
+        "n3",
+    ]
+    expect(page.locator("#step-read")).to_have_attribute("data-outcome", re.compile("it can’t be done"))
     expect(page.locator("main :is(.button, input, output, figure, .hint, .near, .won):visible")).to_have_count(0)
 
 
@@ -27,6 +37,12 @@ def test_a_lesson_prints_all_its_steps_but_shows_only_one(server: Server, open_p
     assert not page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.endsWith('.png'))")
     page.emulate_media(media="print")
     check_article(page)
+
+
+def test_only_the_text_for_the_scripts_way_is_printed(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lessons/deletes", ready=lambda page: page.wait_for_selector("#step-claim"))
+    page.emulate_media(media="print")
+    expect(page.locator("#step-price [data-applies]:visible")).to_contain_text("keep it until a repair")
 
 
 def test_a_lesson_can_be_read_without_scripts(server: Server, browser: Browser, contexts: list[BrowserContext]) -> None:

@@ -29,7 +29,7 @@ from webapp.classroom.jobs import JudgeChallenge, PoseChallenge, Solution
 from webapp.classroom.state import ClassState, Live
 from webapp.course.question_kinds import draw
 from webapp.i18n.text_validation import line
-from webapp.lessons.experiment import UNSURE, BrokenLesson
+from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
@@ -155,7 +155,8 @@ class Teaching:
     def renew_stage(self, class_id: str) -> None:
         """Replace a class cluster that another engine has made, so that the class goes on after an upgrade.
 
-        Students get new copies. An open question about the cluster ends, because its answer may be different now.
+        Students get new copies. An open question about the cluster or the lesson ends, because its choices and its
+        answer may be different now.
         """
         with self._renewing[class_id]:
             state = self.state_of(class_id)
@@ -163,28 +164,42 @@ class Teaching:
             live = state.live
             if not self.rooms.is_read_only(stage):
                 return
-            room = self._successor(class_id, stage, live)
+            room, step_events = self._successor(class_id, stage, live)
             run = self.rooms.current_run(room)
             with self.rooms.lock:
                 if self.state_of(class_id).stage == stage:
                     changed = StageChanged(room, live.run, live.solution)
-                    self.record(class_id, "class", [changed, ModeChanged(live.mode, run.now_us, run.seq)])
+                    same_mode = ModeChanged(live.mode, run.now_us, run.seq)
+                    self.record(class_id, "class", [changed, same_mode, *step_events])
 
-    def _successor(self, class_id: str, stage: str, live: Live) -> str:
-        """Create a room at the start of the lesson's step, or else a copy of the class cluster, or else a new one."""
+    def _successor(self, class_id: str, stage: str, live: Live) -> tuple[str, list[Event]]:
+        """Create a room at the start of the lesson's step, or else a copy of the class cluster, or else a new one.
+
+        Return it, and the events that bring the class in line with the lesson as it is now.
+        """
         try:
             if isinstance(live.item, LessonItem) and live.step:
-                return self.rooms.begin(self.lesson(live.item.name).opening(live.step, show=False), class_id)
+                return self._restart_step(class_id, live.item, live)
             if live.is_on:
                 checkpoint = self._sharing.checkpoint(stage, self.rooms.row(stage).clock_us, None, class_id)
-                return self._sharing.open_checkpoint(checkpoint)
+                return self._sharing.open_checkpoint(checkpoint), []
         except BrokenLesson:
             pass
         except Refused as refused:
-            # A busy server can try again. A lesson, a step, or a scenario that's gone won't come back.
+            # A busy server can try again. A lesson or a scenario that's gone won't come back.
             if http_status(refused.code) in (429, 503) or refused.code == "canceled":
                 raise
-        return self.rooms.open(next(iter(SCENARIOS)), None, class_id)
+        return self.rooms.open(next(iter(SCENARIOS)), None, class_id), []
+
+    def _restart_step(self, class_id: str, item: LessonItem, live: Live) -> tuple[str, list[Event]]:
+        """Create a room for the class's step. Return it, and the events that replace the lesson's question."""
+        lesson = self.lesson(item.name)
+        step = _step_or_first(lesson, live.step)
+        room = self.rooms.begin(lesson.opening(step.id, show=False), class_id)
+        closing_events: list[Event] = [events.QuestionAdvanced("closed")] if live.poll and live.poll.asked.step else []
+        if step.id == live.step and step.kind != "predict":
+            return room, closing_events
+        return room, [*closing_events, *self._step_events(item, step.id, Live())]
 
     def _check_can_be_stage(self, access: Access, room: str) -> None:
         row = self.rooms.row(room)
@@ -252,10 +267,7 @@ class Teaching:
         match item:
             case LessonItem(name=slug):
                 lesson = self.lesson(slug)
-                # The lesson may have changed since the last lecture.
-                step_ids = [step.id for step in lesson.experiment.steps]
-                if step_id is None or step_id not in step_ids:
-                    step_id = step_ids[0]
+                step_id = _step_or_first(lesson, step_id).id
                 room = self.rooms.begin(lesson.opening(step_id, show=False), access.class_id)
                 return [StageChanged(room), *self._step_events(item, step_id, Live())]
             case SandboxItem(name=name, packed=packed):
@@ -456,14 +468,20 @@ class Teaching:
                 self.record(access.class_id, member, [placed])
 
     def _new_copy(self, class_id: str, live: Live) -> str:
-        """Create a student's own room: the start of the lesson's puzzle, or else a copy of the class cluster."""
-        if isinstance(live.item, LessonItem) and live.step:
-            lesson = self.lesson(live.item.name)
-            if lesson.experiment.steps[lesson.experiment.place(live.step)].kind == "puzzle":
-                return self.rooms.begin(lesson.opening(live.step, show=False), class_id)
+        """Create a student's own room: a copy of the class cluster, or the start of a puzzle or a reached goal."""
         assert live.origin is not None
         room, moment = live.origin
+        if isinstance(live.item, LessonItem) and live.step:
+            lesson = self.lesson(live.item.name)
+            step = lesson.experiment.steps[lesson.experiment.place(live.step)]
+            if step.kind == "puzzle" or (step.kind == "goal" and self._has_met(room, step)):
+                return self.rooms.begin(lesson.opening(live.step, show=False), class_id)
         return self._sharing.open_checkpoint(self._checkpoint(room, moment.at_us, moment.seq, class_id))
+
+    def _has_met(self, room: str, step: LessonStep) -> bool:
+        """Return True if a room has met all that a goal's text asks for."""
+        states = (self.rooms.current_run(room).first.goal(goal.id) for goal in step.impossible or step.tasks)
+        return all(state is not None and state.done_us is not None for state in states)
 
     def forget_copies(self) -> None:
         """Forget all starting points, because a class was deleted. The others are read from their logs again."""
@@ -482,6 +500,12 @@ class Teaching:
 
     def _clients(self, room: str) -> list[str]:
         return [change.id for change in self.rooms.peek(room).changes if isinstance(change.fields, ClientState)]
+
+
+def _step_or_first(lesson: Lesson, step_id: str | None) -> LessonStep:
+    """Return a step, or else the first one. The lesson may have changed since the class was there."""
+    steps = lesson.experiment.steps
+    return next((step for step in steps if step.id == step_id), steps[0])
 
 
 def _basis_of_places(state: ClassState) -> object:

@@ -43,8 +43,8 @@ _ANSWER_S = 10
 # How much of the run to show if it misses a goal.
 _SEEN_MAX = 8
 
-# How many moves a quick check explores: a few seconds.
-_QUICK_MOVES_MAX = 4_000
+# How many moves a quick check explores: a few seconds. Saving a chapter checks each of its own lessons.
+_QUICK_MOVES_MAX = 1_000
 
 
 class LessonReport(Struct):

@@ -215,8 +215,10 @@ def plain_translation(block: Element, lesson: Lesson, language: Language) -> str
     return plain(_translated(block, lesson, language))
 
 
-def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], language: Language) -> None:
-    """Add what only static/css/lesson_article.css shows: the scripted run's numbers, and labels for feedback."""
+def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict[str, str], language: Language) -> None:
+    """Add what only static/css/lesson_article.css shows: the scripted run's results, and labels for feedback."""
+    if step.impossible:
+        section.set("data-outcome", language.words["lesson.no_way"])
     for output in section.findall(".//output"):
         result = lesson.result(output.get("data-number"), in_comparison="data-side" in output.attrib)
         text = _listed(result.split(), language) if output.get("class") == "nodes" else _sample(result, language)
@@ -245,8 +247,8 @@ def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = Fa
     if printable:
         fields = (field for section in sections for field in section.iter("input"))
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
-        for section in sections:
-            _for_paper(section, lesson, choices, language)
+        for section, step in zip(sections, lesson.experiment.steps, strict=True):
+            _for_paper(section, step, lesson, choices, language)
     return "\n".join(
         etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
     )

@@ -97,7 +97,8 @@ def glossary() -> str:
 def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     summary = lesson_summary(lesson)
-    steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
+    bystanders = _bystanders(lesson.experiment.story)
+    steps = [_step(lesson.experiment, place, bystanders) for place in range(len(lesson.experiment.steps))]
     picture = {
         "hides_quorums": lesson.experiment.hides_quorums,
         "prepared_us": begins_us(lesson.experiment, 0),
@@ -126,7 +127,7 @@ def lesson_summary(lesson: Lesson) -> dict[str, Any]:
     }
 
 
-def _step(experiment: Experiment, place: int) -> dict[str, Any]:
+def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
@@ -151,7 +152,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "near": [{name: getattr(near, name) for name in ("id", "at_least", "until", "together")} for near in step.near],
         "writes": [{"client": write.client, "value": write.value} for write in writes],
         "workload": _first_workload(commands),
-        "bystanders": [] if is_puzzle else _bystanders(experiment.story),
+        "bystanders": [] if is_puzzle else bystanders,
     }
 
 

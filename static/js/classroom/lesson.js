@@ -6,7 +6,7 @@
  * @import { TeacherAction } from "./classroom.js"
  */
 import { Card } from "../lessons/card.js";
-import { Course } from "../lessons/course.js";
+import { Course, showsClosestTry } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { Progress } from "../lessons/progress.js";
@@ -15,6 +15,9 @@ import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { labelTasks } from "./cover.js";
 import { controlsFor } from "./student_room.js";
+
+/** What the large button says for each advice that it can follow. @type {Record<string, string>} */
+const ADVICE_LABELS = { move: "live.show_move", undo: "frame.undo", restart: "lesson.again" };
 
 /** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
 class ClassCourse extends Course {
@@ -52,6 +55,11 @@ class ClassCard extends Card {
   /** @override */
   get mayGo() {
     return this.app.classroom?.ownView?.role === "teacher";
+  }
+
+  /** @override The students may have tried in the teacher's place. */
+  get mayClaim() {
+    return this.mayGo || super.mayClaim;
   }
 
   /** @override */
@@ -106,7 +114,7 @@ export class LiveLesson {
     const { poll } = classView;
     // Later steps refer to the student's prediction.
     const choice = poll?.choices[ownView.choice ?? ownView.first_choice ?? -1];
-    if (choice && poll.step === course.step.id && course.answer(poll.step) !== choice) course.choose(choice);
+    if (choice && poll.step && course.answer(poll.step) !== choice) course.choose(choice, poll.step);
     const place = course.steps.findIndex(({ id }) => id === classView.step);
     if (place >= 0 && place !== course.place) {
       course.goTo(place);
@@ -156,8 +164,11 @@ export class LiveLesson {
     }
     // If students do the tasks, the teacher only moves on.
     if (!isTrying && card.isWaiting) return watch;
-    if (!isTrying && course.step.is_goal && !course.isDone && coach.advice.type !== "closest")
-      return coach.advice.type === "wait" ? watch : { label: t("live.show_move"), go: () => coach.followAdvice() };
+    if (!isTrying && course.step.is_goal && !course.isDone && coach.advice.type !== "closest") {
+      const { type } = coach.advice;
+      if (type === "wait") return coach.state.isPaused ? { label: t("lesson.paused"), go: null } : watch;
+      return { label: t(ADVICE_LABELS[type]), go: () => coach.followAdvice() };
+    }
     if (!isTrying && !coach.button.hidden)
       return {
         label: coach.label,
@@ -173,6 +184,7 @@ export class LiveLesson {
     if (!card || !step) return undefined;
     const go = () => card.go(place);
     if (step.kind === "puzzle") return { label: t("live.to_puzzle"), go };
+    if (showsClosestTry(course.steps, place + 1)) return { label: t("live.to_reason"), go };
     if (step.kind === "predict") return { label: t("live.to_question"), go };
     return { label: t("live.next_step"), go };
   }

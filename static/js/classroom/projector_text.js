@@ -7,6 +7,7 @@
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
+import { showsClosestTry } from "../lessons/course.js";
 import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
@@ -30,6 +31,7 @@ export class ProjectorText {
     this.classroom = classroom;
     this.side = byId("projector-side");
     this.step = byId("projector-step");
+    this.closest = byId("projector-closest");
     /** The prose of lessons by slug; null: still loading. @type {Map<string, Document | null>} */
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
@@ -113,7 +115,9 @@ export class ProjectorText {
     const { timeline } = app.run;
     const { classView } = this.classroom;
     const section = this.prose()?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
-    const lessonStep = app.boot.lesson?.steps.find(({ id }) => id === classView?.step);
+    const steps = app.boot.lesson?.steps ?? [];
+    const place = steps.findIndex(({ id }) => id === classView?.step);
+    const lessonStep = /** @type {LessonStep | undefined} */ (steps[place]);
     if (lessonStep !== this.lessonStep) limitPicture(app, lessonStep);
     this.lessonStep = lessonStep;
 
@@ -122,6 +126,7 @@ export class ProjectorText {
     const awaitedGoal = timeline.at("goal", lessonStep?.awaits ?? "", Infinity);
     const awaitsResult = awaitedGoal?.done_us === null;
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
+    this.closest.hidden = !(awaitsResult && showsClosestTry(steps, place));
 
     showNumbers(step, app.run);
     colorValues(step.querySelectorAll("q-value"), timeline);

@@ -109,8 +109,9 @@ export class StudentScreen {
   status({ step }, { mode, room, client }) {
     if (room === null) return t("student.wait");
     if (client !== null) return t("student.client", { client: clientName(client) });
-    const isPuzzle = this.app.boot.lesson?.steps.find(({ id }) => id === step)?.kind === "puzzle";
-    if (mode === "solo") return t(isPuzzle ? "student.puzzle" : "student.copy");
+    const kind = this.app.boot.lesson?.steps.find(({ id }) => id === step)?.kind;
+    if (mode === "solo" && kind === "puzzle") return t("student.puzzle");
+    if (mode === "solo") return t(kind === "goal" ? "student.goal" : "student.copy");
     return t(this.following.isExploring ? "student.exploring" : "student.watch");
   }
 

@@ -46,7 +46,9 @@ export class Board {
   options(step, moves) {
     // A puzzle's ending needs the room. Any other goal keeps its buttons, so that nothing jumps.
     const hasButtons = moves.mayAct && !(moves.isDone && step.kind === "puzzle");
-    const offStage = hasButtons ? step.allowed.filter((row) => !row.every(stageControl)) : [];
+    // A menu shows its setting's value, so it has to wait for the cluster.
+    const hasCluster = this.app.run.timeline.at("cluster", "cluster", Infinity) !== null;
+    const offStage = hasButtons && hasCluster ? step.allowed.filter((row) => !row.every(stageControl)) : [];
     if (offStage.length === 0) return nothing;
     // Without the stage, there are too many for one row.
     const isOneMenu = isStageHidden() && offStage.length > ROW_MAX;

@@ -12,6 +12,7 @@ import { isOperation } from "../model/operations.js";
 import { setNeedsConnection } from "../page.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { CoachView } from "./coach_view.js";
+import { showsClosestTry } from "./course.js";
 import { largeFigures } from "./figures.js";
 import { commandsOf } from "./step_controls.js";
 
@@ -107,10 +108,15 @@ export class Card {
   answerClaim() {
     const { help } = this.coach;
     const { step, place } = this.course;
-    if (!help.hasTried) help.ask("early_claim");
+    if (!this.mayClaim) help.ask("early_claim");
     else if (step.impossible.length === 0) help.ask("claim");
     else if (this.mayGo) this.go(place + 1);
     else help.ask("right_claim");
+  }
+
+  /** Whether a claim gets an answer yet. */
+  get mayClaim() {
+    return this.coach.help.hasTried;
   }
 
   /** Whether this page decides when to go to another step. */
@@ -158,7 +164,7 @@ export class Card {
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
     const wasWaiting = document.activeElement === this.waiting;
     this.waiting.hidden = !isWaiting;
-    setText(this.waiting, t(steps[place - 2]?.impossible.length ? "lesson.closest" : "lesson.watch"));
+    setText(this.waiting, t(showsClosestTry(steps, place) ? "lesson.closest" : "lesson.watch"));
     if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;

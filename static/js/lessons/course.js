@@ -4,6 +4,10 @@
  * @import { LessonPlan, LessonStep } from "../app.js"
  * @import { LessonProgress, Progress } from "./progress.js"
  */
+
+/** Whether a step is about the closest try at an impossible goal. @param {LessonStep[]} steps @param {number} place */
+export const showsClosestTry = (steps, place) => (steps[place - 2]?.impossible.length ?? 0) > 0;
+
 export class Course {
   /** @param {LessonPlan} lesson @param {Progress} progress */
   constructor({ slug, steps }, progress) {
@@ -87,9 +91,8 @@ export class Course {
     this.save(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), last), ...ending }));
   }
 
-  /** @param {string} choice */
-  choose(choice) {
-    const { id } = this.step;
+  /** @param {string} choice @param {string} [id] the step that asks */
+  choose(choice, id = this.step.id) {
     this.save(({ answers }) => ({ answers: { ...answers, [id]: choice } }));
   }
 

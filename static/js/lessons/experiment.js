@@ -85,6 +85,8 @@ export class Controls {
  */
 export function limitPicture(app, step) {
   app.hidesThreshold = step?.hides_threshold ?? false;
+  // Only the question after an impossible goal has no proof.
+  app.hidesRule = step !== undefined && (step.impossible.length > 0 || (step.kind === "predict" && !step.proof));
   app.bystanders = step?.bystanders ?? [];
   app.excerpt = step?.excerpt ?? [];
   app.side = step?.cluster ? SIDES[step.cluster] : null;

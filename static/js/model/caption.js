@@ -756,7 +756,7 @@ function describeStaleRead(picture, read, missed) {
  * @param {Picture} picture @param {Operation} write @param {Operation} read @returns {Draft}
  */
 function describeOverlap(picture, write, read) {
-  const { shared, nodes, hidesThreshold } = picture;
+  const { shared, nodes, hidesRule } = picture;
   const { counted, replies, values } = read;
   const source = aboutNodes("caption.newest", counted);
   const repairs = aboutRepairs(picture, read);
@@ -774,7 +774,7 @@ function describeOverlap(picture, write, read) {
   const inBoth = aboutNodes("caption.shared", shared, { written: valueName(write.values[0] ?? values[0]) });
   const sentences = isCoordinatorBehind
     ? [aboutNodes("caption.in_both", shared), repairs || t("caption.hub_behind", { node: coordinator.id })]
-    : [inBoth, repairs || (!hidesThreshold && overlapRule(picture, write, read))];
+    : [inBoth, repairs || (!hidesRule && overlapRule(picture, write, read))];
   // One node isn't a quorum.
   if (counted.length === 1) return plainRead(...sentences);
 

@@ -48,8 +48,8 @@ const cache = new WeakMap();
 
 /** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
 export function pictureOf(shown) {
-  const { selection, hidesThreshold, hidesQuorums, hidesHolds, bystanders } = shown;
-  const inputs = [selection.thing, isRushing(shown), hidesThreshold, hidesQuorums, hidesHolds, bystanders];
+  const { selection, hidesThreshold, hidesRule, hidesQuorums, hidesHolds, bystanders } = shown;
+  const inputs = [selection.thing, isRushing(shown), hidesThreshold, hidesRule, hidesQuorums, hidesHolds, bystanders];
   const cached = cache.get(shown.scene);
   if (cached?.inputs.every((input, i) => input === inputs[i])) return cached.picture;
   const picture = describeMoment(shown);
@@ -108,6 +108,7 @@ function describeMoment(shown) {
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,
+    hidesRule: hidesThreshold || shown.hidesRule === true,
     toValue,
   };
 }

@@ -16,6 +16,7 @@
  * @property {Selection} selection
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
  * @property {boolean} [hidesQuorums] only show those of an operation that the user selects, because no text has explained them yet
+ * @property {boolean} [hidesRule] don't tell whether quorums have to overlap, because the learner is finding that out
  * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
  * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
  * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
@@ -50,6 +51,7 @@
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
+ * @property {boolean} hidesRule
  * @property {(text: string, version: Version | null, isSibling?: boolean) => Value} toValue
  * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says

@@ -4,14 +4,13 @@ import { openPage, SERVER, showsRoom } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
 
-/** Return a class that's live with the sandbox of chapter 1. */
-export async function newClass() {
+/**
+ * Return a class that's live with an item of the course, by default the sandbox of chapter 1.
+ * @param {{ chapter: string, place: number, step?: string }} [item]
+ */
+export async function newClass(item = { chapter: "replication", place: 5 }) {
   const { class_id, code, token } = await post("classes", { title: "Quorums" });
-  await post(
-    `classes/${class_id}/commands`,
-    { command: { type: "go_to_item", chapter: "replication", place: 5 } },
-    token,
-  );
+  await post(`classes/${class_id}/commands`, { command: { type: "go_to_item", ...item } }, token);
   return new Class(class_id, code, token);
 }
 

@@ -1,6 +1,6 @@
 """A live class: its chapters, the students' copies, Work together, solutions, and attendance."""
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable
 
 import msgspec
@@ -8,9 +8,10 @@ import pytest
 
 from engine.kernel.copying import fork
 from engine.model.changes import NodeState
-from engine.model.commands import Crash, Drop, Hold, OperationCommand
+from engine.model.commands import Crash, Drop, Hold, OperationCommand, Write
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
+from engine.model.units import MS
 from tests.support.assignments import ATTACK, BEST_ATTACK, ITEMS, LESSON, SLUG, log_proof, puzzle
 from tests.support.classroom import Person, code_of, new_class
 from tests.support.school import LESSONS, SANDBOX, Hall
@@ -108,6 +109,19 @@ def test_copies_start_from_the_moment_of_the_switch_and_stay_until_the_cluster_c
     assert not hall.site.rooms.current_run(late).pace.running
     hall.teach(c.SetMode("watch"), c.SetMode("solo"))
     assert down(hall, hall.place(anna)) == ["n1", "n2"]
+
+
+def test_students_start_a_goal_over_if_the_teacher_has_reached_it(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(c.GoToItem("replication", 4, "write"))
+    hall.submit(Crash("n1"), Crash("n2"))
+    hall.teach(c.SetMode("solo"))
+    assert down(hall, hall.place(anna)) == ["n1", "n2"]
+    hall.teach(c.SetMode("watch"))
+    hall.submit(Write("A", "x", "pear"))
+    deque(hall.run.advance(hall.run.now_us + 10 * MS, in_step=False), maxlen=0)
+    hall.teach(c.SetMode("solo"))
+    assert down(hall, hall.place(anna)) == []
 
 
 def test_students_who_work_together_share_clients_evenly_and_get_their_own_back(hall: Hall) -> None:

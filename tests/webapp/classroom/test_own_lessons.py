@@ -1,5 +1,6 @@
 """A teacher's own lesson in a chapter: live, in an assignment, and as an attack."""
 
+import json
 import re
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from webapp.classroom.checking import OWN_LESSONS_MAX
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson, parsed
+from webapp.lessons.experiment import YamlFile
 from webapp.lessons.lesson import HTML_MAX, LessonFiles, cue_us
 from webapp.lessons.rendering import render
 
@@ -92,6 +94,17 @@ def test_bombs_and_access_to_the_server_are_refused() -> None:
         assert not checked(experiment=hostile).lesson
     aliases = f"[&long {'n' * 60}{', *long' * 2_000}]"
     assert "too large" in checked(experiment=EXPERIMENT.replace("[n1, n2, n3]", aliases)).problems[0].reason
+
+
+@pytest.mark.parametrize("kind", ["claim", "do", "puzzle"])
+def test_a_product_of_allowed_commands_is_refused_before_it_is_expanded(kind: str) -> None:
+    experiment = YamlFile("mine", EXPERIMENT).load()
+    step = next(step for step in experiment["steps"] if step["kind"] == kind)
+    many = list(range(1, 300))
+    step["allowed"] = [{"type": "configure", "n": many, "w": many, "r": many, "far_us": many}]
+    answer = checked(experiment=json.dumps(experiment))
+    assert answer.lesson is None
+    assert any(re.search("can be a list|can have allowed", problem.reason) for problem in answer.problems), answer
 
 
 def test_showing_a_lesson_never_needs_its_run() -> None:

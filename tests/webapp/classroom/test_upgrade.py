@@ -6,7 +6,7 @@ from sqlalchemy import update
 from engine import ENGINE_VERSION
 from engine.model.commands import Crash, Read, Write
 from tests.support.school import SANDBOX, Hall
-from webapp.classroom import commands
+from webapp.classroom import commands, events
 from webapp.classroom.events import Mode
 from webapp.store.tables import rooms
 
@@ -44,3 +44,32 @@ def test_a_cluster_whose_scenario_is_gone_is_replaced_with_a_new_one(hall: Hall)
     upgrade(hall, scenario="gone")
     hall.teach(commands.SetMode("together"))
     hall.submit(Crash("n1"))
+
+
+def leave_at(hall: Hall, step: str, *later_events: events.Event) -> None:
+    """Go live with lesson 1.5, at a step of an earlier version."""
+    hall.teach(commands.GoToItem("replication", 4))
+    with hall.classes.storage():
+        hall.classes.record(hall.id, "teacher", [events.StepChanged(step), *later_events])
+
+
+def test_a_lesson_starts_over_if_its_step_is_gone(hall: Hall) -> None:
+    ada = hall.join("Ada")
+    asked = events.QuestionAsked(("nut", "pear", "unsure"), step="gone-too", right=1)
+    leave_at(hall, "gone", asked, events.ModeChanged("solo"))
+    upgrade(hall)
+    assert hall.place(ada) == hall.state.stage
+    assert (hall.state.live.step, hall.state.live.poll) == ("claim", None)
+    assert "lesson-read-by-majority" in hall.site.rooms.row(hall.state.stage).scenario
+
+
+def test_a_lessons_question_is_asked_again_with_its_new_choices(hall: Hall) -> None:
+    ada = hall.join("Ada")
+    leave_at(hall, "guess", events.QuestionAsked(("nut", "pear", "unsure"), step="guess", right=1))
+    hall.do(ada, commands.Vote(1, 1))
+    upgrade(hall)
+    hall.place(ada)
+    old, new = hall.state.polls
+    assert (old.choices, old.is_answered) == ({ada.actor: 1}, False)
+    assert (new.asked.choices, new.choices) == (("vote", "overlap", "catch-up", "unsure"), {})
+    assert hall.state.live.poll is new

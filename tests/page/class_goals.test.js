@@ -1,0 +1,79 @@
+/** Goals in a live class: the teacher's large button, the projector, and students who watch or try. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { does, newClass } from "../support/page/classes.js";
+import { until } from "../support/page/page.js";
+
+/** @typedef {import("../support/page/page.js").Page} Page */
+
+const PEAR = { type: "write", client: "A", key: "x", value: "pear" };
+const READ = { type: "read", client: "B", key: "x" };
+const crash = (/** @type {string} */ node) => ({ type: "crash", node });
+const hurry = (/** @type {Page} */ page) => page.command({ type: "set_speed", speed: 0.1 });
+const pressLarge = (/** @type {Page} */ teacher, /** @type {string} */ label) =>
+  teacher.press("#live-next[aria-disabled=false]", label);
+
+/** Go live at a step of lesson 1.5. @param {string} step */
+async function liveAt(step) {
+  const week = await newClass({ chapter: "replication", place: 4, step });
+  const teacher = await week.teacher();
+  await hurry(teacher);
+  return { week, teacher };
+}
+
+test("the class finds that it can't be done, votes on the reason, and sees the closest try in its cluster", async () => {
+  const { week, teacher } = await liveAt("write");
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await teacher.app.actions.send(PEAR);
+  await pressLarge(teacher, "Undo");
+  await teacher.shows("#live-next[aria-disabled=false]", "Show a move");
+  await Promise.all([crash("n1"), crash("n2"), PEAR].map((move) => teacher.app.actions.send(move)));
+  await pressLarge(teacher, "Next step");
+  await projector.shows("#projector-step", "n1 and n2 still say nut");
+
+  await teacher.app.actions.send(READ);
+  await projector.shows("#caption", "replied to the read");
+  assert.doesNotMatch(projector.text("#caption"), /always/);
+  await teacher.press("#lesson-impossible");
+  const late = `class/${week.id}/live#student=${await week.join("Mia")}`;
+  const student = await week.open(late);
+  await student.press("#poll .choice", "wins the vote");
+  await teacher.shows("#live-count", "1 of 1 answered");
+  await pressLarge(teacher, "Run it");
+  await projector.shows("#projector-closest", "Here’s the closest you can get.");
+  assert.deepEqual(projector.texts("#projector-step *, .votes [data-right]"), []);
+  await student.shows("#lesson-waiting", "Here’s the closest you can get.");
+
+  await projector.shows("#projector-step", "only n1 and n2 missed the write");
+  await projector.shows(".votes [data-right]", "Any three replies");
+  await projector.gone("#projector-closest");
+  const reloaded = await week.open(late);
+  await reloaded.shows(".feedback", "nut had more votes");
+});
+
+test("students try an impossible goal on their own, and then the teacher asks why", async () => {
+  const { week, teacher } = await liveAt("read");
+  await does(teacher, "set_mode", { mode: "solo" });
+  const student = await week.student("Mia");
+  await until(() => student.app.run.room !== teacher.app.run.room);
+  await hurry(student);
+  await student.press("#lesson-impossible");
+  await student.shows("#lesson-advice", "Give it one try first.");
+  await student.app.actions.send(READ);
+  await student.press("#lesson-impossible");
+  await student.shows("#lesson-advice", "That’s the next question for the class.");
+  await pressLarge(teacher, "Ask why it can’t be done");
+  await student.shows("#poll", "Any three replies");
+});
+
+test("the teacher's claim needs no try", async () => {
+  const { teacher } = await liveAt("read");
+  await teacher.press("#lesson-impossible");
+  await teacher.shows("#poll", "Any three replies");
+});
+
+test("a class can open a goal with a menu of settings", async () => {
+  const week = await newClass({ chapter: "quorums", place: 1, step: "over" });
+  const teacher = await week.teacher();
+  await teacher.shows(".options summary", "w: 2");
+});
