@@ -220,6 +220,9 @@ test("after a workload, the picture shows the read that the text is about", asyn
   const page = await openAt("count", 3, "tune-w-r-n");
   await page.shows("#caption", "which is stale");
   const { playhead, selection, timeline } = page.app;
+  const { write: missed } = timeline.at("stale_read", selection.thing.id, Infinity);
+  await until(() => page.all(".st-op").length);
+  assert.deepEqual(page.all(".st-op").map(({ dataset }) => dataset.op).sort(), [missed, selection.thing.id].sort());
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
   await page.gone("#inspector");
   await page.press("#lesson-next");

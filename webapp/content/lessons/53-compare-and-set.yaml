@@ -80,7 +80,7 @@ steps:
   - id: price
     kind: number
     view: spacetime
-    excerpt: [taken, too-late]
+    excerpt: [too-late]
     proofs:
       - {id: taken, kind: operation, where: {type: cas, applied: true}, after: free}
       - {id: too-late, kind: operation, where: {type: cas, client: A, applied: false}, after: free}

@@ -105,6 +105,11 @@ steps:
 
   - id: why
     kind: why
+    view: spacetime
+    excerpt: [[last-round, handed-over]]
+    proofs:
+      - {id: last-round, kind: note, where: {code: gossip_asks}, after: rewritten}
+      - {id: handed-over, kind: message, where: {type: gossip_push, fate: delivered}, after: last-round}
 
   - id: puzzle
     kind: puzzle

@@ -271,8 +271,8 @@ const SIZES = [
   { client: 26, node: 16, gap: 5, margin: 4, named: 28 },
   { client: 20, node: 8, gap: 5, margin: 2, named: 28 },
 ];
-/** The most space between two lanes. */
-const LANE_GAP_MAX = 96;
+/** The most space between two lanes. If there are only two, they get more, so that they fill the box. */
+const LANE_GAP_MAX = { usual: 96, pair: 260 };
 /** The extra space above a data center's first lane, for its name. */
 export const HEADING = 12;
 /** The space between two rows of boxes. */
@@ -306,7 +306,7 @@ export function layLanes(timeline, rowsOf, top, height) {
     return Math.floor((height - headingsHeight - used) / Math.max(1, ids.length - 1));
   };
   const sizes = SIZES.find((candidate) => gapWith(candidate) >= candidate.gap) ?? SIZES[SIZES.length - 1];
-  const gap = clamp(gapWith(sizes), sizes.gap, LANE_GAP_MAX);
+  const gap = clamp(gapWith(sizes), sizes.gap, ids.length === 2 ? LANE_GAP_MAX.pair : LANE_GAP_MAX.usual);
   let y = top + marginOf(-1, sizes);
   const list = ids.map((id, i) => {
     const heading = headings[i];
