@@ -222,7 +222,13 @@ test("after a workload, the picture shows the read that the text is about", asyn
   const { playhead, selection, timeline } = page.app;
   const { write: missed } = timeline.at("stale_read", selection.thing.id, Infinity);
   await until(() => page.all(".st-op").length);
-  assert.deepEqual(page.all(".st-op").map(({ dataset }) => dataset.op).sort(), [missed, selection.thing.id].sort());
+  assert.deepEqual(
+    page
+      .all(".st-op")
+      .map(({ dataset }) => dataset.op)
+      .sort(),
+    [missed, selection.thing.id].sort(),
+  );
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
   await page.gone("#inspector");
   await page.press("#lesson-next");

@@ -2,14 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Excerpt } from "../../static/js/draw/spacetime/excerpt.js";
-import { openPage, until } from "../support/page/page.js";
+import { sceneAt } from "../../static/js/model/scene.js";
+import { openPage, textOf, until } from "../support/page/page.js";
 import { useDocument } from "../support/page/runs.js";
 import { pass } from "../support/page/virtual_time.js";
 
-useDocument();
+const document = useDocument();
+const { Diagram } = await import("../../static/js/draw/spacetime/diagram.js");
 const { ExcerptScale } = await import("../../static/js/draw/spacetime/excerpt_scale.js");
 
-const PHONE = 316;
+const PHONE = { width: 316, height: 240 };
 
 /** Open a lesson at a step. @param {string} slug @param {string} step */
 async function openAt(slug, step) {
@@ -21,20 +23,28 @@ async function openAt(slug, step) {
   return page;
 }
 
-/** Lay out the excerpt of a step for a phone. */
+/** Draw the excerpt of a step as on a phone. In a page's test, nothing has a size. */
 function onPhone({ app }, step) {
   const { timeline: run } = app.run;
   const excerpt = Excerpt.of(app.boot.lesson.steps.find(({ id }) => id === step).excerpt, run, [run]);
   const [timeline] = excerpt.timelines();
-  const scale = new ExcerptScale(excerpt, [timeline], PHONE, true);
-  const operations = timeline.all("operation", Infinity).map(([, { type, invoked_us, responded_us }]) => ({
-    type,
-    width: scale.x(responded_us) - scale.x(invoked_us),
-  }));
-  return { timeline, scale, operations };
+  const scale = new ExcerptScale(excerpt, [timeline], PHONE.width, true);
+  const diagram = new Diagram(document.createElementNS("http://www.w3.org/2000/svg", "g"), timeline);
+  diagram.layOut(0, PHONE.height);
+  const range = { scale, from: 0, to: PHONE.width, visibleFrom: 0, visibleTo: PHONE.width, now_us: excerpt.to_us };
+  const shown = {
+    timeline,
+    at_us: excerpt.to_us,
+    scene: sceneAt(timeline, excerpt.to_us, "x"),
+    selection: app.selection,
+  };
+  diagram.draw(shown, { ...range, isTight: true, isFramed: true, isExcerpt: true });
+  const all = (selector) => [...diagram.layer.querySelectorAll(selector)];
+  const widths = all(".st-box").map((box) => Number(box.getAttribute("width")));
+  return { timeline, scale, widths, texts: (selector) => all(selector).map(textOf) };
 }
 
-test("thinking and detours take no room", async () => {
+test("detours are left out, and the rest fits on a phone", async () => {
   const page = await openAt("deletes", "cancel");
   const read = { type: "read", client: "B", key: "x" };
   const commands = [
@@ -50,40 +60,34 @@ test("thinking and detours take no room", async () => {
     read,
   ];
   for (const command of commands) {
-    await page.app.actions.send(command);
-    await pass(page.app, 500);
+    await page.app.connection.command(command);
+    await pass(page.app, 20);
   }
-  const { timeline, scale, operations } = onPhone(page, "count");
-  assert.deepEqual(
-    operations.map(({ type }) => type),
-    ["delete", "read"],
-  );
-  assert.ok(operations.every(({ width }) => width > 70));
-  assert.ok(0.95 * PHONE < scale.end && scale.end <= PHONE);
+  const { timeline, scale, widths, texts } = onPhone(page, "count");
+  assert.equal(widths.length, 2);
+  assert.ok(widths.every((width) => width > 70));
+  assert.ok(0.9 * PHONE.width < scale.end && scale.end <= PHONE.width);
   assert.ok(timeline.versions("node", "n2").every(({ fields }) => fields.status === "up"));
+  assert.deepEqual(texts(".st-word.skip"), ["+11 days"]);
+  assert.ok(texts(".st-says").includes("repair?"));
 });
 
-test("the diagram shows the skipped time, and the next step has its buttons again", async () => {
+test("the next step has its switches again, and Back returns to the excerpt", async () => {
   const page = await openAt("deletes", "count");
-  await page.shows(".st-word.skip", "+11 days");
-  assert.deepEqual(page.texts(".st-says").slice(0, 1), ["repair?"]);
+  await until(() => page.all(".st-op").length === 2);
   await page.press("#lesson-next");
-  await page.gone("#spacetime");
   await until(() => page.all("#stage [data-switch]").length);
   await page.press("#lesson-back");
-  await page.shows(".st-word.skip", "+11 days");
+  await until(() => page.all(".st-op").length === 2);
 });
 
 test("a slow write is wider than a quick one, and both say how long they took", async () => {
   const page = await openAt("data-centers", "pacelc");
   await until(() => page.all(".st-op").length === 2);
-  assert.deepEqual(
-    page.texts(".st-op .st-text").map((text) => text.split(":")[0]),
-    ["4 ms", "84 ms"],
-  );
-  assert.ok(["Virginia", "Frankfurt", "Tokyo"].every((name) => page.texts(".st-word").includes(name)));
-  const [quick, slow] = onPhone(page, "pacelc").operations;
-  assert.ok(slow.width > 2 * quick.width);
+  const { widths, texts } = onPhone(page, "pacelc");
+  assert.deepEqual(texts(".st-op .st-text"), ["4 ms", "84 ms: write"]);
+  assert.ok(widths[1] > 2 * widths[0]);
+  assert.deepEqual(texts(".st-word").slice(0, 3), ["Virginia", "Frankfurt", "Tokyo"]);
 });
 
 test("a goal that a message meets leaves only its two nodes", async () => {

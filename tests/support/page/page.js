@@ -76,7 +76,7 @@ export async function openPage(path = "sandbox", { profile, saved = {}, isReady 
 export function showsRoom(page) {
   // A new room is only created once the visitor acts.
   page.app?.connection?.want();
-  return page.app?.joined && page.all("g.node, #ring .stop").length > 0;
+  return page.app?.joined && page.all("g.node, #ring .stop, .st-label").length > 0;
 }
 
 /**

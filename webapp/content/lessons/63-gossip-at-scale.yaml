@@ -91,6 +91,9 @@ steps:
     tasks:
       - {id: rewritten, kind: operation, where: {type: write, key: x, value: pecans, outcome: ok}, after: hashes}
       - {id: found, kind: record, where: {key: x, value: pecans}, together: true, at_least: 2, after: rewritten}
+    proofs:
+      - {id: last-round, kind: note, where: {code: gossip_asks}, after: rewritten}
+      - {id: handed-over, kind: message, where: {type: [gossip_delta, gossip_push], count: {min: 1}, fate: delivered}, after: last-round}
     numbers:
       # With this seed, the nuts go to n7, and the pecans to n2.
       - {id: list-questions, kind: message, where: {type: gossip_digest, source: n7}, until: second-round, what: count, is: 1}
@@ -107,9 +110,6 @@ steps:
     kind: why
     view: spacetime
     excerpt: [[last-round, handed-over]]
-    proofs:
-      - {id: last-round, kind: note, where: {code: gossip_asks}, after: rewritten}
-      - {id: handed-over, kind: message, where: {type: gossip_push, fate: delivered}, after: last-round}
 
   - id: puzzle
     kind: puzzle

@@ -23,7 +23,8 @@ const SLOW = 2;
 
 export class Excerpt {
   /**
-   * Return the excerpt of a run; null: it hasn't met all the goals, or has dropped what met them.
+   * Return the excerpt of a run; null: it hasn't met all the goals, or has dropped what met them. A stale read comes
+   * with the write that it missed.
    * @param {ExcerptGoals} goals @param {Timeline} judged the run in which the goals count
    * @param {Timeline[]} runs one for each diagram. Their operations have the same IDs as in `judged`
    */
@@ -32,7 +33,12 @@ export class Excerpt {
       typeof entry === "string" ? passageOf(entry, judged, runs) : passageBetween(entry, judged, runs),
     );
     const found = passages.filter((passage) => passage !== null);
-    return found.length > 0 && found.length === goals.length ? new Excerpt(found, runs) : null;
+    if (found.length === 0 || found.length < goals.length) return null;
+    const missedWrites = found.flatMap(({ operations }) =>
+      operations.flatMap((id) => judged.at("stale_read", id, Infinity)?.write ?? []),
+    );
+    const known = missedWrites.filter((id) => judged.at("operation", id, Infinity));
+    return new Excerpt([...found, ...known.map((id) => passageOfOperation(id, judged, runs))], runs);
   }
 
   /** @param {Passage[]} passages @param {Timeline[]} runs */
@@ -143,27 +149,30 @@ const isIn = ({ from_us, to_us }, at_us) => from_us <= at_us && at_us <= to_us;
 /** Return when an operation ended; Infinity: it hasn't. @param {Timeline} run @param {string} id */
 const endOf = (run, id) => run.at("operation", id, Infinity)?.responded_us ?? Infinity;
 
+/** @param {number} from_us @param {number} to_us @returns {Passage} */
+const emptyPassage = (from_us, to_us) => ({ from_us, to_us, operations: [], ends: [], isWhole: false });
+
 /**
- * Return the operation that met a goal, as far as it had got. A stale read begins with the write that it missed. For any
- * other goal, return its message or its moment.
+ * Return the operation or the message that met a goal, as far as it had got. For any other goal, return its moment.
  * @param {string} goal @param {Timeline} judged @param {Timeline[]} runs @returns {Passage | null}
  */
 function passageOf(goal, judged, runs) {
   const { done_us = null, by = null } = judged.at("goal", goal, Infinity) ?? {};
   if (done_us === null || done_us < judged.from_us) return null;
-  const moment = { from_us: done_us, to_us: done_us, operations: [], ends: [], isWhole: false };
-  const message = judged.at("message", by ?? "", done_us);
-  if (message) return { ...moment, from_us: message.sent_us, ends: [message.source, message.target] };
   // A coordination's ID, such as op1@n2, starts with that of its operation.
   const [id] = (by ?? "").split("@");
-  if (!judged.at("operation", id, Infinity)) return moment;
+  const message = judged.at("message", id, done_us);
+  if (message) return { ...emptyPassage(message.sent_us, done_us), ends: [message.source, message.target] };
+  if (!judged.at("operation", id, Infinity)) return emptyPassage(done_us, done_us);
+  const passage = passageOfOperation(id, judged, runs);
+  return endOf(judged, id) <= done_us ? passage : { ...passage, to_us: done_us };
+}
 
-  const missed = judged.at("stale_read", id, Infinity)?.write;
-  const operations = missed ? [missed, id] : [id];
-  const starts = operations.flatMap((operation) => judged.at("operation", operation, Infinity)?.invoked_us ?? []);
-  const responses =
-    endOf(judged, id) <= done_us ? runs.map((run) => Math.min(endOf(run, id), run.until_us)) : [done_us];
-  return { ...moment, from_us: Math.min(...starts), to_us: Math.max(...responses), operations };
+/** Return an operation until it has ended in all runs. @param {string} id @param {Timeline} judged @param {Timeline[]} runs */
+function passageOfOperation(id, judged, runs) {
+  const invoked_us = Number(judged.at("operation", id, Infinity)?.invoked_us);
+  const responses = runs.map((run) => Math.min(endOf(run, id), run.until_us));
+  return { ...emptyPassage(invoked_us, Math.max(...responses)), operations: [id] };
 }
 
 /**

@@ -9,15 +9,16 @@ import { movingAt } from "../../model/pacing.js";
 import { hasSlowOperation } from "./excerpt.js";
 import { GAP_MIN, TimeScale } from "./layout.js";
 
-/** The room at both ends, and for what's left out between two spans, in pixels. */
+/** The room at both ends, and the least for what's left out between two spans, in pixels. */
 const MARGIN = 12;
 const BREAK = 14;
 /** The room at the end for what a node has become in the last moment. */
 const OUTCOME = 56;
 /** The least width of an operation if there's room, in pixels. One that's compared with a slow one only needs its duration. */
 const LABELED_MIN = { roomy: { usual: 190, timed: 130 }, tight: { usual: 118, timed: 80 } };
-/** A wait gets at most this share of the width. */
+/** The largest shares of the width for a wait, and for the time between two spans. */
 const WAIT_MAX = 0.2;
+const BREAK_MAX = 0.07;
 /** The least widths together get at most this share. The rest shows how long things take. */
 const MINIMUMS_MAX = 0.95;
 /** How often a search halves its range. */
@@ -38,14 +39,14 @@ export class ExcerptScale extends TimeScale {
     ];
     const { usual, timed } = isTight ? LABELED_MIN.tight : LABELED_MIN.roomy;
     this.labeledMin = timelines.some(hasSlowOperation) ? timed : usual;
-    this.waitMax = WAIT_MAX * width;
     this.moments = momentsOf(excerpt, timelines);
     /** What happens from each moment to the next. */
     this.gaps = this.moments.slice(1).map((to_us, i) => {
       const from_us = this.moments[i];
       const isLeftOut = !excerpt.spans.some((span) => span.from_us <= from_us && to_us <= span.to_us);
       const isWait = timelines.every((timeline) => movingAt(timeline, from_us).length === 0);
-      return { from_us, to_us, isLeftOut, isWait };
+      const widthMax = Math.min(isWait ? WAIT_MAX : 1, isLeftOut ? BREAK_MAX : 1) * width;
+      return { from_us, to_us, isLeftOut, widthMax };
     });
 
     const hasOutcome = timelines.some((timeline) => changesNodeAt(timeline, excerpt.to_us));
@@ -64,13 +65,13 @@ export class ExcerptScale extends TimeScale {
    */
   placesWith(share, perUs) {
     const places = [MARGIN];
-    for (const { from_us, to_us, isLeftOut, isWait } of this.gaps) {
-      const toScale = Math.min(perUs * (to_us - from_us), isWait ? this.waitMax : Infinity);
+    for (const { from_us, to_us, isLeftOut, widthMax } of this.gaps) {
+      const toScale = Math.min(perUs * (to_us - from_us), widthMax);
       // The room for an operation's text is spread over its time.
       const forTexts = this.labeled
         .filter((span) => span.from_us <= from_us && to_us <= span.to_us)
         .map((span) => (this.labeledMin * (to_us - from_us)) / (span.to_us - span.from_us));
-      const gap = isLeftOut ? BREAK * share : Math.max(toScale, share * Math.max(GAP_MIN / 2, ...forTexts));
+      const gap = Math.max(toScale, share * Math.max(isLeftOut ? BREAK : GAP_MIN / 2, ...forTexts));
       places.push(Number(places.at(-1)) + gap);
     }
     return places;
