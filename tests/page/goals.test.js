@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inMenu, openPage, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -76,6 +77,28 @@ test("a move that waits for messages says so", async () => {
   void page.app.actions.send(crash("n1"));
   await page.shows("#toasts", "That move waits until the messages have arrived.");
 });
+
+for (const [nodes, sleeper] of [
+  [["n1"], "n1"],
+  [["n1", "n2"], "n3"],
+]) {
+  test(`moves in mid-flight count, and the story goes on only from a checked ending: ${nodes}`, async () => {
+    const page = await openAt("cancel", "deletes");
+    const [first, second] = nodes;
+    const moveInPause = async (/** @type {object} */ command, /** @type {number} */ ms) => {
+      await pass(page.app, ms);
+      await coachOf(page).dispatch({ type: "paused" });
+      await page.app.actions.send(command);
+    };
+    await page.command({ type: "set_speed", speed: 0.0001 });
+    await page.app.actions.send({ type: "delete", client: "A", key: "x" });
+    await moveInPause(crash(first), 0);
+    if (second) await moveInPause(crash(second), 1);
+    await pass(page.app, 5);
+    await page.press("#lesson-next", "Next");
+    await page.shows(".step", `No one remembers ${sleeper}.`);
+  });
+}
 
 test("a wrong claim is answered by where the learner is", async () => {
   const page = await openAt("write");

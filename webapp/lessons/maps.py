@@ -41,7 +41,7 @@ class StepMap(Struct, frozen=True):
 
     Attributes:
         situations: For each, how many moves it takes to meet the tasks, and then the indexes of the best first moves
-            in ``commands``: one for a goal, and all for a guided step. [0]: it only takes time. []: a dead end.
+            in ``commands``: one for a goal, and all for a guided step. [0]: it takes time at most. []: a dead end.
     """
 
     features: Features
@@ -272,9 +272,9 @@ class Explorer:
             lines = situation.split("\n")
             if step.impossible and all(f"0 goal {goal.id}" in lines for goal in step.impossible):
                 self._report(step, ".impossible", "this can be done", moves)
-            if situation not in graph.done:
-                best = list(graph.best_moves(situation, distances))[:1]
-                self._note(step, situation, [distances[situation], *self._indexes(step, best)] if best else [])
+            best = list(graph.best_moves(situation, distances))[:1]
+            entry = [distances[situation], *self._indexes(step, best)] if situation in distances else []
+            self._note(step, situation, entry)
         self._note_passing(step, graph)
 
     def _follow_order(self, step: LessonStep, task: str, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:

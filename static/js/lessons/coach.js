@@ -42,14 +42,14 @@
  * @property {number} lastId
  *
  * @typedef {{ type: "changed" }
- *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean }
+ *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean, isOffMap?: boolean }
  *   | { type: "restarted", show: boolean }
  *   | { type: "acted", command: LessonCommand, isExpected: boolean, continuesMove: boolean }
  *   | { type: "undone" }
  *   | { type: "returned", at_us: number }
  *   | { type: "paused" | "ran" | "played" }
  *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
- *   step's start; returned: the learner is about to move in the past; paused, ran: the time control has sent that to
+ *   step's start; isOffMap: the learner leaves a goal in a situation that its map lacks; returned: the learner is about to move in the past; paused, ran: the time control has sent that to
  *   the room; played: a replay has reached the present; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean, start?: RewindRequest }
  *   | { type: "rewind", id: number, to: RewindRequest }
@@ -193,8 +193,10 @@ function play(next, facts) {
  * or if they go back to before something that the run already has.
  * @param {Transition} next @param {CoachFacts} facts @param {CoachEvent & { type: "entered" }} event
  */
-function enter(next, facts, { isForward, isFromPuzzle, isAhead }) {
+function enter(next, facts, { isForward, isFromPuzzle, isAhead, isOffMap }) {
   const { state } = next;
+  // Any run counts for a goal. But the later texts were only checked for what moves at rest can lead to.
+  if (isOffMap && state.sent.some(({ isMidway }) => isMidway)) state.hasStrayed = true;
   const mustRewind = !isForward && (isAhead || state.hasStrayed || state.sent.length > 0);
   dropSent(next);
   const isBeginning = isChangingRoom(state);
@@ -247,7 +249,8 @@ function act(next, facts, { command, isExpected, continuesMove }) {
   if (activityOf(state) === "holding") pace(next, facts, "pause");
   const wasHolding = activityBefore === "holding";
   const startsMove = !continuesMove && !(wasHolding && isAsked);
-  state.sent = [...state.sent, { id: ++state.lastId, command, task, isAsked, startsMove, wasHolding }];
+  const isMidway = state.isPaused && facts.isActive;
+  state.sent = [...state.sent, { id: ++state.lastId, command, task, isAsked, startsMove, wasHolding, isMidway }];
   next.commands.push({ type: "send", id: state.lastId });
 
   const wasWaiting = wasHolding || state.isPaused;

@@ -263,6 +263,7 @@ export class CoachView {
       isForward: place > from,
       isFromPuzzle,
       isAhead: hasMetTask || hasRunToResult || hasLaterResult,
+      isOffMap: steps[from]?.kind === "goal" && this.maps.wayFrom(steps[from]) === null,
     });
   }
 

@@ -17,6 +17,7 @@
  * @property {boolean} isAsked whether that task asks for it
  * @property {boolean} startsMove false: it's one move with the command before it
  * @property {boolean} wasHolding whether time was waiting for the rest of a move
+ * @property {boolean} [isMidway] whether the learner had paused time while messages were in flight
  * @property {number} [seq]
  * @property {number} [at_us]
  */

@@ -7,7 +7,7 @@
  * @import { Features } from "./situation.js"
  * @typedef {{ features: Features, commands: LessonCommand[], situations: Record<string, number[]> }} StepMap
  * @typedef {{ distance: number, moves: LessonCommand[] }} Way how many moves it takes, and the best first ones.
- *   0: it only takes time; Infinity: a dead end
+ *   0: it takes time at most; Infinity: a dead end
  */
 import { situationOf } from "./situation.js";
 

@@ -77,7 +77,8 @@ steps:
     kind: goal
     allowed: [*read, *crash, *restart]
     tasks:
-      - {id: refused, kind: operation, where: {type: read, outcome: fail}}
+      - {id: refused, kind: operation, where: {type: read, outcome: fail},
+         while: [{kind: node, where: {status: down}, at_least: 3}]}
     near:
       - {id: another, kind: operation, where: {type: read, outcome: ok, value: pear}, after: met,
          example: [{command: *read}]}
