@@ -85,7 +85,7 @@ test("a slow write is wider than a quick one, and both say how long they took", 
   const page = await openAt("data-centers", "pacelc");
   await until(() => page.all(".st-op").length === 2);
   const { widths, texts } = onPhone(page, "pacelc");
-  assert.deepEqual(texts(".st-op .st-text"), ["4 ms", "84 ms: write"]);
+  assert.deepEqual(texts(".st-op .st-text"), ["4 ms", "84 ms"]);
   assert.ok(widths[1] > 2 * widths[0]);
   assert.deepEqual(texts(".st-word").slice(0, 3), ["Virginia", "Frankfurt", "Tokyo"]);
 });
