@@ -90,6 +90,16 @@ test("a slow write is wider than a quick one, and both say how long they took", 
   assert.deepEqual(texts(".st-word").slice(0, 3), ["Virginia", "Frankfurt", "Tokyo"]);
 });
 
+test("after a prediction, the stage stays until the result is there", async () => {
+  const page = await openAt("who-fans-out", "guess");
+  await page.press(".choice input[value=unknown]");
+  await page.press("#lesson-next");
+  await until(() => page.all("#lesson-waiting").length);
+  assert.equal(page.one(".world").dataset.view, "stage");
+  await pass(page.app, 10);
+  await until(() => page.all(".st-op.unknown").length);
+});
+
 test("a goal that a message meets leaves only its two nodes", async () => {
   const page = await openAt("gossip-at-scale", "why");
   await until(() => page.all(".st-label").length === 2);

@@ -267,6 +267,8 @@ export class StepView {
     /** The room in which it was selected. */
     this.room = "";
     this.hasGoneBack = false;
+    /** The view that was requested last. @type {LessonStep["view"]} */
+    this.view = null;
     /** What the step is about. @type {Thing | null} */
     this.subject = null;
     this.details = byId("lesson-details", HTMLButtonElement);
@@ -276,10 +278,13 @@ export class StepView {
   }
 
   show() {
-    const { place, step } = this.course;
+    const { place, step, isWaiting } = this.course;
+    // Until there's a result to excerpt, the learner watches it come about on the stage.
+    const view = isWaiting && step.excerpt.length > 0 ? null : step.view;
+    if (place !== this.place || view !== this.view) document.dispatchEvent(new CustomEvent("view", { detail: view }));
+    this.view = view;
     if (place === this.place) return;
     this.place = place;
-    document.dispatchEvent(new CustomEvent("view", { detail: step.view }));
     const { selection, playhead } = this.app;
     selection.clear();
     if (this.hasGoneBack) playhead.goLive();
