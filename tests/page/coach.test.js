@@ -221,7 +221,7 @@ test("after a workload, the picture shows the read that the text is about", asyn
   await page.shows("#caption", "which is stale");
   const { playhead, selection, timeline } = page.app;
   const { write: missed } = timeline.at("stale_read", selection.thing.id, Infinity);
-  await until(() => page.all(".st-op").length);
+  await until(() => page.all(".st-op").length === 2);
   assert.deepEqual(
     page
       .all(".st-op")
