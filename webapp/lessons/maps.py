@@ -17,7 +17,7 @@ from engine import ENGINE_VERSION
 from engine.kernel.copying import fork, forks
 from engine.model.commands import Command
 from webapp.lessons.experiment import Experiment, LessonStep
-from webapp.lessons.lesson import Lesson, Player
+from webapp.lessons.lesson import REACTION_S, Lesson, Player
 from webapp.lessons.situations import Features, Situation, describe, features_of, name_of
 
 # How many moves a lesson may take to explore: about a minute. A goal that allows ever new situations ends here.
@@ -141,6 +141,8 @@ class _Graph:
         wait_s = 2 * self._step.lasts_ms / 1000 / self._part.speed
         for _ in range(_LOOKS):
             if all(cluster.simulation.next_event_us is None for cluster in player.clusters):
+                # Otherwise, a read could start in the same instant as a write's OK, and wouldn't count as stale.
+                player.wait(REACTION_S)
                 break
             self.passing.add(self._describe(player))
             player.wait(wait_s / _LOOKS)
