@@ -104,7 +104,7 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     for page in (projector, phone):
         expect(page.locator(".votes b")).to_have_count(0)
     for page in hall.pages:
-        expect(page.locator("#caption .headline")).to_have_text("What does n2 have after this read?")
+        expect(page.locator("#caption .headline")).to_have_text("What does that node have after this read?")
     check_pages(subtests, "prediction", *hall.pages)
     check_frame(subtests, "prediction", phone)
     hall.press("Run it")

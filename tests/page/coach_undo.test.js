@@ -77,7 +77,7 @@ async function open(page, step) {
 test("Undo takes back moves with their check marks and feedback, also after a reload", async () => {
   const page = await openAt("five-masters", "write");
   await page.reads("#lesson-back", "Back");
-  await act(page, write("apple"), crash("n1"));
+  await act(page, write("apple"), crash("n1"), crash("n4"));
   assert(!coachOf(page).hasMissed);
   await act(page, crash("n3"));
   await until(() => coachOf(page).hasMissed && page.all(".near").length);
@@ -85,13 +85,13 @@ test("Undo takes back moves with their check marks and feedback, also after a re
   await page.goto("lessons/five-masters");
   await page.press("#lesson-back.primary", "Undo");
   await settled(page);
-  assert.deepEqual([down(page), coachOf(page).hasMissed], ["n1", false]);
+  assert.deepEqual([down(page), coachOf(page).hasMissed], ["n1,n4", false]);
   await page.gone(".near, #lesson-detour");
 
   await page.goto("lessons/five-masters");
   await until(() => page.document.querySelector("[data-task=first].met"));
-  assert.equal(down(page), "n1");
-  await Promise.all([coachOf(page).undo(), coachOf(page).undo(), coachOf(page).undo()]);
+  assert.equal(down(page), "n1,n4");
+  await Promise.all(Array.from({ length: 4 }, () => coachOf(page).undo()));
   await until(() => !page.document.querySelector(".task.met"));
   assert.deepEqual([await logged(page), coachOf(page).canUndo], [[], false]);
 });
@@ -117,7 +117,7 @@ test("without a connection, Undo and the other moves are disabled, and Back isn'
 test("Undo takes back a setting, and its slider follows", async () => {
   const page = await openAt("version-numbers", "change");
   await page.fill("#set-r", "1");
-  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
+  await page.shows(".options summary", "r: 1");
   await page.press("#lesson-back", "Undo");
   await page.reads("#show-r", "3");
   assert.deepEqual([page.one("#set-r").value, await logged(page)], ["3", []]);
@@ -162,13 +162,13 @@ test("a puzzle gets its actions back, and a solution after Undo is the learner's
 });
 
 test("a move in the past drops the later ones, but none of an earlier step", async () => {
-  const page = await openAt("five-masters", "change");
+  const page = await openAt("version-numbers", "ask");
   const { playhead } = page.app;
-  await act(page, { type: "restart", node: "n1" }, { type: "restart", node: "n2" }, crash("n4"));
+  await act(page, { type: "restart", node: "n1" }, { type: "restart", node: "n2" }, crash("n1"));
   playhead.seek((await logged(page))[0].at_us);
   await page.shows("[data-switch=n2][data-next-move]", "");
-  await page.app.actions.send(crash("n5"));
-  assert.deepEqual([down(page), playhead.isLive], ["n2,n5", true]);
+  await page.app.actions.send(crash("n3"));
+  assert.deepEqual([down(page), playhead.isLive], ["n2,n3", true]);
   await until(() => playhead.pace.running);
 
   playhead.seek(0);
@@ -177,7 +177,7 @@ test("a move in the past drops the later ones, but none of an earlier step", asy
 });
 
 test("Back rewinds the cluster to the question, where Play only replays the past", async () => {
-  const page = await openAt("five-masters", "again");
+  const page = await openAt("version-numbers", "again");
   const { playhead, run } = page.app;
   await open(page, "why");
   await page.shows("#lesson-note", "Rewound");
@@ -185,7 +185,7 @@ test("Back rewinds the cluster to the question, where Play only replays the past
   await open(page, "again");
   assert.deepEqual([run.room, playhead.isLive], [room, true], "nothing happens between these steps");
   await open(page, "change");
-  assert.equal(down(page), "n1,n2");
+  assert.equal(down(page), "n1");
   await open(page, "guess");
   assert.equal(lastOperation(page).outcome, "pending");
 
@@ -197,7 +197,7 @@ test("Back rewinds the cluster to the question, where Play only replays the past
   page.key("ArrowRight");
   assert.equal((await page.app.connection.call("digest", {})).seq, seq);
   await open(page, "count");
-  await page.shows("[data-number=acks]", "3");
+  await page.shows("[data-number=olds]", "2");
 });
 
 test("Back returns to the learner's own run, also after a reload", async () => {
@@ -265,7 +265,7 @@ test("a move or the next step ends the learner's pause, and nothing else does", 
   assert(!playhead.pace.running);
   await open(page, "change");
   await until(() => playhead.pace.running);
-  await page.app.actions.send(READ);
+  await page.app.actions.send(write("pear"));
   toggle(page);
   await until(() => !playhead.pace.running);
   await page.app.actions.send({ type: "restart", node: "n1" });
@@ -309,7 +309,7 @@ test("Undo passes the focus on if it disappears", async () => {
 });
 
 test("once nothing moves, Play replays the moves of the last step that had any", async () => {
-  const page = await openAt("five-masters", "again");
+  const page = await openAt("five-masters", "reason");
   const { playhead, run } = page.app;
   await page.reads("#run", "Play");
   toggle(page);

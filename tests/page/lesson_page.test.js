@@ -117,11 +117,11 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   next(page, "reads");
   await page.shows("[data-number=acks]", "3");
   next(page);
-  ({ room } = page.app.joined);
   // They skip tasks that the next step needs, so the page does them.
-  next(page);
-  await page.shows("[data-number=copies]", "3");
-  await anotherRoom(page, room);
+  inMenu(page, "#lesson-skip").click();
+  next(page, "any");
+  await page.shows(".step", "No node is special");
+  await until(() => seen(page, "n1").includes("v3"));
 
   // Without a connection, that happens later.
   const { socket } = page.app.connection;
@@ -232,13 +232,13 @@ test("nodes that a write doesn't reach are still replicas", async () => {
   await until(() => page.all("#stage g.node").every((node) => /newest|no value/.test(node.getAttribute("aria-label"))));
 });
 
-test("a slider does a task just like its button, and goes back when the step starts over", async () => {
+test("a slider makes a move just like its button, and goes back when the step starts over", async () => {
   const page = await openPage("lessons/version-numbers", {
     saved: earlier({ step: "change", reached: 6 }, "version-numbers"),
   });
   await page.reads("#show-r", "3");
   await page.fill("#set-r", "1");
-  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
+  await page.shows(".options summary", "r: 1");
   await pass(page.app, 0);
   // After a detour, the room wouldn't be saved.
   assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);

@@ -5,6 +5,7 @@ scenario:
 # With this seed, clients that look for the leader happen to try the right node first.
 seed: 139
 hides_quorums: true
+hides_impossible: true
 steps:
   - id: claim
     kind: claim
@@ -18,10 +19,6 @@ steps:
     proofs:
       - {id: same, kind: record, where: {value: pear}, together: true, at_least: 3}
     near:
-      - {id: not-pear, kind: operation, where: {type: write, client: A, value: {not: pear}}, until: ordered,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-orders, kind: operation, where: {type: write, client: B}, until: ordered,
-         example: [{command: {type: write, client: B, key: x, value: pear}}]}
       - {id: empty, kind: note, where: {code: result_empty}, until: ordered,
          example: [{command: {type: read, client: B, key: x}}]}
     script:
@@ -35,15 +32,6 @@ steps:
     tasks:
       - {id: alone, kind: node, where: {id: [n2, n3], status: down}, together: true, at_least: 2, after: checked}
       - {id: promised, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: alone}
-    near:
-      - {id: not-yet, kind: node, where: {id: n1, status: down}, together: true, after: checked, until: promised,
-         example: [{command: {type: crash, node: n1}}]}
-      - {id: too-early, kind: operation, where: {type: write, value: plum}, after: checked, until: alone,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: alone, until: promised,
-         example: [{command: {type: crash, node: n2}},
-                   {command: {type: crash, node: n3}},
-                   {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}]}
     script:
       - {at_ms: 0, task: alone, command: {type: crash, node: n2}}
       - {at_ms: 0, task: alone, command: {type: crash, node: n3}}
@@ -54,21 +42,12 @@ steps:
     kind: do
     tasks:
       - {id: leader-down, kind: node, where: {id: n1, status: down}, together: true, after: promised}
-      - {id: back, kind: node, where: {id: [n2, n3], status: up}, together: true, at_least: 2, after: leader-down}
+      - {id: back, kind: node, where: {id: n2, status: up}, together: true, after: leader-down}
       - {id: replaced, kind: node, where: {id: n2, role: leader, status: up}, together: true, after: back}
       - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: replaced}
-    near:
-      - {id: back-early, kind: node, where: {id: [n2, n3], status: up}, after: promised, until: leader-down,
-         example: [{command: {type: restart, node: n2}}]}
-      - {id: other-heir, kind: node, where: {id: n3, role: leader}, together: true, after: back, until: replaced,
-         example: [{command: {type: crash, node: n1}},
-                   {command: {type: restart, node: n2}},
-                   {command: {type: restart, node: n3}},
-                   {at_ms: 1, command: {type: promote, node: n3}}]}
     script:
       - {at_ms: 0, task: leader-down, command: {type: crash, node: n1}}
       - {at_ms: 1, task: back, command: {type: restart, node: n2}}
-      - {at_ms: 1, task: back, command: {type: restart, node: n3}}
       - {at_ms: 4, task: replaced, command: {type: promote, node: n2}}
       - {at_ms: 7, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 7.4
@@ -79,6 +58,7 @@ steps:
     choices: [still, new, old]
     right: old
     proof: gone
+    hides_threshold: true
     lasts_ms: 5
 
   - id: count
@@ -92,45 +72,56 @@ steps:
       - {id: read, kind: operation, where: {type: read, outcome: ok}, after: replaced, until: gone, what: last, of: value, is: pear}
 
   - id: change
-    kind: change
+    kind: goal
     controls: [quorum]
+    allowed:
+      - {type: configure, w: [1, 2, 3]}
+      - &fig {type: write, client: B, key: x, value: fig}
+      - {type: crash, node: n3}
+      - &wake {type: restart, node: n3}
     tasks:
-      - {id: w-two, kind: cluster, where: {w: 2}, together: true, after: gone}
-      - {id: safe, kind: operation, where: {type: write, client: A, value: fig, outcome: ok}, after: w-two}
-      - {id: next-down, kind: node, where: {id: n2, status: down}, together: true, after: safe}
-      - {id: heir, kind: node, where: {id: n3, role: leader, status: up}, together: true, after: next-down}
-      - {id: survived, kind: operation, where: {type: read, client: B, outcome: ok, value: fig}, after: heir}
+      - {id: safe, kind: operation, where: {type: write, value: fig, outcome: ok}, while: [{kind: cluster, where: {w: 2}}]}
     near:
-      - {id: w-three, kind: cluster, where: {w: 3}, together: true, until: safe,
-         example: [{command: {type: configure, w: 3}}]}
-      - {id: unsafe, kind: operation, where: {type: write}, after: gone, until: w-two,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: crash-early, kind: node, where: {id: n2, status: down}, together: true, after: gone, until: safe,
-         example: [{command: {type: crash, node: n2}}]}
+      - {id: unsafe, kind: operation, where: {type: write, value: fig, outcome: ok},
+         while: [&hasty {kind: cluster, where: {w: 1}}, {kind: node, where: {id: n3, status: down}}],
+         example: [{command: *fig}]}
+      - {id: late, kind: operation, where: {type: write, value: fig, outcome: ok},
+         while: [*hasty, {kind: node, where: {id: n3, status: up}}],
+         example: [{command: *wake}, {at_ms: 3, command: *fig}]}
+      - {id: no-ok, kind: operation, where: {type: write, outcome: fail},
+         example: [{command: {type: configure, w: 2}}, {command: *fig}]}
     script:
-      - {at_ms: 0, task: w-two, command: {type: configure, w: 2}}
-      - {at_ms: 1, task: safe, command: {type: write, client: A, key: x, value: fig}}
-      - {at_ms: 8, task: next-down, command: {type: crash, node: n2}}
-      - {at_ms: 9, task: heir, command: {type: promote, node: n3}}
-      - {at_ms: 11, task: survived, command: {type: read, client: B, key: x}}
-    lasts_ms: 16
+      - {at_ms: 0, command: {type: configure, w: 2}}
+      - {at_ms: 1, command: *wake}
+      - {at_ms: 4, command: *fig}
+    lasts_ms: 14
 
   - id: price
-    kind: do
+    kind: goal
+    allowed:
+      - &read {type: read, client: A, key: x}
+      - {type: crash, node: n2}
+      - {type: restart, node: n2}
+      - {type: promote, node: n3}
     tasks:
-      - {id: no-ok, kind: operation, where: {type: write, client: B, value: lemon, outcome: fail}, after: survived}
+      - {id: survived, kind: operation, where: {type: read, outcome: ok, value: fig}, after: safe,
+         while: [{kind: node, where: {id: n2, status: down}}]}
     numbers:
-      - {id: have-it, kind: coordination, where: {type: write, outcome: ok}, after: w-two, until: safe, what: last, of: acks, is: 2}
+      - {id: have-it, kind: coordination, where: {type: write, outcome: ok}, until: safe, what: last, of: acks, is: 2}
     near:
-      - {id: company, kind: node, where: {id: [n1, n2], status: up}, together: true, after: survived, until: no-ok,
-         example: [{command: {type: restart, node: n2}}]}
+      - {id: no-crash, kind: operation, where: {type: read, outcome: ok}, after: safe,
+         example: [{command: *read}]}
+      - {id: no-heir, kind: operation, where: {type: read, outcome: [fail, unknown]}, after: safe,
+         example: [{command: {type: crash, node: n2}}, {at_ms: 1, command: *read}]}
     script:
-      - {at_ms: 0, task: no-ok, command: {type: write, client: B, key: x, value: lemon}}
-    lasts_ms: 9
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: {type: promote, node: n3}}
+      - {at_ms: 3, command: *read}
+    lasts_ms: 10
 
   - id: why
     kind: why
-    select: no-ok
+    select: survived
 
   - id: puzzle
     kind: puzzle
@@ -175,6 +166,5 @@ steps:
 stated:
   "1": w
   "2": [w, puzzle.w]
-  "3": nodes
   two: puzzle.w
   three: nodes

@@ -12,24 +12,28 @@ steps:
     kind: claim
 
   - id: differ
-    kind: do
+    kind: goal
     controls: [clients, nodes]
+    allowed:
+      - &pear {type: write, client: A, key: x, value: pear}
+      - &crash {type: crash, node: [n1, n2, n3]}
+      - &restart {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: two-down, kind: node, where: {id: [n1, n2], status: down}, together: true, at_least: 2}
-      - {id: pear, kind: operation, where: {type: write, client: A, value: pear, outcome: ok}, after: two-down}
+      - {id: pear, kind: operation, where: {type: write, value: pear, outcome: ok},
+         while: [{kind: record, where: {node: [n1, n2], value: apple}, at_least: 2}]}
+    numbers:
+      - {id: others, kind: record, where: &spread {node: [n1, n2], value: pear}, together: true, what: list, of: node}
     near:
-      - {id: wrong-node, kind: node, where: {id: n3, status: down}, together: true, until: pear,
-         example: [{command: {type: crash, node: n3}}]}
-      - {id: too-early, kind: operation, where: {type: write, value: pear}, until: two-down,
-         example: [{command: {type: write, client: A, key: x, value: pear}}]}
-      - {id: not-pear, kind: operation, where: {type: write, value: {not: pear}}, after: two-down, until: pear,
-         example: [{command: {type: crash, node: n1}},
-                   {command: {type: crash, node: n2}},
-                   {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: spread, kind: record, where: *spread, together: true,
+         example: [{command: *pear}]}
+      - {id: no-one, kind: operation, where: {type: write, outcome: fail},
+         while: [{kind: record, where: {value: apple}, at_least: 3}],
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}}, {command: *pear}]}
     script:
-      - {at_ms: 0, task: two-down, command: {type: crash, node: n1}}
-      - {at_ms: 0, task: two-down, command: {type: crash, node: n2}}
-      - {at_ms: 1, task: pear, command: {type: write, client: A, key: x, value: pear}}
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: *pear}
     lasts_ms: 6
 
   - id: ask
@@ -37,17 +41,10 @@ steps:
     tasks:
       - {id: back, kind: node, where: {status: up}, together: true, at_least: 3, after: pear}
       - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: back}
-    near:
-      - {id: still-down, kind: operation, where: {type: read}, after: pear, until: back,
-         example: [{command: {type: read, client: B, key: x}}]}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: back, until: invoked,
-         example: [{command: {type: restart, node: n1}},
-                   {command: {type: restart, node: n2}},
-                   {at_ms: 1, command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: back, command: {type: restart, node: n1}}
       - {at_ms: 0, task: back, command: {type: restart, node: n2}}
-      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: &read {type: read, client: B, key: x}}
     lasts_ms: 1.4
     stops: true
 
@@ -70,41 +67,53 @@ steps:
       - {id: highest, kind: message, where: {type: get_reply, value: pear}, after: back, until: newest, what: last, of: version.counter, is: 2}
 
   - id: price
-    kind: do
+    kind: goal
+    allowed: [*read, *crash, *restart]
     tasks:
-      - {id: one-down, kind: node, where: {id: n1, status: down}, together: true, after: newest}
-      - {id: refused, kind: operation, where: {type: read, client: B, outcome: fail}, after: one-down}
+      - {id: refused, kind: operation, where: {type: read, outcome: fail}, after: newest,
+         while: [{kind: node, where: {status: down}, at_most: 1}]}
     near:
-      - {id: other-node, kind: node, where: {id: [n2, n3], status: down}, together: true, after: newest, until: refused,
-         example: [{command: {type: crash, node: n2}}]}
+      - {id: answered, kind: operation, where: {type: read, outcome: ok}, after: newest,
+         example: [{command: *read}]}
+      - {id: overkill, kind: operation, where: {type: read, outcome: fail}, after: newest,
+         while: [{kind: node, where: {status: down}, at_least: 2}],
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {command: *read}]}
     script:
-      - {at_ms: 0, task: one-down, command: {type: crash, node: n1}}
-      - {at_ms: 1, task: refused, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 1, command: *read}
     lasts_ms: 6
 
   - id: change
-    kind: change
-    controls: [quorum, guarantees]
+    kind: goal
+    controls: [quorum]
+    allowed:
+      - {type: configure, r: [1, 2, 3]}
+      - *read
+      - *crash
+      - *restart
     tasks:
-      - {id: r-one, kind: cluster, where: {r: 1}, together: true, after: refused}
-      - {id: old, kind: operation, where: {type: read, client: B, outcome: ok, value: apple, winner: n2, stale: {min: 1}}, after: r-one}
+      - {id: old, kind: operation, where: &apple {type: read, outcome: ok, value: apple, stale: {min: 1}},
+         while: [{kind: node, where: {status: up}, at_least: 3}]}
     near:
-      - {id: r-two, kind: cluster, where: {r: 2}, together: true, until: old,
-         example: [{command: {type: configure, r: 2}}]}
-      - {id: same-r, kind: operation, where: {type: read}, after: refused, until: r-one,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: waited, kind: operation, where: {type: read, outcome: ok, value: pear}, after: refused,
+         example: [{command: {type: restart, node: n1}}, {command: *read}]}
+      - {id: not-all, kind: operation, where: *apple, while: [{kind: node, where: {status: down}}],
+         example: [{command: {type: configure, r: 1}}, {command: *read}]}
+      - {id: no-answer, kind: operation, where: {type: read, outcome: fail}, after: refused,
+         example: [{command: *read}]}
     script:
-      - {at_ms: 0, task: r-one, command: {type: configure, r: 1}}
-      - {at_ms: 1, task: old, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: {type: restart, node: n1}}
+      - {at_ms: 0, command: {type: configure, r: 1}}
+      - {at_ms: 1, command: *read}
     lasts_ms: 6
 
   - id: again
     kind: number
-    select: old
+    view: spacetime
+    excerpt: [old]
     numbers:
-      - {id: got, kind: operation, where: {type: read, outcome: ok}, after: r-one, until: old, what: last, of: version.counter, is: 1}
-      - {id: quick-ms, kind: operation, where: {type: read, outcome: ok}, after: r-one, until: old, what: last, of: took_ms, is: 2}
-      - {id: careful-ms, kind: operation, where: {type: read, outcome: ok}, until: newest, what: last, of: took_ms, is: 4}
+      - {id: got, kind: operation, where: *apple, until: old, what: last, of: version.counter, is: 1}
+      - {id: quick-ms, kind: operation, where: *apple, until: old, what: last, of: took_ms, is: 2}
 
   - id: why
     kind: why
@@ -152,8 +161,6 @@ steps:
     lasts_ms: 9
 
 stated:
-  "1": r
-  "2": general
   two: olds
   three: [nodes, r]
   five: general

@@ -10,34 +10,41 @@ steps:
     kind: claim
 
   - id: sleep
-    kind: do
+    kind: goal
     controls: [clients, nodes]
+    allowed:
+      - &pear {type: write, client: A, key: x, value: pear}
+      - {type: crash, node: [n1, n2, n3, n4, n5]}
+      - &restart {type: restart, node: [n1, n2, n3, n4, n5]}
     tasks:
-      - {id: asleep, kind: node, where: {id: n2, status: down}, together: true}
-      - {id: missed, kind: operation, where: {type: write, client: A, value: pear, outcome: ok}, after: asleep}
+      - {id: missed, kind: operation, where: &written {type: write, value: pear, outcome: ok},
+         while: [{kind: node, where: {status: down}, at_most: 1}, {kind: record, where: {value: nut}}]}
+    numbers:
+      - {id: sleeper, kind: node, where: {status: down}, together: true, until: missed, what: list, of: id}
+      - {id: nuts-left, kind: record, where: {value: nut}, together: true, what: list, of: node}
+      - {id: nut-copies, kind: record, where: {value: nut}, together: true, what: count, is: 1}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n1, n3, n4, n5], status: down}, together: true, until: missed,
-         example: [{command: {type: crash, node: n1}}]}
-      - {id: too-early, kind: operation, where: {type: write, value: pear}, until: asleep,
-         example: [{command: {type: write, client: A, key: x, value: pear}}]}
-      - {id: not-pear, kind: operation, where: {type: write, value: {not: pear}}, after: asleep, until: missed,
-         example: [{command: {type: crash, node: n2}}, {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: everywhere, kind: record, where: {value: pear}, together: true, at_least: 5,
+         example: [{command: *pear}]}
+      - {id: several, kind: operation, where: *written, while: [{kind: record, where: {value: nut}, at_least: 2}],
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {command: *pear}]}
+      - {id: too-few, kind: operation, where: {type: write, outcome: fail},
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}}, {command: *pear}]}
     script:
-      - {at_ms: 0, task: asleep, command: {type: crash, node: n2}}
-      - {at_ms: 1, task: missed, command: {type: write, client: A, key: x, value: pear}}
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: *pear}
     lasts_ms: 4
 
   - id: wake
     kind: do
+    allowed: [*restart]
     tasks:
-      - {id: awake, kind: node, where: {id: n2, status: up}, together: true, after: missed}
+      - {id: awake, kind: node, where: {status: up}, together: true, at_least: 5, after: missed}
       - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: awake}
-    near:
-      - {id: still-down, kind: operation, where: {type: read}, after: missed, until: awake,
-         example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: awake, command: {type: restart, node: n2}}
-      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: &read {type: read, client: B, key: x}}
     lasts_ms: 1.4
     stops: true
 
@@ -52,7 +59,7 @@ steps:
     kind: number
     proofs:
       - {id: read-ok, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: awake}
-      - {id: behind, kind: record, where: {node: n2, value: nut}, together: true, after: read-ok}
+      - {id: behind, kind: record, where: {value: nut}, together: true, after: read-ok}
     numbers:
       - {id: current, kind: record, where: {value: pear}, together: true, until: behind, what: count, is: 4}
 
@@ -70,48 +77,47 @@ steps:
       - {id: had-news, kind: note, where: {code: gossip_pulled}, after: behind, until: caught-up, what: count, is: 1}
       - {id: questions-again, kind: note, where: {code: gossip_asks}, after: caught-up, until: idle, what: count, is: 5}
       - {id: no-news, kind: note, where: {code: gossip_pulled}, after: caught-up, until: idle, what: count, is: 0}
-    near:
-      - {id: absent, kind: node, where: {status: down}, together: true, after: behind, until: idle,
-         example: [{command: {type: crash, node: n2}}]}
     script:
       - {at_ms: 0, task: caught-up, command: {type: gossip}}
       - {at_ms: 3, task: idle, command: {type: gossip}}
     lasts_ms: 6
 
   - id: change
-    kind: do
-    controls: ["settings:read_repair"]
+    kind: goal
+    allowed:
+      - &repair {type: configure, read_repair: async}
+      - &cherry {type: write, client: A, key: x, value: cherry}
+      - *read
+      - &sleep {type: crash, node: n2}
+      - &wake {type: restart, node: n2}
     tasks:
-      - {id: repairs, kind: cluster, where: {read_repair: async}, together: true, after: idle}
-      - {id: asleep-again, kind: node, where: {id: n2, status: down}, together: true, after: repairs}
-      - {id: missed-again, kind: operation, where: {type: write, client: A, value: cherry, outcome: ok}, after: asleep-again}
-      - {id: awake-again, kind: node, where: {id: n2, status: up}, together: true, after: missed-again}
-      - {id: repaired, kind: record, where: {node: n2, value: cherry}, together: true, after: reader}
+      - {id: missed-again, kind: operation, where: {type: write, value: cherry, outcome: ok},
+         while: [&behind {kind: record, where: {node: n2, value: pear}}]}
+      - {id: repaired, kind: record, where: &fixed {node: n2, value: cherry}, together: true, after: reader}
     proofs:
-      - {id: reader, kind: operation, where: {type: read, client: B, outcome: ok, value: cherry}, after: awake-again}
+      - {id: reader, kind: operation, where: &answered {type: read, outcome: ok, value: cherry},
+         while: [*behind, &awake {kind: node, where: {id: n2, status: up}}, {kind: cluster, where: {read_repair: async}}]}
     near:
-      - {id: blocking, kind: cluster, where: {read_repair: blocking}, together: true, until: repaired,
-         example: [{command: {type: configure, read_repair: blocking}}]}
-      - {id: gossiped, kind: note, where: {code: gossip_pulled, facts.node: n2}, after: awake-again, until: repaired,
-         example: [{command: {type: configure, read_repair: async}},
-                   {command: {type: crash, node: n2}},
-                   {command: {type: write, client: A, key: x, value: cherry}},
-                   {at_ms: 3, command: {type: restart, node: n2}},
-                   {at_ms: 4, command: {type: gossip}}]}
-      - {id: not-missed, kind: operation, where: {type: write}, after: idle, until: asleep-again,
-         example: [{command: {type: write, client: A, key: x, value: cherry}}]}
+      - {id: not-missed, kind: record, where: *fixed, together: true, until: reader,
+         example: [{command: *cherry}]}
+      - {id: silent, kind: operation, where: *answered, while: [*behind, {kind: node, where: {id: n2, status: down}}],
+         example: [{command: *sleep}, {command: *cherry}, {at_ms: 3, command: *read}]}
+      - {id: ignored, kind: operation, where: *answered, while: [*behind, *awake, {kind: cluster, where: {read_repair: "off"}}],
+         example: [{command: *sleep}, {command: *cherry}, {at_ms: 3, command: *wake}, {at_ms: 4, command: *read}]}
     script:
-      - {at_ms: 0, task: repairs, command: {type: configure, read_repair: async}}
-      - {at_ms: 1, task: asleep-again, command: {type: crash, node: n2}}
-      - {at_ms: 2, task: missed-again, command: {type: write, client: A, key: x, value: cherry}}
-      - {at_ms: 5, task: awake-again, command: {type: restart, node: n2}}
-      - {at_ms: 6, task: repaired, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: *sleep}
+      - {at_ms: 1, command: *cherry}
+      - {at_ms: 4, command: *wake}
+      - {at_ms: 5, command: *repair}
+      - {at_ms: 6, command: *read}
     lasts_ms: 11
 
   - id: price
     kind: number
+    view: spacetime
+    excerpt: [[reader, repaired]]
     numbers:
-      - {id: fixes, kind: message, where: {type: repair_request}, after: awake-again, until: repaired, what: count, is: 1}
+      - {id: fixes, kind: message, where: {type: repair_request}, until: repaired, what: count, is: 1}
       - {id: current-now, kind: record, where: {value: cherry}, together: true, until: repaired, what: count, is: 5}
 
   - id: why

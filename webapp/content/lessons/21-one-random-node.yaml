@@ -40,16 +40,17 @@ steps:
   - id: change
     kind: change
     controls: [nodes]
+    allowed:
+      - {type: crash, node: [n1, n2, n3, n4, n5]}
     tasks:
-      - {id: down, kind: node, where: {id: n2, status: down}, together: true, after: reads}
-      - {id: more-reads, kind: operation, where: {type: read, outcome: [ok, fail]}, after: down, at_least: 50}
+      - {id: down, kind: node, where: {status: down}, together: true, after: reads}
+      - {id: more-reads, kind: operation, where: {type: read, outcome: [ok, fail]}, after: down, at_least: 50,
+         while: [{kind: node, where: {status: down}, at_most: 1}]}
     proofs:
       - {id: no-answer, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, at_least: 2}
     numbers:
       - {id: failed, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, what: count, comparison: 0}
-    near:
-      - {id: wrong-node, kind: node, where: {id: {not: n2}, status: down}, together: true, after: reads, until: more-reads,
-         example: [{command: {type: crash, node: n1}}]}
+      - {id: crashed, kind: node, where: {status: down}, together: true, until: more-reads, what: list, of: id}
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n2}}
     lasts_ms: 80
@@ -95,8 +96,6 @@ steps:
 stated:
   "100": reads
   "50": more-reads
-  "40": general
-  "10": general
   "3": puzzle.w
   "5": puzzle.w
   two: general

@@ -48,9 +48,6 @@ steps:
     numbers:
       - {id: old-2, kind: operation, where: {type: read, stale: {min: 1}}, after: settled, until: more-reads, what: count}
       - {id: worst-2, kind: operation, where: {type: read, outcome: ok}, after: settled, until: more-reads, what: max, of: behind_ms}
-    near:
-      - {id: other-profile, kind: cluster, where: {latency: [YMMR, WAN, EVEN, UNIFORM, EXPONENTIAL, PARETO]}, together: true, until: more-reads,
-         example: [{command: {type: configure, latency: EVEN}}]}
     script:
       - {at_ms: 0, task: flash, command: {type: configure, latency: LNKD-SSD}}
     lasts_ms: 155
