@@ -1,4 +1,4 @@
-/** Lesson 5.1: typical mistakes get an answer, time stops for the prediction, and a puzzle allows only a few actions. */
+/** In a lesson, typical mistakes get an answer, time stops for the prediction, and a puzzle allows only a few actions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inMenu, openPage, until } from "../support/page/page.js";
@@ -7,6 +7,10 @@ import { pass } from "../support/page/virtual_time.js";
 /** @typedef {import("../support/page/page.js").Page} Page */
 
 const SLUG = "new-old-inversion";
+/** This lesson stops time for its prediction. */
+const EGGS = "fail-is-not-undone";
+/** This one starts with guided steps. */
+const CART = "values-that-merge";
 const read = (/** @type {string} */ client) => ({ type: "read", client, key: "x" });
 const write = (/** @type {string} */ client, /** @type {string} */ value) => ({
   type: "write",
@@ -44,10 +48,13 @@ test("a mistake gets an answer until the task is done, and the cards offer what 
   await page.shows("#stage [data-client=A] [data-do=write]", "plum");
   await page.gone(".near");
   await act(page, read("B"));
-  await page.shows(".near", "Too early");
-  await act(page, write("A", "fig"));
-  await page.shows(".near", "not what Cleo ordered");
+  await page.shows(".near", "Neither of the nodes");
+  await act(page, { type: "crash", node: "n1" });
+  await act(page, { type: "crash", node: "n3" });
+  await act(page, read("B"));
+  await page.shows(".near", "No answer");
   assert.equal(page.all(".near").length, 1);
+  await act(page, { type: "restart", node: "n1" });
   await act(page, write("A", "plum"));
   await act(page, read("B"));
   await page.shows("#lesson-next", "Next");
@@ -55,12 +62,10 @@ test("a mistake gets an answer until the task is done, and the cards offer what 
 });
 
 test("any other command gets an answer, too, and the next step starts with the story's cluster", async () => {
-  const page = await openAt("slow", 1);
+  const page = await openAt("shop", 1, CART);
   await act(page, { type: "slow", node: "n3", factor: 10 });
   await page.shows("#lesson-detour", "Slow down n3: that isn’t what the task asks for.");
-  await act(page, write("A", "plum"));
-  await page.gone(".near");
-  await act(page, read("B"));
+  await act(page, { type: "remove_item", client: "A", key: "x", value: "apple" });
   await page.shows("#lesson-next", "Next");
   await begin(page, "#lesson-next");
   await page.shows("#lesson-detour", "back on the story’s path");
@@ -68,15 +73,16 @@ test("any other command gets an answer, too, and the next step starts with the s
 });
 
 test("time stops for the prediction, and the text tells the result only after the run", async () => {
-  const page = await openAt("fuse", 2);
+  const page = await openAt("phone", 2, EGGS);
   const outcome = () => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome;
   await page.press("[data-switch=n2][data-next-move]");
+  await page.press("[data-switch=n3][data-next-move]");
   await page.command({ type: "set_speed", speed: 0.0001 });
   await page.command({ type: "run" });
   await page.press("[data-client=B] [data-do=read][data-next-move]");
   await until(() => !page.app.playhead.pace.running);
   await page.press("#lesson-next", "Next");
-  await page.shows(".step h2", "What does Ben read this time?");
+  await page.shows(".step h2", "What does Ben read?");
   assert.equal(outcome(), "pending");
   assert.equal(await page.app.actions.crash("n1"), null);
   await page.shows("#toasts", "The lesson has stopped time.");
@@ -84,7 +90,7 @@ test("time stops for the prediction, and the text tells the result only after th
   await page.press("#lesson-next", "Find out");
   assert.deepEqual(page.texts(".step, #lesson-waiting"), ["Watch the cluster…"]);
   await page.command({ type: "set_speed", speed: 0.1 });
-  await page.shows(".step h2", "Stop the printer!");
+  await page.shows(".step h2", "That makes 400 eggs");
   assert.equal(outcome(), "ok");
 });
 
@@ -101,9 +107,9 @@ test("time also stops if the learner has gone on to the next task a moment earli
 });
 
 test("a saved room that wouldn't stop for the prediction is replaced", async () => {
-  const page = await openAt("fuse", 2);
+  const page = await openAt("phone", 2, EGGS);
   await page.command({ type: "set_stops", stops: [] });
-  await page.goto(`lessons/${SLUG}`);
+  await page.goto(`lessons/${EGGS}`);
   await until(() => page.app.run.room && page.app.playhead.pace.stops_left === 1);
 });
 
@@ -122,14 +128,14 @@ test("if the learner has stepped to the predicted result, time still continues f
 });
 
 test("a task highlights its control, and the button only helps", async () => {
-  const page = await openAt("slow", 1);
-  await page.shows("#stage [data-next-move]", "Write plum");
+  const page = await openAt("checkout", 3, CART);
+  await page.shows("#stage [data-next-move]", "Add plum");
   assert.equal(page.text("#lesson-do"), "Show me");
   await page.gone(".lesson .primary");
   await page.press("#lesson-do");
   await until(() => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].value === "plum");
   await pass(page.app, 5);
-  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
+  await page.shows("#stage [data-client=A] [data-next-move]", "Read");
 });
 
 test("the view in Show me doesn't change where a step's controls are", async () => {
@@ -324,20 +330,20 @@ test("time stops for a prediction once the messages have left their sender (long
 });
 
 test("jumping over a prediction's result doesn't leave time stopped", async () => {
-  const page = await openAt("guess", 8);
+  const page = await openAt("guess", 8, EGGS);
   await begin(page, ".frame-steps li:nth-child(6) button");
   assert(page.app.playhead.pace.running);
 });
 
 test("time continues after a prediction that was made without a connection (long)", async () => {
-  const page = await openAt("guess", 3);
+  const page = await openAt("guess", 3, EGGS);
   await page.command({ type: "set_speed", speed: 0.1 });
   await reconnect(page, async () => {
     page.one(".step input[value=old]").click();
     await page.press("#lesson-next", "Find out");
     await new Promise((move) => page.app.add({ move }));
   });
-  await page.shows(".step h2", "Stop the printer!");
+  await page.shows(".step h2", "That makes 400 eggs");
 });
 
 test("time stops only once both clusters have had all their reads (long)", async () => {
@@ -365,10 +371,10 @@ test("a reload doesn't return to the room of a tab at an earlier step (long)", a
 });
 
 test("the next visit doesn't return to a detour, even after reconnecting (long)", async () => {
-  const page = await openAt("slow", 1);
+  const page = await openAt("shop", 1, CART);
   await act(page, { type: "crash", node: "n3" });
   await reconnect(page);
-  const tab = await openPage(`lessons/${SLUG}`, { profile: page });
+  const tab = await openPage(`lessons/${CART}`, { profile: page });
   assert.equal(tab.app.run.timeline.at("node", "n3", Infinity).status, "up");
 });
 

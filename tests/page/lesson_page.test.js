@@ -81,7 +81,8 @@ test("a button that changes a setting says what it will do, not what's set", asy
   ])) {
     const progress = earlier({ step: "change", reached: 5, answers: { guess } }, lesson);
     const page = await openPage(`lessons/${lesson}`, { saved: progress });
-    await until(() => (page.one("#lesson-do").title || page.text("#lesson-do")) === label);
+    const labels = () => page.all("#lesson-do, .options button").map((button) => button.title || button.textContent);
+    await until(() => labels().includes(label));
   }
 });
 

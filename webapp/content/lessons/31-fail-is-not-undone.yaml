@@ -9,38 +9,40 @@ steps:
     kind: claim
 
   - id: fuse
-    kind: do
+    kind: goal
     controls: [clients, nodes]
+    allowed:
+      - &eggs {type: write, client: A, key: x, value: 200 eggs}
+      - &crash {type: crash, node: [n1, n2, n3]}
+      - &restart {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: dark, kind: node, where: {id: [n2, n3], status: down}, together: true, at_least: 2}
-      - {id: failed, kind: operation, where: {type: write, client: A, value: 200 eggs, outcome: fail, copies: 1}}
+      - {id: failed, kind: operation, where: {type: write, outcome: fail, copies: 1},
+         while: [{kind: record, where: {value: no eggs}, at_least: 2}]}
+    numbers:
+      - {id: keeper, kind: record, where: {value: 200 eggs}, together: true, until: failed, what: list, of: node}
+      - {id: dark, kind: node, where: {status: down}, together: true, until: failed, what: list, of: id}
     near:
-      - {id: wrong-node, kind: node, where: {id: n1, status: down}, together: true, until: failed,
-         example: [{command: {type: crash, node: n1}}]}
-      - {id: too-early, kind: operation, where: {type: write, value: 200 eggs, outcome: ok}, until: failed,
-         example: [{command: {type: write, client: A, key: x, value: 200 eggs}}]}
-      - {id: other-order, kind: operation, where: {type: write, value: {not: 200 eggs}}, at_least: 2, until: failed,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: too-early, kind: operation, where: {type: write, value: 200 eggs, outcome: ok},
+         example: [{command: *eggs}]}
+      - {id: all-dark, kind: operation, where: {type: write, outcome: fail}, while: [{kind: node, where: {status: down}, at_least: 3}],
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}}, {command: *eggs}]}
     script:
-      - {at_ms: 0, task: dark, command: {type: crash, node: n2}}
-      - {at_ms: 0, task: dark, command: {type: crash, node: n3}}
-      - {at_ms: 1, task: failed, command: {type: write, client: A, key: x, value: 200 eggs}}
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 0, command: {type: crash, node: n3}}
+      - {at_ms: 1, command: *eggs}
     lasts_ms: 4
 
   - id: phone
     kind: do
+    allowed: [*restart]
     tasks:
       - {id: light, kind: node, where: {status: up}, together: true, at_least: 3, after: failed}
       - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: light}
-    near:
-      - {id: still-dark, kind: operation, where: {type: read, client: B}, after: failed, until: light,
-         example: [{command: {type: read, client: B, key: x}}]}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: failed, until: invoked,
-         example: [{command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: light, command: {type: restart, node: n2}}
       - {at_ms: 0, task: light, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: &read {type: read, client: B, key: x}}
     lasts_ms: 1.4
     stops: true
 
@@ -54,7 +56,9 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     select: surfaces
+    excerpt: [failed, surfaces]
     proofs:
       - {id: surfaces, kind: operation, where: {type: read, client: B, outcome: ok, value: 200 eggs, saw: fail}, after: light}
     numbers:
@@ -63,46 +67,42 @@ steps:
 
   - id: change
     kind: change
+    allowed: [*crash]
     tasks:
-      - {id: dark-again, kind: node, where: {id: [n2, n3], status: down}, together: true, at_least: 2, after: surfaces}
-      - {id: first-try, kind: operation, where: {type: write, client: A, value: sugar, outcome: fail}, after: surfaces}
-      - {id: second-try, kind: operation, where: {type: write, client: A, value: sugar, outcome: fail}, at_least: 2, after: surfaces}
-    near:
-      - {id: no-fuse, kind: operation, where: {type: write, value: sugar, outcome: ok}, after: surfaces, until: first-try,
-         example: [{command: {type: write, client: A, key: x, value: sugar}}]}
-      - {id: not-sugar, kind: operation, where: {type: write, value: {not: sugar}}, after: surfaces, until: second-try,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: dark-again, kind: node, where: {status: down}, together: true, at_least: 2, after: surfaces}
+      - {id: first-try, kind: operation, where: {type: write, client: A, value: sugar, outcome: fail, copies: 1}, after: dark-again}
     script:
       - {at_ms: 0, task: dark-again, command: {type: crash, node: n2}}
       - {at_ms: 0, task: dark-again, command: {type: crash, node: n3}}
-      - {at_ms: 1, task: first-try, command: {type: write, client: A, key: x, value: sugar}}
-      - {at_ms: 4, task: second-try, command: {type: write, client: A, key: x, value: sugar}}
-    lasts_ms: 7
+      - {at_ms: 1, task: first-try, command: &sugar {type: write, client: A, key: x, value: sugar}}
+    lasts_ms: 4
 
   - id: retry
-    kind: do
+    kind: goal
+    allowed: [*sugar, *read, *restart]
     tasks:
-      - {id: light-again, kind: node, where: {status: up}, together: true, at_least: 3, after: second-try}
-      - {id: third-try, kind: operation, where: {type: write, client: A, value: sugar, outcome: ok}, after: second-try}
-      - {id: once, kind: operation, where: {type: read, client: B, outcome: ok, value: sugar}, after: third-try}
+      - {id: sure, kind: operation, where: {type: write, value: sugar, outcome: ok}}
+      - {id: once, kind: operation, where: {type: read, outcome: ok, value: sugar}, after: sure}
     near:
-      - {id: failed-again, kind: operation, where: {type: write, outcome: fail}, after: second-try, until: third-try,
-         example: [{command: {type: write, client: A, key: x, value: sugar}}]}
-      - {id: peeks, kind: operation, where: {type: read}, after: second-try, until: third-try,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: failed-again, kind: operation, where: {type: write, outcome: fail}, after: first-try, until: sure,
+         example: [{command: *sugar}]}
+      - {id: peeks, kind: operation, where: {type: read, outcome: ok}, after: first-try, until: sure,
+         example: [{command: {type: restart, node: n2}}, {command: {type: restart, node: n3}}, {command: *read}]}
+      - {id: still-dark, kind: operation, where: {type: read, outcome: fail}, after: first-try,
+         while: [{kind: node, where: {status: down}}],
+         example: [{command: *read}]}
     script:
-      - {at_ms: 0, task: light-again, command: {type: restart, node: n2}}
-      - {at_ms: 0, task: light-again, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: third-try, command: {type: write, client: A, key: x, value: sugar}}
-      - {at_ms: 4, task: once, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: {type: restart, node: n2}}
+      - {at_ms: 0, command: {type: restart, node: n3}}
+      - {at_ms: 1, command: *sugar}
+      - {at_ms: 4, command: *read}
     lasts_ms: 7
 
   - id: price
     kind: number
     select: once
     numbers:
-      - {id: tries, kind: operation, where: {type: write, client: A, value: sugar}, what: count, is: 3}
-      - {id: fails, kind: operation, where: {type: write, client: A, value: sugar, outcome: fail}, what: count, is: 2}
+      - {id: tries, kind: operation, where: {type: write, value: sugar}, what: count}
 
   - id: why
     kind: why

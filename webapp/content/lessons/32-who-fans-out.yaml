@@ -16,11 +16,6 @@ steps:
     numbers:
       - {id: requests, kind: message, where: {source: A, role: request}, until: calm, what: count, is: 1, comparison: 5}
       - {id: calm-ms, kind: operation, where: {type: write, outcome: ok}, until: calm, what: last, of: took_ms, is: 4, comparison: 2}
-    near:
-      - {id: not-pear, kind: operation, where: {type: write, client: A, value: {not: pear}}, until: calm,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-writes, kind: operation, where: {type: write, client: B}, until: calm,
-         example: [{command: {type: write, client: B, key: x, value: pear}}]}
     script:
       - {at_ms: 0, task: calm, command: {type: write, client: A, key: x, value: pear, via: n3}}
     lasts_ms: 5
@@ -32,11 +27,6 @@ steps:
       - {id: sent, kind: coordination, where: {node: n3, type: write, value: plum, outcome: pending}, after: ordered}
     proofs:
       - {id: ordered, kind: operation, where: {type: write, client: A, value: plum, via: n3}, after: calm}
-    near:
-      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: calm, until: sent,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: other-node, kind: operation, where: {type: write, value: plum, via: {not: n3}}, after: calm, until: sent,
-         example: [{command: {type: read, client: A, key: x}}, {at_ms: 5, command: {type: write, client: A, key: x, value: plum}}]}
     script:
       - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum, via: n3}}
     lasts_ms: 1.3
@@ -48,9 +38,6 @@ steps:
     controls: [nodes]
     tasks:
       - {id: down, kind: node, where: {id: n3, status: down}, together: true, after: sent}
-    near:
-      - {id: wrong-node, kind: node, where: {id: {not: n3}, status: down}, after: sent, until: down,
-         example: [{command: {type: crash, node: n2}}]}
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n3}}
     lasts_ms: 0
@@ -77,17 +64,25 @@ steps:
       - {id: others, kind: node, where: {status: up}, together: true, what: count, is: 4}
 
   - id: change
-    kind: change
+    kind: goal
     cluster: first
+    allowed:
+      - &again {type: write, client: A, key: x, value: plum, via: n3}
+      - {type: read, client: A, key: x, via: n3}
+      - &ben-reads {type: read, client: B, key: x, via: n5}
+      - &restart {type: restart, node: n3}
     tasks:
-      - {id: there, kind: operation, where: {type: read, client: B, outcome: ok, value: plum, saw: unknown}, after: unheard}
+      - {id: there, kind: operation, where: {type: read, outcome: ok, value: plum, saw: unknown}, after: unheard}
+    # Both writes say plum.
+    situation:
+      - {id: rewritten, kind: operation, where: {type: write, outcome: ok}, after: unheard, what: last, of: value}
     near:
-      - {id: restarted, kind: node, where: {id: n3, status: up}, together: true, after: unheard, until: there,
-         example: [{command: {type: restart, node: n3}}]}
-      - {id: rewrites, kind: operation, where: {type: write}, after: unheard, until: there,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: restarted, kind: node, where: {id: n3, status: up}, together: true, after: unheard,
+         example: [{command: *restart}]}
+      - {id: rewrites, kind: operation, where: {type: write, outcome: ok}, after: unheard,
+         example: [{command: *again}]}
     script:
-      - {at_ms: 0, task: there, command: {type: read, client: B, key: x, via: n5}}
+      - {at_ms: 0, command: *ben-reads}
     lasts_ms: 5
 
   - id: price
@@ -95,10 +90,10 @@ steps:
     cluster: first
     select: there
     numbers:
-      - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: value, is: plum}
+      - {id: seen, kind: operation, where: {type: read, outcome: ok}, until: there, what: last, of: value, is: plum}
       - {id: copies, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: copies, is: 5}
       - {id: silent-ms, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: took_ms, is: 7.5, comparison: 2}
-      - {id: check-ms, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: took_ms, is: 4}
+      - {id: check-ms, kind: operation, where: {type: read, outcome: ok}, until: there, what: last, of: took_ms, is: [4, 6]}
 
   - id: why
     kind: why

@@ -39,9 +39,6 @@ steps:
       - {id: sent, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: frozen}
       # Chance decides which follower wins.
       - {id: elected, kind: node, where: {id: [n2, n3], role: leader}, after: frozen}
-    near:
-      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, at_least: 2, until: sent,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
     script:
       - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum}}
     lasts_ms: 16
@@ -89,9 +86,6 @@ steps:
     tasks:
       - {id: retried, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: gone}
       - {id: kept, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: retried}
-    near:
-      - {id: too-early, kind: operation, where: {type: read, value: pear}, after: gone, until: retried,
-         example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: retried, command: {type: write, client: A, key: x, value: plum}}
       - {at_ms: 8, task: kept, command: {type: read, client: B, key: x}}

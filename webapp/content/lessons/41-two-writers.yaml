@@ -19,8 +19,6 @@ steps:
     near:
       - {id: one-by-one, kind: operation, where: {type: write, value: [plum, pear], outcome: ok}, until: both,
          example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: both,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
     script:
       - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum}}
       - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear}}
@@ -38,9 +36,12 @@ steps:
   - id: count
     kind: number
     cluster: first
+    view: spacetime
     select: overwritten
+    excerpt: [ada-ok, ben-ok]
     proofs:
       - {id: ada-ok, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}}
+      - {id: ben-ok, kind: operation, where: {type: write, client: B, value: pear, outcome: ok}}
       - {id: both-ok, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
       - {id: overwritten, kind: operation, where: {type: write, client: A, value: plum, outcome: ok, copies: 0}}
     numbers:
@@ -51,43 +52,41 @@ steps:
     kind: change
     cluster: comparison
     tasks:
-      - {id: ben-reads, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: both-ok}
-    near:
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: both-ok, until: ben-reads,
-         example: [{command: {type: read, client: A, key: x}}]}
-      - {id: blind, kind: operation, where: {type: write}, after: both-ok, until: ben-reads,
-         example: [{command: {type: write, client: B, key: x, value: fig}}]}
+      - {id: found, kind: operation, where: {type: read, client: A, outcome: ok}, after: both-ok}
     script:
-      - {at_ms: 0, task: ben-reads, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, task: found, command: &ada-reads {type: read, client: A, key: x}}
     lasts_ms: 3
 
   - id: merge
-    kind: do
+    kind: goal
     cluster: comparison
+    allowed:
+      - &both {type: write, client: B, key: x, value: plum and pear}
+      - &ben-reads {type: read, client: B, key: x}
+      - *ada-reads
+    # Goals only see the first cluster. Ben is the only writer, so his write merges the siblings once he has read them.
     tasks:
-      - {id: merged, kind: operation, where: {type: write, client: B, value: plum and pear, outcome: ok}, after: ben-reads}
-      - {id: one, kind: operation, where: {type: read, client: A, value: plum and pear, outcome: ok}, after: merged}
+      - {id: merged, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, after: ben-knows}
+    proofs:
+      - {id: ben-knows, kind: operation, where: {type: read, client: B, outcome: ok}}
     numbers:
-      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: ben-reads, what: last, of: siblings.count, is: 0, comparison: 2}
+      - {id: values, kind: operation, where: {type: read, outcome: ok}, until: found, what: last, of: siblings.count, is: 0, comparison: 2}
     near:
-      - {id: not-both, kind: operation, where: {type: write, client: B, value: {not: plum and pear}}, after: ben-reads, until: merged,
-         example: [{command: {type: write, client: B, key: x, value: fig}}]}
-      - {id: ada-merges, kind: operation, where: {type: write, client: A}, after: ben-reads, until: one,
-         example: [{command: {type: write, client: A, key: x, value: plum and pear}}]}
-      - {id: too-early, kind: operation, where: {type: read}, after: ben-reads, until: merged,
-         example: [{command: {type: read, client: A, key: x}}]}
+      - {id: blind, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, until: ben-knows,
+         example: [{command: *both}]}
     script:
-      - {at_ms: 0, task: merged, command: {type: write, client: B, key: x, value: plum and pear}}
-      - {at_ms: 3, task: one, command: {type: read, client: A, key: x}}
+      - {at_ms: 0, command: *ben-reads}
+      - {at_ms: 3, command: *both}
     lasts_ms: 6
 
   - id: price
     kind: number
     cluster: comparison
-    select: one
+    select: merged
     numbers:
-      - {id: final, kind: operation, where: {type: read, client: A, outcome: ok, siblings.count: 0}, until: one, what: last, of: value, comparison: plum and pear}
-      - {id: writes, kind: operation, where: {type: write}, until: one, what: count, comparison: 3}
+      - {id: final, kind: record, together: true, what: list, of: value, comparison: plum and pear}
+      - {id: single, kind: record, where: {siblings.count: 0}, together: true, what: count, comparison: 3}
+      - {id: writes, kind: operation, where: {type: write}, until: merged, what: count}
 
   - id: why
     kind: why
@@ -109,6 +108,9 @@ steps:
       - {id: ahead, kind: client, where: {id: A, skew_us: {min: 1}}}
       - {id: ada-first, kind: operation, where: {type: write, client: A, outcome: ok}}
       - {id: won, kind: operation, where: {type: write, client: B, outcome: ok, copies: 0}, after: ada-first}
+    # An order keeps the time from before its writer's clock was set ahead.
+    situation:
+      - {id: from-the-future, kind: record, where: {version.counter: {min: 60000000}}, together: true, what: count}
     near:
       - {id: ben-early, kind: operation, where: {type: write, client: B}, until: ada-first,
          example: [{command: {type: write, client: B, key: x, value: pear}}]}

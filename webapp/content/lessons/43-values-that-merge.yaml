@@ -18,9 +18,6 @@ steps:
     controls: [clients]
     tasks:
       - {id: removed, kind: operation, where: {type: remove_item, client: A, value: apple, outcome: ok}}
-    near:
-      - {id: looked, kind: operation, where: {type: read, client: A}, until: removed,
-         example: [{command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: removed, command: {type: remove_item, client: A, key: x, value: apple}}
     lasts_ms: 3
@@ -51,33 +48,52 @@ steps:
     cluster: first
     select: back
     numbers:
-      - {id: cart, kind: operation, where: {type: read, client: A, outcome: ok}, after: added, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+      - {id: cart, kind: operation, where: {type: read, client: A, outcome: ok}, after: added, until: back, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+
+  - id: careful
+    kind: goal
+    cluster: first
+    allowed:
+      - &remove {type: remove_item, client: A, key: x, value: apple}
+      - &pear {type: add_item, client: B, key: x, value: pear}
+      - &ada-reads {type: read, client: A, key: x}
+      - &ben-reads {type: read, client: B, key: x}
+    tasks:
+      - {id: clean, kind: operation, where: {type: read, outcome: ok, value: "{pear, plum}"}}
+    # What each phone has read, and whether that was after the other's last change.
+    situation:
+      - {id: ada-saw, kind: operation, where: &by-ada {type: read, client: A, outcome: ok}, what: last, of: value}
+      - {id: ben-saw, kind: operation, where: &by-ben {type: read, client: B, outcome: ok}, what: last, of: value}
+      - {id: ada-is-current, kind: operation, where: *by-ada, what: last, of: client,
+         while: [{kind: operation, where: {type: add_item, outcome: pending}, at_least: 0, at_most: 0}]}
+      - {id: ben-is-current, kind: operation, where: *by-ben, what: last, of: client,
+         while: [{kind: operation, where: {type: remove_item, outcome: pending}, at_least: 0, at_most: 0}]}
+    near:
+      - {id: apple-again, kind: operation, where: &with-apple {type: read, outcome: ok, value: ["{apple, plum}", "{apple, pear, plum}"]}, after: back,
+         example: [{command: *remove}, {at_ms: 3, command: *pear}, {at_ms: 6, command: *ada-reads}]}
+    script:
+      - {at_ms: 0, command: *remove}
+      - {at_ms: 3, command: *ben-reads}
+      - {at_ms: 6, command: *pear}
+      - {at_ms: 9, command: *ada-reads}
+    lasts_ms: 12
 
   - id: change
-    kind: change
-    cluster: comparison
-    tasks:
-      - {id: ben-reads, kind: operation, where: {type: read, client: B, outcome: ok}, after: back}
-    near:
-      - {id: ada-again, kind: operation, where: {type: read, client: A}, after: back, until: ben-reads,
-         example: [{command: {type: read, client: A, key: x}}]}
-    script:
-      - {at_ms: 0, task: ben-reads, command: {type: read, client: B, key: x}}
-    lasts_ms: 3
-
-  - id: price
     kind: number
     cluster: comparison
+    select: back
     numbers:
-      - {id: merged, kind: operation, where: {type: read, client: B, outcome: ok}, after: added, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+      - {id: apples, kind: operation, where: *with-apple, after: removed, what: count, comparison: 0}
 
   - id: limit
     kind: claim
     cluster: comparison
+    select: back
 
   - id: why
     kind: why
     cluster: comparison
+    select: back
 
   - id: puzzle
     kind: puzzle

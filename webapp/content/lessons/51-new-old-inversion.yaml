@@ -1,7 +1,7 @@
 scenario:
   nodes: 3
   clients: [A, B]
-  # Versions are clock times. Ada can't ask the other nodes for the latest number, but her clock still gives her a newer one.
+  # Ada's write has to stay open, however long the learner thinks.
   settings: {w: 2, r: 2, latency: EVEN, versions: counter, timeout_us: 60000000}
   prepared:
     - {type: write, client: B, key: x, value: pear}
@@ -12,94 +12,99 @@ steps:
     kind: claim
 
   - id: slow
-    kind: do
-    controls: [clients]
+    kind: goal
+    controls: [clients, nodes]
+    allowed:
+      - &plum {type: write, client: A, key: x, value: plum}
+      - &read {type: read, client: B, key: x}
+      - &crash {type: crash, node: [n1, n2, n3]}
+      - &restart {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: open, kind: operation, where: {type: write, client: A, value: plum, acks: 1}}
-      - {id: newer, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: open}
-    near:
-      - {id: other-fruit, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: open,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-writes, kind: operation, where: {type: write, client: B}, at_least: 2, until: newer,
-         example: [{command: {type: write, client: B, key: x, value: plum}}]}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, until: newer,
-         example: [{command: {type: read, client: A, key: x}}]}
-      - {id: too-early, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: newer,
-         example: [{command: {type: read, client: B, key: x}}]}
-    script:
-      - {at_ms: 0, task: open, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 3, task: newer, command: {type: read, client: B, key: x}}
-    lasts_ms: 6
-
-  - id: fuse
-    kind: do
-    controls: [nodes]
-    tasks:
-      - {id: down, kind: node, where: {id: n2, status: down}, together: true, after: newer}
-      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: others-up}
+      - {id: newer, kind: operation, where: {type: read, outcome: ok, value: plum, saw: pending}}
     proofs:
-      - {id: others-up, kind: node, where: {id: [n1, n3], status: up}, together: true, at_least: 2, after: down}
+      - {id: open, kind: operation, where: {type: write, value: plum, acks: 1}}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n1, n3], status: down}, together: true, after: newer, until: invoked,
-         example: [{command: {type: crash, node: n1}}]}
-      - {id: still-up, kind: operation, where: {type: read, client: B, outcome: ok}, after: newer, until: down,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: too-early, kind: operation, where: &reads-pear {type: read, outcome: ok, value: pear},
+         example: [{command: *read}]}
+      - {id: too-few, kind: operation, where: {type: read, outcome: fail},
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n3}}, {command: *read}]}
     script:
-      - {at_ms: 0, task: down, command: {type: crash, node: n2}}
-      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 1.4
-    stops: true
+      - {at_ms: 0, command: *plum}
+      - {at_ms: 3, command: *read}
+    lasts_ms: 6
 
   - id: guess
     kind: predict
     choices: [new, old, error]
     right: old
     proof: older
+
+  - id: fuse
+    kind: goal
+    allowed: [*read, *crash, *restart]
+    tasks:
+      - {id: older, kind: operation, where: *reads-pear, after: newer}
+    near:
+      - {id: still-up, kind: operation, where: &reads-plum {type: read, outcome: ok, value: plum}, after: newer,
+         example: [{command: *read}]}
+      - {id: no-answer, kind: operation, where: {type: read, outcome: fail}, after: newer,
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {command: *read}]}
+    script:
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: *read}
     lasts_ms: 4
 
   - id: count
     kind: number
     view: spacetime
     select: older
+    excerpt: [open, newer, older]
     controls: [verdict]
-    proofs:
-      - {id: older, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: down}
     numbers:
-      - {id: copies, kind: operation, where: {type: write, client: A}, until: cure, what: last, of: copies, is: 1}
+      - {id: copies, kind: record, where: {value: plum}, together: true, until: older, what: count, is: 1}
       - {id: word, kind: verdict, what: last, of: code, is: new_old_inversion}
+      - {id: careless-ms, kind: operation, where: *reads-plum, until: newer, what: last, of: took_ms, is: 2}
 
   - id: change
-    kind: change
-    controls: ["settings:read_repair"]
+    kind: goal
+    allowed:
+      - &blocking {type: configure, read_repair: blocking}
+      - *read
+      - *crash
+      - *restart
+    impossible:
+      - {id: back-again, kind: operation, where: *reads-pear, after: careful}
     tasks:
-      - {id: cure, kind: cluster, where: {read_repair: blocking}}
-      - {id: back, kind: node, where: {id: n2, status: up}, after: older}
-      - {id: careful, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: cure}
-      - {id: down-again, kind: node, where: {id: n2, status: down}, after: careful}
-      - {id: still, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: down-again}
+      - {id: careful, kind: operation, where: *reads-plum, while: &is-blocking [{kind: cluster, where: {read_repair: blocking}}]}
+      - {id: still, kind: operation, where: *reads-plum, after: careful, while: [{kind: node, where: {id: n2, status: down}}]}
     near:
-      - {id: background, kind: cluster, where: {read_repair: async}, together: true, until: cure,
-         example: [{command: {type: configure, read_repair: async}}]}
-      - {id: not-back, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: cure, until: careful,
-         example: [{command: {type: configure, read_repair: blocking}}, {at_ms: 1, command: {type: read, client: B, key: x}}]}
+      - {id: not-blocking, kind: operation, where: {type: read, outcome: ok}, after: older,
+         while: [{kind: cluster, where: {read_repair: "off"}}],
+         example: [{command: *read}]}
+      - {id: not-back, kind: operation, where: *reads-pear, until: careful, while: *is-blocking,
+         example: [{command: *blocking}, {at_ms: 1, command: *read}]}
+      - {id: plum-again, kind: operation, where: *reads-plum, after: careful,
+         example: [{command: *blocking}, {command: {type: restart, node: n2}}, {at_ms: 1, command: *read}, {at_ms: 6, command: *read}]}
     script:
-      - {at_ms: 0, task: cure, command: {type: configure, read_repair: blocking}}
-      - {at_ms: 1, task: back, command: {type: restart, node: n2}}
-      - {at_ms: 2, task: careful, command: {type: read, client: B, key: x}}
-      - {at_ms: 8, task: down-again, command: {type: crash, node: n2}}
-      - {at_ms: 9, task: still, command: {type: read, client: B, key: x}}
-    lasts_ms: 13
+      - {at_ms: 0, command: *blocking}
+      - {at_ms: 1, command: {type: restart, node: n2}}
+      - {at_ms: 2, command: *read}
+      - {at_ms: 8, command: {type: crash, node: n2}}
+      - {at_ms: 9, command: *read}
+    lasts_ms: 14
 
-  - id: price
-    kind: number
-    controls: [verdict]
-    numbers:
-      - {id: copies-now, kind: operation, where: {type: write, client: A}, until: careful, what: last, of: copies, is: 2}
-      - {id: careful-ms, kind: operation, where: {type: read, outcome: ok}, after: cure, what: max, of: took_ms, is: 4}
-      - {id: careless-ms, kind: operation, where: {type: read, outcome: ok}, until: cure, what: last, of: took_ms, is: 2}
+  - id: reason
+    kind: predict
+    choices: [memory, copied, finished]
+    right: copied
 
   - id: why
     kind: why
+    select: careful
+    numbers:
+      - {id: copies-now, kind: record, where: {value: plum}, together: true, until: careful, what: count, is: 2}
+      - {id: careful-ms, kind: operation, where: *reads-plum, after: older, until: careful, what: last, of: took_ms, is: 4}
+      - {id: oks, kind: operation, where: {type: write, client: A, outcome: {not: pending}}, what: count, is: 0}
 
   - id: puzzle
     kind: puzzle
@@ -132,5 +137,7 @@ stated:
   "253": general
   four: general
   "80": general
-  two: [w, r]
+  "4": careful-ms
+  "2": careless-ms
+  two: [w, r, copies-now]
   three: nodes
