@@ -7,7 +7,7 @@
  * @import { Connection } from "./connection.js"
  * @import { Action } from "./draw/stage_types.js"
  * @import { Classroom } from "./model/classroom.js"
- * @import { Picture } from "./model/picture_types.js"
+ * @import { ExcerptGoals, Picture } from "./model/picture_types.js"
  * @import { Playhead, Range } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
@@ -68,9 +68,6 @@
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
- *
- * @typedef {readonly (string | [first: string, last: string])[]} ExcerptGoals the space-time diagram shows only what met
- *   these goals, and all that happened between those of a pair; empty: the whole run
  *
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *

@@ -8,6 +8,9 @@
  * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
+ * @typedef {readonly (string | [first: string, last: string])[]} ExcerptGoals the space-time diagram shows only what met
+ *   these goals, and all that happened between those of a pair; empty: the whole run
+ *
  * @typedef {object} Shown a moment on screen
  * @property {Scene} scene
  * @property {Timeline} timeline

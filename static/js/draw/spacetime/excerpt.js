@@ -2,7 +2,7 @@
  * The part of a run that a lesson's step is about. The diagram shows all of it at once, and leaves out the rest: the
  * time that the learner took to think, their detours, and a workload's other operations.
  *
- * @import { ExcerptGoals } from "../../app.js"
+ * @import { ExcerptGoals } from "../../model/picture_types.js"
  * @import { EntityVersion, Flight } from "../../model/timeline.js"
  * @import { Change } from "../../wire.js"
  *
