@@ -218,7 +218,7 @@ test("a term's definition opens in place", async () => {
 
 test("the picture shows all values that a read returned", async () => {
   const page = await openPage("lessons/leader-or-leaderless", {
-    saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless"),
+    saved: earlier({ step: "answers", reached: 3 }, "leader-or-leaderless"),
   });
   await until(() => page.texts("g.client[data-client=A]").length === 2);
   await page.shows("#stage g.client[data-client=A]", /^(?!.*plum).*pear/);

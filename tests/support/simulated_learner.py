@@ -86,6 +86,8 @@ class SimulatedLearner:
         actions = step.actions or inf
         before: list[Player] = []
         was_dead_end = False
+        # The last step's move may still have effects. The page gives no hint until then.
+        self.player.settle()
         for _ in range(self.random.randint(0, step.actions or RANDOM_MOVES_MAX)):
             if self.player.has_met(*tasks) and not step.impossible:
                 break

@@ -15,100 +15,109 @@ steps:
 
   - id: post
     kind: do
-    controls: [clients]
+    controls: [clients, nodes]
     tasks:
       - {id: posted, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}}
-      - {id: checked, kind: operation, where: {type: read, client: A, value: plum, outcome: ok}, after: posted}
-    near:
-      - {id: other-fruit, kind: operation, where: {type: write, client: A, value: {not: plum}}, at_least: 2, until: posted,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-writes, kind: operation, where: {type: write, client: B}, until: posted,
-         example: [{command: {type: write, client: B, key: x, value: plum}}]}
-      - {id: ben-reads, kind: operation, where: {type: read, client: B}, until: checked,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: checked, kind: operation, where: &plum {type: read, client: A, value: plum, outcome: ok}, after: posted}
+      - {id: back, kind: node, where: {status: up}, together: true, at_least: 3, after: checked}
     script:
       - {at_ms: 0, task: posted, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 3, task: checked, command: {type: read, client: A, key: x}}
-    lasts_ms: 7
-
-  - id: loyal
-    kind: do
-    controls: [nodes]
-    tasks:
-      - {id: back, kind: node, where: {id: [n1, n2, n3], status: up}, together: true, at_least: 3, after: checked}
-      - {id: again, kind: operation, where: {type: read, client: A, value: plum, outcome: ok}, after: back}
-    near:
-      - {id: not-yet, kind: node, where: {id: n1, status: down}, together: true, after: checked, until: again,
-         example: [{command: {type: crash, node: n1}}]}
-    script:
-      - {at_ms: 0, task: back, command: {type: restart, node: n2}}
-      - {at_ms: 0, task: back, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: again, command: {type: read, client: A, key: x}}
-    lasts_ms: 4
+      - {at_ms: 3, task: checked, command: &read {type: read, client: A, key: x}}
+      - {at_ms: 7, task: back, command: {type: restart, node: n2}}
+      - {at_ms: 7, task: back, command: {type: restart, node: n3}}
+    lasts_ms: 8
 
   - id: fuse
-    kind: do
+    kind: goal
+    allowed:
+      - *read
+      - &crash {type: crash, node: [n1, n2, n3]}
     tasks:
-      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: again}
-      - {id: invoked, kind: operation, where: {type: read, client: A, outcome: pending}, after: others-up}
-    proofs:
-      - {id: others-up, kind: node, where: {id: [n2, n3], status: up}, together: true, at_least: 2, after: down}
+      - {id: invoked, kind: operation, where: {type: read, outcome: pending}, after: back,
+         while: [&n1-down {kind: node, where: {id: n1, status: down}}, {kind: node, where: {status: up}}]}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n2, n3], status: down}, together: true, after: again, until: invoked,
-         example: [{command: {type: crash, node: n2}}]}
-      - {id: still-up, kind: operation, where: {type: read, client: A, outcome: ok}, after: again, until: down,
-         example: [{command: {type: read, client: A, key: x}}]}
+      - {id: still-up, kind: operation, where: *plum, after: back,
+         example: [{command: *read}]}
+      - {id: all-down, kind: node, where: {status: down}, together: true, at_least: 3,
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {command: {type: crash, node: n3}}]}
     script:
-      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
-      - {at_ms: 1, task: invoked, command: {type: read, client: A, key: x}}
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 1, command: *read}
     lasts_ms: 1.4
     stops: true
 
   - id: guess
     kind: predict
-    choices: [new, old, error]
+    choices: [new, old, behind]
     right: old
     proof: older
     lasts_ms: 5
 
   - id: count
     kind: number
+    view: spacetime
+    excerpt: [posted, older]
     proofs:
-      - {id: older, kind: operation, where: {type: read, client: A, outcome: ok, value: pear}, after: down}
+      - {id: older, kind: operation, where: &pear {type: read, client: A, outcome: ok, value: pear}}
     numbers:
-      - {id: seen, kind: operation, where: {type: read, client: A, outcome: ok}, until: older, what: last, of: value, is: pear}
-
-  - id: backward
-    kind: number
-    controls: [sessions]
-    numbers:
+      - {id: new-home, kind: operation, where: *pear, until: older, what: last, of: winner, is: [n2, n3]}
       - {id: broken, kind: session, where: {client: A}, what: count, is: 2}
 
   - id: change
-    kind: change
-    controls: ["settings:session"]
+    kind: goal
+    allowed:
+      - {type: configure, session: [sticky, version]}
+      - *read
+      - &restart {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: cure, kind: cluster, where: {session: version}, together: true}
-      - {id: refused, kind: operation, where: {type: read, client: A, code: too_old}, after: cure}
-      - {id: fixed, kind: node, where: {id: n1, status: up}, together: true, after: refused}
-      - {id: found, kind: operation, where: {type: read, client: A, outcome: ok, value: plum}, after: fixed}
+      - {id: found, kind: operation, where: *plum, after: older}
+    numbers:
+      - {id: cure, kind: cluster, together: true, what: last, of: session, is: version}
     near:
-      - {id: no-session, kind: cluster, where: {session: none}, together: true, until: cure,
-         example: [{command: {type: configure, session: none}}]}
-      - {id: too-soon, kind: node, where: {id: n1, status: up}, together: true, after: older, until: refused,
-         example: [{command: {type: restart, node: n1}}]}
+      - {id: still-gone, kind: operation, where: *pear, after: older, while: [*n1-down],
+         example: [{command: *read}]}
+      - {id: moved-on, kind: operation, where: *pear, after: older, while: [{kind: node, where: {id: n1, status: up}}],
+         example: [{command: {type: restart, node: n1}}, {at_ms: 1, command: *read}]}
+      - {id: out-of-reach, kind: operation, where: &too-old {type: read, code: too_old}, while: [*n1-down],
+         example: [{command: {type: configure, session: version}}, {at_ms: 1, command: *read}]}
     script:
-      - {at_ms: 0, task: cure, command: {type: configure, session: version}}
-      - {at_ms: 1, task: refused, command: {type: read, client: A, key: x}}
-      - {at_ms: 5, task: fixed, command: {type: restart, node: n1}}
-      - {at_ms: 6, task: found, command: {type: read, client: A, key: x}}
-    lasts_ms: 10
+      - {at_ms: 0, command: {type: configure, session: version}}
+      - {at_ms: 1, command: {type: restart, node: n1}}
+      - {at_ms: 2, command: *read}
+    lasts_ms: 6
+
+  - id: again
+    kind: goal
+    allowed: [*read, *crash, *restart]
+    impossible:
+      - {id: pear-again, kind: operation, where: *pear, after: found}
+    tasks:
+      - {id: refused, kind: operation, where: *too-old, after: found}
+    near:
+      - {id: plum-again, kind: operation, where: *plum, after: found,
+         example: [{command: *read}]}
+      - {id: turned-down, kind: operation, where: *too-old, after: found,
+         example: [{command: {type: crash, node: n1}}, {at_ms: 1, command: *read}]}
+      - {id: silence, kind: operation, where: {type: read, code: quorum_impossible}, after: found,
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}}, {at_ms: 1, command: *read}]}
+    script:
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 1, command: *read}
+    lasts_ms: 5
+
+  - id: reason
+    kind: predict
+    choices: [quiet, spread, knows]
+    right: knows
 
   - id: price
     kind: number
+    select: refused
     numbers:
-      - {id: failed, kind: operation, where: {type: read, code: too_old}, until: refused, what: count, is: 1}
-      - {id: nodes-left, kind: node, where: {status: up}, together: true, until: refused, what: count, is: 2}
+      - {id: known, kind: operation, where: *too-old, what: last, of: at_least.counter, is: 2}
+      - {id: offered, kind: record, where: {value: pear}, together: true, what: max, of: version.counter, is: 1}
+      - {id: pears, kind: record, where: {value: pear}, together: true, what: count, is: 2}
 
   - id: why
     kind: why
@@ -129,6 +138,9 @@ steps:
       - {type: crash, node: [n1, n2, n3]}
       - {type: restart, node: [n1, n2, n3]}
     actions: 5
+    # What Ben's app remembers.
+    situation:
+      - {id: has-seen, kind: operation, where: {type: read, outcome: ok, value: plum}, what: last, of: value}
     tasks:
       - {id: won, kind: operation, where: {type: read, client: B, code: too_old}}
     near:
@@ -147,4 +159,4 @@ steps:
     lasts_ms: 12
 
 stated:
-  two: nodes-left
+  "1": r

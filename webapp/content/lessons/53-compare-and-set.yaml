@@ -16,9 +16,6 @@ steps:
       - {id: both, kind: operation, where: {type: cas, client: B, outcome: pending}, after: ada-asks, until: first}
     proofs:
       - {id: ada-asks, kind: operation, where: {type: cas, client: A}}
-    near:
-      - {id: one-by-one, kind: operation, where: {outcome: ok}, until: both,
-         example: [{command: {type: cas, client: A, key: x, value: Mia}}]}
     script:
       - {at_ms: 0, task: both, command: {type: cas, client: A, key: x, value: Mia}}
       - {at_ms: 0, task: both, command: {type: cas, client: B, key: x, value: Lou}}
@@ -58,9 +55,6 @@ steps:
     tasks:
       - {id: both-again, kind: operation, where: {type: cas, outcome: pending}, after: free, at_least: 2, until: taken}
       - {id: rejected, kind: note, where: {code: paxos, facts.step: back_off}, after: both-again}
-    near:
-      - {id: no-race, kind: operation, where: {type: cas, applied: true}, after: free, until: both-again,
-         example: [{command: {type: cas, client: A, key: x, value: Mia}}]}
     script:
       - {at_ms: 0, task: both-again, command: {type: cas, client: A, key: x, value: Mia}}
       - {at_ms: 0, task: both-again, command: {type: cas, client: B, key: x, value: Lou}}
@@ -89,16 +83,22 @@ steps:
       - {id: took-paxos, kind: operation, where: {type: cas, applied: true}, after: free, what: min, of: took_ms, is: 10}
 
   - id: plain
-    kind: do
+    kind: goal
+    allowed:
+      - &claim {type: cas, client: A, key: x, value: Mia}
+      - &write {type: write, client: A, key: x, value: Mia}
+      - &read {type: read, client: B, key: x}
     tasks:
       - {id: forced, kind: operation, where: {type: write, client: A, value: Mia, outcome: ok}, after: too-late}
       - {id: noticed, kind: operation, where: {type: read, client: B, value: Mia, outcome: ok}, after: forced}
     near:
-      - {id: only-reads, kind: operation, where: {type: read, client: B}, after: too-late, until: forced,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: still-taken, kind: operation, where: {type: cas, applied: false}, after: too-late, until: forced,
+         example: [{command: *claim}]}
+      - {id: only-reads, kind: operation, where: {type: read, client: B, outcome: ok}, after: too-late, until: forced,
+         example: [{command: *read}]}
     script:
-      - {at_ms: 0, task: forced, command: {type: write, client: A, key: x, value: Mia}}
-      - {at_ms: 5, task: noticed, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: *write}
+      - {at_ms: 5, command: *read}
     lasts_ms: 12
 
   - id: mixed

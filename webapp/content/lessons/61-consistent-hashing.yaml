@@ -23,14 +23,9 @@ steps:
       - {id: found, kind: operation, where: {type: read, client: B, value: plum, outcome: ok}, after: ordered}
     proofs:
       - {id: homes, kind: record, where: {key: x, value: plum, node: [n2, n3]}, together: true, at_least: 2}
-    near:
-      - {id: not-plum, kind: operation, where: {type: write, key: x, value: {not: plum}}, at_least: 2, until: ordered,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: too-early, kind: operation, where: {type: read, value: pear}, until: ordered,
-         example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: ordered, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 3, task: found, command: {type: read, client: B, key: x}}
+      - {at_ms: 3, task: found, command: &read {type: read, client: B, key: x}}
     lasts_ms: 6
 
   - id: ring
@@ -65,31 +60,43 @@ steps:
     numbers:
       - {id: moved, kind: record, where: {node: n5}, until: joined, what: count, is: 2}
 
-  - id: check
-    kind: do
-    tasks:
-      - {id: still, kind: operation, where: {type: read, client: B, value: plum, outcome: ok}, after: joined}
-    proofs:
-      - {id: from-new, kind: message, where: {source: n5, target: B}}
-    script:
-      - {at_ms: 0, task: still, command: {type: read, client: B, key: x}}
-    lasts_ms: 3
-
   - id: change
-    kind: change
+    kind: goal
     view: ring
+    allowed:
+      - &remove {type: remove_node, node: [n1, n2, n3, n4, n5]}
     tasks:
-      - {id: left, kind: note, where: {code: node_gone}, after: still}
+      - {id: left, kind: note, where: {code: node_gone}, after: joined,
+         while: [{kind: record, where: &elsewhere {key: x, node: [n1, n3, n4]}, at_least: 0, at_most: 0}]}
+    numbers:
+      - {id: stayed, kind: record, where: {key: x}, together: true, until: left, what: list, of: node, is: n2 n5}
+    near:
+      - {id: touched, kind: record, where: *elsewhere, after: joined,
+         example: [{command: {type: remove_node, node: n2}}]}
     script:
-      - {at_ms: 0, task: left, command: {type: remove_node, node: n2}}
+      - {at_ms: 0, command: {type: remove_node, node: n4}}
     lasts_ms: 5
+
+  - id: check
+    kind: goal
+    allowed: [*remove, *read]
+    tasks:
+      - {id: rehomed, kind: record, where: *elsewhere, together: true, after: left}
+      - {id: still, kind: operation, where: {type: read, client: B, value: plum, outcome: ok}, after: rehomed}
+    near:
+      - {id: unmoved, kind: note, where: {code: node_gone, facts.node: [n1, n3, n4]}, after: left, until: rehomed,
+         example: [{command: {type: remove_node, node: n1}}]}
+    script:
+      - {at_ms: 0, command: {type: remove_node, node: n2}}
+      - {at_ms: 5, command: *read}
+    lasts_ms: 8
 
   - id: price
     kind: number
     view: ring
     numbers:
-      - {id: handed, kind: record, where: {node: [n3, n5]}, after: still, what: count, is: 2}
-      - {id: others, kind: record, where: {node: [n1, n4]}, after: still, what: count, is: 0}
+      - {id: new-homes, kind: record, where: {key: x}, together: true, what: list, of: node}
+      - {id: handed, kind: record, after: joined, what: count}
 
   - id: why
     kind: why

@@ -14,16 +14,9 @@ steps:
     tasks:
       - {id: buns, kind: operation, where: {type: write, client: B, value: buns, outcome: ok}}
       - {id: invoked, kind: operation, where: {type: write, client: A, value: soup, outcome: pending}, after: buns}
-    near:
-      - {id: ada-first, kind: operation, where: {type: write, client: A}, until: buns,
-         example: [{command: {type: write, client: A, key: x, value: soup}}]}
-      - {id: not-buns, kind: operation, where: {type: write, client: B, value: {not: buns}}, until: buns,
-         example: [{command: {type: write, client: B, key: x, value: fig}}]}
-      - {id: not-soup, kind: operation, where: {type: write, client: A, value: {not: soup}}, after: buns, until: invoked,
-         example: [{command: {type: write, client: B, key: x, value: buns}}, {at_ms: 3, command: {type: write, client: A, key: x, value: fig}}]}
     script:
       - {at_ms: 0, task: buns, command: {type: write, client: B, key: x, value: buns}}
-      - {at_ms: 3, task: invoked, command: {type: write, client: A, key: x, value: soup}}
+      - {at_ms: 3, task: invoked, command: &soup {type: write, client: A, key: x, value: soup}}
     lasts_ms: 3.4
     stops: true
 
@@ -44,55 +37,61 @@ steps:
       - {id: acks, kind: operation, where: {type: write, client: A, outcome: fail}, until: failed, what: last, of: acks, is: 1}
 
   - id: change
-    kind: change
-    controls: ["settings:sloppy"]
+    kind: goal
+    allowed:
+      - &patience {type: configure, timeout_us: 9000}
+      - &sloppy {type: configure, sloppy: true}
+      - *soup
     tasks:
-      - {id: sloppy, kind: cluster, where: {sloppy: true}}
-      - {id: soup, kind: operation, where: {type: write, client: A, value: soup, outcome: ok}, after: sloppy}
-      - {id: misses, kind: operation, where: {type: read, client: B, outcome: ok, value: buns, stale: {min: 1}}, after: soup}
+      - {id: soup, kind: operation, where: {type: write, client: A, value: soup, outcome: ok}}
     near:
-      - {id: still-strict, kind: operation, where: {type: write, client: A}, after: failed, until: sloppy,
-         example: [{command: {type: write, client: A, key: x, value: soup}}]}
-      - {id: other-dish, kind: operation, where: {type: write, value: {not: soup}}, after: failed, until: soup,
-         example: [{command: {type: configure, sloppy: true}}, {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: too-early, kind: operation, where: {type: read, client: B, outcome: ok, stale: 0}, after: failed, until: misses,
-         example: [{command: {type: configure, sloppy: true}}, {at_ms: 1, command: {type: write, client: A, key: x, value: soup}}, {at_ms: 2, command: {type: read, client: B, key: x}}]}
+      - {id: still-strict, kind: operation, where: {type: write, outcome: fail, took_ms: {max: 6}}, after: failed,
+         example: [{command: *soup}]}
+      - {id: patient, kind: operation, where: {type: write, outcome: fail, took_ms: {min: 9}},
+         example: [{command: *patience}, {at_ms: 1, command: *soup}]}
     script:
-      - {at_ms: 0, task: sloppy, command: {type: configure, sloppy: true}}
-      - {at_ms: 1, task: soup, command: {type: write, client: A, key: x, value: soup}}
-      - {at_ms: 7, task: misses, command: {type: read, client: B, key: x}}
-    lasts_ms: 10
+      - {at_ms: 0, command: *sloppy}
+      - {at_ms: 1, command: *soup}
+    lasts_ms: 11
 
   - id: price
-    kind: number
-    select: misses
+    kind: do
     controls: [hash-ring]
+    tasks:
+      - {id: misses, kind: operation, where: {type: read, client: B, outcome: ok, value: buns, stale: {min: 1}}, after: soup}
     numbers:
-      - {id: hints, kind: hint, where: {holder: [n3, n5], target: [n1, n2], value: soup}, together: true, until: whole, what: count, is: 2}
-      - {id: before, kind: operation, where: {type: read, client: B, outcome: ok}, until: misses, what: last, of: value, is: buns}
+      - {id: hints, kind: hint, where: {holder: [n3, n5], target: [n1, n2], value: soup}, together: true, until: misses, what: count, is: 2}
+    script:
+      - {at_ms: 0, task: misses, command: &read {type: read, client: B, key: x}}
+    lasts_ms: 3
 
   - id: heal
-    kind: do
-    controls: [conditions]
+    kind: goal
+    allowed:
+      - {type: configure, r: [2, 3]}
+      - {type: heal}
+      - *read
     tasks:
-      - {id: whole, kind: note, where: {code: healed}, after: misses}
-      - {id: home, kind: record, where: {node: [n1, n2], value: soup}, at_least: 2, after: whole}
-      - {id: fresh, kind: operation, where: {type: read, client: B, outcome: ok, value: soup}, after: whole}
-    numbers:
-      - {id: hints-left, kind: hint, together: true, after: whole, what: count, is: 0}
-      - {id: afterward, kind: operation, where: {type: read, client: B, outcome: ok}, after: whole, what: last, of: value, is: soup}
+      - {id: home, kind: record, where: {node: [n1, n2, n4], value: soup}, together: true, at_least: 3}
+      - {id: fresh, kind: operation, where: {type: read, client: B, outcome: ok, value: soup}}
+    proofs:
+      - {id: whole, kind: note, where: {code: healed}}
     near:
-      - {id: not-home, kind: operation, where: {type: read, client: B, outcome: ok, value: buns}, after: misses, until: fresh,
-         example: [{command: {type: read, client: B, key: x}}]}
-      - {id: new-order, kind: operation, where: {type: write}, after: misses, until: home,
-         example: [{command: {type: write, client: A, key: x, value: soup}}]}
+      - {id: not-home, kind: operation, where: {type: read, outcome: ok, value: buns}, after: misses, until: home,
+         example: [{command: *read}]}
+      - {id: too-far, kind: operation, where: {type: read, outcome: fail}, until: whole,
+         example: [{command: {type: configure, r: 3}}, {at_ms: 1, command: *read}]}
     script:
-      - {at_ms: 0, task: whole, command: {type: heal}}
-      - {at_ms: 7, task: fresh, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, command: {type: heal}}
+      # With r = 2, a hasty read could beat the hints.
+      - {at_ms: 1, command: {type: configure, r: 3}}
+      - {at_ms: 7, command: *read}
     lasts_ms: 10
 
   - id: why
     kind: why
+    view: spacetime
+    excerpt: [soup, [whole, home], fresh]
 
   - id: puzzle
     kind: puzzle

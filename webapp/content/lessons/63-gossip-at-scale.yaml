@@ -22,9 +22,6 @@ steps:
     controls: [clients]
     tasks:
       - {id: written, kind: operation, where: {type: write, key: x, value: nuts, outcome: ok}}
-    near:
-      - {id: other-value, kind: operation, where: {type: write, key: x, value: {not: nuts}}, until: written,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
     script:
       - {at_ms: 0, task: written, command: {type: write, client: A, key: x, value: nuts}}
     lasts_ms: 3
@@ -71,9 +68,6 @@ steps:
     numbers:
       - {id: digest-bytes, kind: message, where: {type: gossip_digest}, after: all-have, until: one-more, what: last, of: bytes}
       - {id: hash-bytes, kind: message, where: {type: merkle_hashes}, after: tree, until: hashes, what: last, of: bytes}
-    near:
-      - {id: too-early, kind: cluster, where: {gossip_digest: merkle}, together: true, until: one-more,
-         example: [{command: {type: configure, gossip_digest: merkle}}]}
     script:
       - {at_ms: 0, task: one-more, command: {type: gossip}}
       - {at_ms: 3, task: tree, command: {type: configure, gossip_digest: merkle}}
@@ -98,9 +92,6 @@ steps:
       # With this seed, the nuts go to n7, and the pecans to n2.
       - {id: list-questions, kind: message, where: {type: gossip_digest, source: n7}, until: second-round, what: count, is: 1}
       - {id: tree-questions, kind: message, where: {type: [merkle_hashes, gossip_digest], source: n2}, after: rewritten, until: found, what: count, is: 5}
-    near:
-      - {id: other-nuts, kind: operation, where: {type: write, value: {not: pecans}}, after: hashes, until: rewritten,
-         example: [{command: {type: write, client: A, key: x, value: nuts}}]}
     script:
       - {at_ms: 0, task: rewritten, command: {type: write, client: A, key: x, value: pecans}}
       - {at_ms: 3, task: found, command: {type: gossip}}

@@ -7,6 +7,13 @@ steps:
   - id: claim
     kind: claim
 
+  - id: guess
+    kind: predict
+    choices: [one-each, one-or-two, two-each]
+    right: one-or-two
+    proof: ada-reads
+    lucky_proof: true  # Either write can reach the leader last.
+
   - id: once
     kind: do
     controls: [clients]
@@ -15,13 +22,6 @@ steps:
       - {id: ada-reads, kind: operation, where: {type: read, client: A, outcome: ok, value: pear}, after: both}
     proofs:
       - {id: plums, kind: operation, where: {type: write, client: A, value: plum}}
-    near:
-      - {id: too-early, kind: operation, where: {type: read}, until: both,
-         example: [{command: {type: read, client: A, key: x}}]}
-      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: ada-reads,
-         example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-first, kind: record, where: {node: n1, value: plum, version.counter: {min: 2}}, together: true, until: ada-reads,
-         example: [{command: {type: write, client: B, key: x, value: pear}}, {at_ms: 7, command: {type: write, client: A, key: x, value: plum}}]}
     script:
       - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum, via: n1}}
       - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear, via: n1}}
@@ -36,65 +36,63 @@ steps:
       - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: ada-reads, what: last, of: siblings.count, is: 0, comparison: 2}
 
   - id: fuse
-    kind: do
+    kind: goal
     controls: [nodes]
+    allowed:
+      - &plum {type: write, client: A, key: x, value: plum}
+      - {type: crash, node: [n1, n2, n3]}
+      - {type: restart, node: [n1, n2, n3]}
     tasks:
-      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: ada-reads}
-      - {id: invoked, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: down}
+      - {id: refused, kind: operation, where: {type: write, outcome: fail},
+         while: [{kind: node, where: {status: down}, at_most: 1}]}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n2, n3], status: down}, together: true, until: invoked,
-         example: [{command: {type: crash, node: n2}}]}
-      - {id: still-up, kind: operation, where: {type: write}, after: ada-reads, until: down,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: down, until: invoked,
-         example: [{command: {type: crash, node: n1}}, {at_ms: 1, command: {type: write, client: A, key: x, value: pear}}]}
+      - {id: both-ok, kind: operation, where: {type: write, outcome: ok}, after: ada-reads,
+         example: [{command: {type: crash, node: n2}}, {at_ms: 1, command: *plum}]}
+      - {id: both-fail, kind: operation, where: {type: write, outcome: [fail, unknown]},
+         while: [{kind: node, where: {status: down}, at_least: 2}],
+         example: [{command: {type: crash, node: n1}}, {command: {type: crash, node: n2}}, {at_ms: 1, command: *plum}]}
     script:
-      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
-      - {at_ms: 1, task: invoked, command: {type: write, client: A, key: x, value: plum}}
-    lasts_ms: 1.4
-    stops: true
-
-  - id: guess
-    kind: predict
-    choices: [both, leader, leaderless]
-    right: leaderless
-    proof: refused
-    lasts_ms: 5
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 1, command: *plum}
+    lasts_ms: 6.4
 
   - id: count
     kind: number
     select: refused
-    proofs:
-      - {id: refused, kind: operation, where: {type: write, client: A, value: plum, outcome: fail}, after: down}
     numbers:
-      - {id: fails, kind: operation, where: {type: write, outcome: fail}, after: down, what: count, is: 1, comparison: 0}
-      - {id: oks, kind: operation, where: {type: write, outcome: ok}, after: down, what: count, is: 0, comparison: 1}
-      - {id: copies, kind: operation, where: {type: write, value: plum}, after: down, until: refused, what: last, of: copies, is: 0, comparison: 2}
+      - {id: down, kind: node, where: {status: down}, together: true, what: list, of: id, is: n1, comparison: n1}
+      - {id: up, kind: node, where: {status: up}, together: true, what: count, is: 2, comparison: 2}
+      - {id: ending, kind: operation, where: {type: write}, what: last, of: outcome, is: fail, comparison: ok}
+      - {id: copies, kind: operation, where: {type: write}, until: refused, what: last, of: copies, is: 0, comparison: 2}
 
   - id: change
-    kind: change
+    kind: goal
+    allowed:
+      - {type: promote, node: [n2, n3]}
+      - *plum
+      - &read {type: read, client: B, key: x}
     tasks:
-      - {id: crowned, kind: node, where: {id: n2, role: leader}, after: refused}
-      - {id: saved, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: refused}
-      - {id: checked, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: saved}
+      - {id: checked, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}}
     near:
-      - {id: no-leader, kind: operation, where: {type: write, code: no_leader}, after: refused, until: saved,
-         example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: other-leader, kind: node, where: {id: n3, role: leader}, together: true, until: crowned,
-         example: [{command: {type: promote, node: n3}}]}
-      - {id: not-yet, kind: operation, where: {type: read, client: B}, after: refused, until: saved,
-         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: no-leader, kind: operation, where: {code: no_leader}, after: refused, until: crowned,
+         example: [{command: *plum}]}
+      - {id: not-yet, kind: operation, where: {type: read, client: B, outcome: ok, value: pear},
+         example: [{command: {type: promote, node: n2}}, {at_ms: 3, command: *read}]}
+    proofs:
+      - {id: crowned, kind: node, where: {id: [n2, n3], role: leader}}
     script:
-      - {at_ms: 0, task: crowned, command: {type: promote, node: n2}}
-      - {at_ms: 3, task: saved, command: {type: write, client: A, key: x, value: plum, via: n2}}
-      - {at_ms: 8, task: checked, command: {type: read, client: B, key: x, via: n2}}
-    lasts_ms: 11
+      - {at_ms: 0, command: {type: promote, node: n2}}
+      - {at_ms: 3, command: *plum}
+      - {at_ms: 12, command: *read}
+    lasts_ms: 19
 
   - id: price
     kind: number
-    select: checked
+    view: spacetime
+    excerpt: [refused, crowned, checked]
     numbers:
-      - {id: cake, kind: operation, where: {type: read, client: B, outcome: ok, siblings.count: 0}, after: down, what: last, of: value, is: plum, comparison: plum}
+      - {id: cake, kind: operation, where: {type: read, client: B, outcome: ok, siblings.count: 0}, what: last, of: value, is: plum, comparison: plum}
+      - {id: fails, kind: operation, where: {type: write, outcome: fail}, what: count}
 
   - id: why
     kind: why
@@ -128,7 +126,7 @@ steps:
          example: [{command: {type: configure, read_repair: async}}]}
       - {id: one-copy, kind: operation, where: {type: write, value: plum, needed: 1},
          example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: unsafe, kind: operation, where: {type: read, outcome: ok, value: plum},
+      - {id: unsafe, kind: operation, where: {type: read, outcome: ok, value: plum}, until: safe,
          example: [{command: {type: configure, w: 2}}, {at_ms: 1, command: {type: write, client: A, key: x, value: plum}}, {at_ms: 4, command: {type: read, client: B, key: x}}]}
       - {id: pear-again, kind: operation, where: {type: read, outcome: ok, value: pear},
          example: [{command: {type: read, client: B, key: x}}]}
