@@ -28,10 +28,15 @@ MOVES = 6
 # A workload, and nine nodes. The lesson with the largest maps is measured, too.
 SLUGS = ("tune-w-r-n", "data-centers")
 
+# Only the move runs on a fast clock. A workload at that speed would keep the page busier than it is for a learner.
 _MOVE = """async (command) => {
-  const { actions, lessonClock } = quorumscope;
+  const { actions, connection, lessonClock, playhead } = quorumscope;
+  const { speed } = playhead.pace;
   await actions.send(command);
+  if (lessonClock.coach.turns.isSettled) return;
+  await connection.command({ type: "set_speed", speed: Math.min(0.1, 10 * speed) });
   while (!lessonClock.coach.turns.isSettled) await new Promise(requestAnimationFrame);
+  await connection.command({ type: "set_speed", speed });
 }"""
 # An event's time is that of the press, so the wait for a busy page counts, too.
 _TIME_NEXT_PRESS = """() => {
@@ -51,15 +56,13 @@ _TIME_NEXT_PRESS = """() => {
 
 
 def open_goal(page: Page, url: str, lesson: Lesson, step: LessonStep) -> None:
-    """Open a step as a learner who has read its written hints, with a fast clock."""
+    """Open a step as a learner who has read its written hints."""
     known = {"step": step.id, "reached": 0, "room": None, "answers": {}, "done": [], "finished": False}
     progress = {"version": 1, "lessons": {lesson.slug: known | {"hints": {step.id: 99}}}}
     page.add_init_script(f"localStorage['quorumscope.progress'] = {json.dumps(json.dumps(progress))}")
     page.goto(url)
     ready(page)
     page.wait_for_function("() => quorumscope.joined && quorumscope.lessonClock.coach.maps.url === null")
-    speed = min(0.1, 5 * lesson.experiment.part_of(step.id)[0].speed)
-    page.evaluate("(speed) => quorumscope.connection.command({ type: 'set_speed', speed })", speed)
 
 
 def hint_times_ms(browser: Browser, url: str, lesson: Lesson, step: LessonStep) -> Iterator[float]:

@@ -1,8 +1,9 @@
-/** Goals in a live class: the teacher's large button, the projector, and students who watch or try. */
+/** Goals in a class: the teacher's large button, the projector, students who watch or try, and homework. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { does, newClass } from "../support/page/classes.js";
-import { until } from "../support/page/page.js";
+import { inMenu, openPage, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -76,4 +77,60 @@ test("a class can open a goal with a menu of settings", async () => {
   const week = await newClass({ chapter: "quorums", place: 1, step: "over" });
   const teacher = await week.teacher();
   await teacher.shows(".options summary", "w: 2");
+});
+
+/** Upload a lesson, assign it, and open it as a student. @param {string} path without its ending */
+async function openHomework(path, hash = "") {
+  const read = (/** @type {string} */ ending) => readFileSync(new URL(`${path}.${ending}`, import.meta.url), "utf8");
+  const week = await newClass();
+  await week.assign({ kind: "lesson", title: "Mine", files: { html: read("html"), yaml: read("yaml") } });
+  const page = await openPage(`class/${week.id}#student=${await week.join("Mia")}`, {
+    isReady: (opened) => opened.all(".assignment-items a").length > 0,
+  });
+  await page.goto(page.one(".assignment-items a").href + hash);
+  await hurry(page);
+  return page;
+}
+
+test("a teacher's own lesson with goals works by its script, and earns its point (long)", async () => {
+  const page = await openHomework("../../webapp/content/lessons/15-read-by-majority");
+  await page.press("#lesson-next", "Next");
+  await page.press("#lesson-hint");
+  await page.press("#lesson-hint");
+  await page.shows("#lesson-advice", "Try this: Crash n4.");
+  await Promise.all([crash("n1"), crash("n2"), PEAR].map((move) => page.app.actions.send(move)));
+  await page.press("#lesson-next", "Next");
+  await page.shows(".step", "n1 and n2 still say nut");
+  await page.app.actions.send(READ);
+  await page.press("#lesson-impossible");
+  await page.press(".step input[value=overlap]");
+  await page.press("#lesson-next", "Find out");
+  await page.shows(".step", "only n4 and n5 missed the write");
+
+  await page.press("#lesson-next", "Next");
+  await page.shows(".step", "No more witnesses");
+  inMenu(page, "#lesson-skip").click();
+  for (const title of ["No answer", "pull them apart", "Any two majorities"]) {
+    await page.shows(".step h2", title);
+    await page.press("#lesson-next", "Next");
+  }
+  await page.shows(".actions-left", "4 actions left");
+  await hurry(page);
+  assert.equal(inMenu(page, "#lesson-skip").textContent, "Leave unfinished");
+  await page.gone("#lesson-show");
+  await Promise.all([crash("n4"), crash("n2"), crash("n1"), READ].map((move) => page.app.actions.send(move)));
+  await page.shows(".assignment-link", "Solved");
+});
+
+test("the puzzle of a lesson from 2.0.0 gets hints, and none names a move to make", async () => {
+  const page = await openHomework("../stability/version_2.0.0/90-majority", "#!puzzle");
+  const hintUntil = (/** @type {string} */ text) =>
+    until(() => {
+      page.one("#lesson-hint").click();
+      return page.text("#lesson-advice").includes(text);
+    });
+  await hintUntil("There’s still a way from here.");
+  assert.deepEqual(page.all("[data-next-move]"), []);
+  await page.app.actions.send(crash("n3"));
+  await hintUntil("Try going back to before this move: Crash n3.");
 });

@@ -45,6 +45,14 @@ class Class {
     return (await answer.json()).projector;
   }
 
+  /** Assign a teacher's own chapter, which is due in an hour. @param {object[]} items */
+  async assign(...items) {
+    const chapter = { quorumscope_chapter: 1, title: "Week 3", items };
+    const { id } = await post(`classes/${this.id}/chapters`, chapter, this.token);
+    const command = { type: "assign", chapter: id, due_ms: Date.now() + 3_600_000 };
+    await post(`classes/${this.id}/commands`, { command }, this.token);
+  }
+
   /** Add a student and open their page. @param {string} name */
   async student(name) {
     return this.open(`class/${this.id}/live#student=${await this.join(name)}`);
