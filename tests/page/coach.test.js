@@ -196,8 +196,8 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await page.gone(".won");
   // One Enter too many on “Hint” doesn't reach “Show solution”.
   page.one("#lesson-hint").focus();
-  while (page.all("#lesson-hint").length) page.key("Enter");
-  assert.equal(page.document.activeElement, page.all(".hint").at(-1));
+  for (let i = 0; i < 5; i++) page.key("Enter");
+  assert.equal(page.document.activeElement?.id, "lesson-hint");
   await begin(page, "#lesson-show");
   await pass(page.app, 20);
   await page.shows(".won", "Not one crash!");
