@@ -79,20 +79,20 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
 ) -> None:
     hall = LectureHall(open_page, live_at(server, "lesson-sleeping-node"))
     teacher, projector, phone = hall.pages
-    hall.press("Next step")
+    hall.press_until("Restart n2")
     for page in (projector, phone):
         expect(page.locator(".task:visible").first).to_contain_text(
-            "Your teacher’s move: Crash n2", use_inner_text=True
+            "Your teacher’s move: Restart n2", use_inner_text=True
         )
 
     # The class follows the teacher's Undo and Back.
-    hall.press("Crash n2")
-    down(phone, "n2")
+    hall.press("Restart n2")
+    down(phone)
     press(teacher, "Undo")
     for page in hall.pages:
-        down(page)
+        down(page, "n2")
     press(teacher, "Back")
-    expect(phone.locator(".frame-count")).to_contain_text("1 of")
+    expect(phone.locator(".frame-count")).to_contain_text("2 of")
 
     hall.press_until("Ask for a prediction")
     hall.press("Ask for a prediction")
