@@ -122,7 +122,7 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   inMenu(page, "#lesson-skip").click();
   next(page, "any");
   await page.shows(".step", "No node is special");
-  await until(() => seen(page, "n1").includes("v3"));
+  assert.notEqual(page.app.run.timeline.at("goal", "any", Infinity).done_us, null);
 
   // Without a connection, that happens later.
   const { socket } = page.app.connection;
@@ -239,7 +239,7 @@ test("a slider makes a move just like its button, and goes back when the step st
   });
   await page.reads("#show-r", "3");
   await page.fill("#set-r", "1");
-  await page.shows(".options summary", "r: 1");
+  await until(() => page.app.run.timeline.at("cluster", "cluster", Infinity).r === 1);
   await pass(page.app, 0);
   // After a detour, the room wouldn't be saved.
   assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);

@@ -138,6 +138,10 @@ steps:
       - {type: restart, node: [n2, n3]}
       - {type: promote, node: [n2, n3]}
     actions: 6
+    # A node that was down during a promotion doesn't know whom to ask for a copy.
+    situation:
+      - {id: follow-n1, kind: node, where: {leader: n1}, together: true, what: list, of: id}
+      - {id: follow-n2, kind: node, where: {leader: n2}, together: true, what: list, of: id}
     tasks:
       - {id: trusted, kind: operation, where: {type: write, value: plum, outcome: ok}}
       - {id: won, kind: operation, where: {type: read, value: pear, outcome: ok}, after: trusted}

@@ -64,7 +64,7 @@ steps:
       - {id: olds, kind: message, where: {type: get_reply, value: apple}, after: back, until: newest, what: count, is: 2}
       - {id: news, kind: message, where: {type: get_reply, value: pear}, after: back, until: newest, what: count, is: 1}
       - {id: lowest, kind: message, where: {type: get_reply, value: apple}, after: back, until: newest, what: last, of: version.counter, is: 1}
-      - {id: highest, kind: message, where: {type: get_reply, value: pear}, after: back, until: newest, what: last, of: version.counter, is: 2}
+      - {id: highest, kind: message, where: {type: get_reply, value: pear}, after: back, until: newest, what: last, of: version.counter}
 
   - id: price
     kind: goal
