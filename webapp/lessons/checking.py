@@ -24,7 +24,7 @@ from engine.model.units import Us
 from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
-from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
+from webapp.lessons.maps import Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
 from webapp.rooms.scenarios import text_of
 
@@ -45,6 +45,8 @@ _SEEN_MAX = 8
 
 # How many moves a quick check explores: a few seconds. Saving a chapter checks each of its own lessons.
 _QUICK_MOVES_MAX = 1_000
+# With a workload, far fewer moves would use up a job's time.
+_QUICK_PROCESSOR_S = 4
 
 
 class LessonReport(Struct):
@@ -84,9 +86,8 @@ def hint_problems(lesson: Lesson, report: LessonReport) -> list[LessonProblem]:
 def _explore(lesson: Lesson, report: LessonReport, is_quick: bool) -> None:
     """Take the lesson in every way that it allows, and add the results to a report."""
     experiment = lesson.experiment
-    story = Explorer(
-        lesson, experiment.story, partial(ending_problems, lesson), _QUICK_MOVES_MAX if is_quick else MOVES_MAX
-    )
+    limits = (_QUICK_MOVES_MAX, _QUICK_PROCESSOR_S) if is_quick else ()
+    story = Explorer(lesson, experiment.story, partial(ending_problems, lesson), *limits)
     if any(step.allowed for step in experiment.steps if step.kind != "puzzle"):
         gaps = _with_lines(lesson, _gaps_in_exploring(lesson, story))
         report.problems += [structs.replace(gap, is_warning=is_quick) for gap in gaps]

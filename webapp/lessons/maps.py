@@ -8,6 +8,8 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from hashlib import sha256
 from itertools import chain
+from math import inf
+from time import process_time
 from typing import NamedTuple, TypeAlias
 
 import msgspec
@@ -212,12 +214,17 @@ class Explorer:
         part: Experiment,
         ending_problems: Callable[[LessonStep, Player], YamlProblems],
         moves_max: int = MOVES_MAX,
+        processor_s: float = inf,
     ) -> None:
-        """``ending_problems`` yields what's false at the end of a step, with paths inside the step."""
+        """``ending_problems`` yields what's false at the end of a step, with paths inside the step.
+
+        Exploring ends after ``moves_max`` moves, or once it has used ``processor_s`` seconds of CPU time.
+        """
         self._lesson = lesson
         self._part = part
         self._ending_problems = ending_problems
         self._moves_max = moves_max
+        self._deadline_s = process_time() + processor_s
         self.moves = 0
         self.endings = 0
         self.maps: dict[str, StepMap] = {}
@@ -331,7 +338,7 @@ class Explorer:
 
     def _count_move(self, step: LessonStep) -> None:
         self.moves += 1
-        if self.moves > self._moves_max:
+        if self.moves > self._moves_max or process_time() > self._deadline_s:
             raise TooManyMoves(step.id)
 
     def _report_dead_starts(self, step: LessonStep, graph: _Graph, distances: dict[str, int]) -> None:

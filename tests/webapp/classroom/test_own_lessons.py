@@ -14,7 +14,7 @@ from tests.support.server import Server
 from webapp.classroom.checking import OWN_LESSONS_MAX
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson, parsed
 from webapp.lessons.experiment import YamlFile
-from webapp.lessons.lesson import HTML_MAX, LessonFiles, cue_us
+from webapp.lessons.lesson import HTML_MAX, SHIPPED, LessonFiles, cue_us
 from webapp.lessons.rendering import render
 
 FILES = {"html": PROSE, "yaml": EXPERIMENT}
@@ -121,6 +121,12 @@ def test_the_server_survives_endless_runs_and_deep_nesting(server: Server) -> No
     assert "This run is too long" in answer["problems"][0]["reason"]
     assert not known.ask("POST", "lesson", FILES | {"yaml": "[" * 15_000 + "]" * 15_000}).get("lesson")
     assert known.ask("POST", "lesson", FILES)["lesson"]
+
+
+@pytest.mark.long
+def test_a_lesson_with_goals_and_a_workload_is_checked_within_a_jobs_time(server: Server) -> None:
+    files = {kind: (SHIPPED / f"22-tune-w-r-n.{kind}").read_text() for kind in FILES}
+    assert new_class(server).ask("POST", "lesson", files)["lesson"]
 
 
 def test_a_chapter_with_a_bad_lesson_is_refused(server: Server) -> None:
