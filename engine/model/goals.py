@@ -154,7 +154,7 @@ def problems(goals: Sequence[Goal], measures: Sequence[Measure]) -> list[Problem
             mistakes += _reference_problems(path, pattern, goals_by_id)
             mistakes += _where_problems(f"{path}.where", pattern.kind, pattern.where)
             for number, condition in enumerate(pattern.conditions):
-                mistakes += _where_problems(f"{path}.while[{number}].where", condition.kind, condition.where)
+                mistakes += _condition_problems(f"{path}.while[{number}]", condition)
             if isinstance(pattern, Measure):
                 mistakes += _measure_problems(path, pattern)
     return mistakes
@@ -180,6 +180,15 @@ def _waits_for_itself(goal: Goal, goals: dict[str, Goal]) -> bool:
             seen.add(name)
             waiting += [goals[name].after, goals[name].until]
     return False
+
+
+def _condition_problems(path: str, condition: Condition) -> Iterator[Problem]:
+    yield from _where_problems(f"{path}.where", condition.kind, condition.where)
+    # That field changes without a change of its operation.
+    if "copies" in condition.where:
+        yield f"{path}.where.copies", "a condition can't test copies. Count the records instead"
+    if condition.at_most is not None and condition.at_most < condition.at_least:
+        yield f"{path}.at_most", f"this never holds, because at_least is {condition.at_least}"
 
 
 def _measure_problems(path: str, measure: Measure) -> Iterator[Problem]:

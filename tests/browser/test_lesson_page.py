@@ -47,11 +47,11 @@ def test_the_step_counter_opens_everything_else(open_page: Open, server: Server)
 def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
     page.get_by_text("r: 3").click()
-    last = page.get_by_role("button", name="Set r to 4")
+    last = page.get_by_role("button", name="Set r to 5")
     expect(last).to_be_in_viewport(ratio=1)
     last.click()
     expect(last).to_be_hidden()
-    expect(page.locator(".slots")).to_contain_text("Set r to 4")
+    expect(page.locator(".slots")).to_contain_text("Set r to 5")
 
 
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:

@@ -8,7 +8,7 @@ mistake. A step's place is its index. Where learners choose their moves, the cla
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
-from itertools import chain, groupby
+from itertools import chain, groupby, pairwise
 
 import msgspec
 from lxml import etree
@@ -45,8 +45,6 @@ _SEEN_MAX = 8
 
 # How many moves a quick check explores: a few seconds. Saving a chapter checks each of its own lessons.
 _QUICK_MOVES_MAX = 1_000
-# With a workload, far fewer moves would use up a job's time.
-_QUICK_PROCESSOR_S = 4
 
 
 class LessonReport(Struct):
@@ -86,8 +84,8 @@ def hint_problems(lesson: Lesson, report: LessonReport) -> list[LessonProblem]:
 def _explore(lesson: Lesson, report: LessonReport, is_quick: bool) -> None:
     """Take the lesson in every way that it allows, and add the results to a report."""
     experiment = lesson.experiment
-    limits = (_QUICK_MOVES_MAX, _QUICK_PROCESSOR_S) if is_quick else ()
-    story = Explorer(lesson, experiment.story, partial(ending_problems, lesson), *limits)
+    moves_max = _QUICK_MOVES_MAX if is_quick else MOVES_MAX
+    story = Explorer(lesson, experiment.story, partial(ending_problems, lesson), moves_max)
     if any(step.allowed for step in experiment.steps if step.kind != "puzzle"):
         gaps = _with_lines(lesson, _gaps_in_exploring(lesson, story))
         report.problems += [structs.replace(gap, is_warning=is_quick) for gap in gaps]
@@ -102,9 +100,12 @@ def _explore(lesson: Lesson, report: LessonReport, is_quick: bool) -> None:
         return
     # A puzzle's text has no numbers from its run, and its script solves it. So only its hints need the map.
     puzzle = Explorer(lesson, experiment.puzzle, lambda _step, _player: iter(()))
-    if gaps := [*_gaps_in_exploring(lesson, puzzle), *puzzle.problems.items()]:
-        reason = "hints follow the script, because the puzzle's map doesn't have its solution. Add a `situation`"
-        report.problems.append(structs.replace(lesson.yaml.problem(gaps[0][0], reason), is_warning=True))
+    flaws = list(_gaps_in_exploring(lesson, puzzle))
+    flaws += [(path, f"on its map, {reason}. It needs a `situation`") for path, reason in puzzle.problems.items()]
+    if flaws:
+        path, reason = flaws[0]
+        problem = lesson.yaml.problem(path, f"the puzzle's hints will follow its script: {reason}")
+        report.problems.append(structs.replace(problem, is_warning=True))
     else:
         report.hints.steps.update(puzzle.maps)
 
@@ -114,7 +115,7 @@ def _gaps_in_exploring(lesson: Lesson, explorer: Explorer) -> YamlProblems:
     try:
         explorer.explore()
     except TooManyMoves as error:
-        reason = f"this allows too many situations: after {explorer.moves - 1} moves, not all endings are checked"
+        reason = f"this allows too many situations: after {explorer.moves} moves, not all endings are checked"
         yield f"$.steps[{lesson.experiment.place(error.step)}].allowed", reason
     except Refused as refused:
         yield "$.steps", f"not all endings are checked, because the simulation refuses this: {explain(refused)}"
@@ -137,15 +138,16 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
     if not step.numbers and not marks:
         return
     results = player.results
-    scripted = lesson.run.results[lesson.experiment.place(step.id) + 1]
-    for number, measure in enumerate(step.numbers):
-        expected = measure.expected
-        if expected is None and _is_stated(lesson, measure.id, scripted):
-            expected = scripted.measures[measure.id].value
-        claims = zip(("is", "comparison"), (expected, measure.expected_in_comparison), results, strict=False)
-        for field, claim, result in claims:
+    place = lesson.experiment.place(step.id)
+    sides = zip(("is", "comparison"), ("", "comparison."), (lesson.run, lesson.run.comparison), results, strict=False)
+    for field, prefix, scripted_run, result in sides:
+        for number, measure in enumerate(step.numbers):
+            expected = measure.expected if field == "is" else measure.expected_in_comparison
+            scripted = scripted_run.results[place + 1].measures[measure.id].value if scripted_run else None
+            if _is_stated(lesson, prefix + measure.id, scripted):
+                expected = scripted
             actual = result.measures[measure.id].value
-            if not _is_as_expected(actual, claim):
+            if not _is_as_expected(actual, expected):
                 yield f".numbers[{number}].{field}", f"{measure.id} is {shown(actual)}"
     for mark in marks:
         result = results[-1] if mark.get("side") else results[0]
@@ -153,11 +155,11 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
             yield ".id", f"the text shows {mark.get('of')}, which has no value"
 
 
-def _is_stated(lesson: Lesson, measure: str, scripted: StepResults) -> bool:
+def _is_stated(lesson: Lesson, measure: str, scripted: float | str | None) -> bool:
     """Return True if the text has a measure's value in words or digits, so that no run may give another."""
     for number, sources in lesson.experiment.stated.items():
         names = (sources,) if isinstance(sources, str) else sources
-        if measure in names and str(WORDS.get(number, number)) == shown(scripted.measures[measure].value):
+        if measure in names and str(WORDS.get(number, number)) == shown(scripted):
             return True
     return False
 
@@ -319,6 +321,8 @@ def _goal_step_problems(lesson: Lesson, step: LessonStep, place: int, section: E
     if len(later) < 2 or later[0].kind != "predict" or later[0].lasts_ms or later[1].tasks:
         reason = "next must come a prediction without lasts_ms that asks for the reason, and then a step without tasks"
         yield ".impossible", reason
+    if any(later.after != earlier.id for earlier, later in pairwise(step.tasks)):
+        yield ".tasks", "the closest try ends with its last task, so each must be `after` the one before it"
     if step.stops or lesson.experiment.hides_impossible:
         yield ".impossible", "this doesn't work with stops, or with hides_impossible"
 
@@ -380,7 +384,7 @@ def _prediction_problems(step: LessonStep, *, needs_proof: bool) -> YamlProblems
 
 
 def _invalid_patterns(lesson: Lesson) -> YamlProblems:
-    """Check that the goals and measures fit together. LessonReport their paths as in the file."""
+    """Check that the goals and measures fit together. Report their paths as in the file."""
     # The engine numbers the goals and measures of all steps together, as in ``goals[3]``.
     paths_in_file: dict[str, list[str]] = {"goals": [], "measures": []}
     for place, step in enumerate(lesson.experiment.steps):
@@ -418,6 +422,8 @@ def _goal_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems
                 yield path, f"the scripts don't meet {goal.id}: {_shortfall(goal, run, after)}"
             elif part == "tasks" and goal.id in before.met:
                 yield path, f"{goal.id} is already met before its step starts"
+    if step.impossible and all(goal.id in after.met for goal in step.impossible):
+        yield ".impossible", "the script does this"
     # On the way to a goal, a text can also comment on a try that isn't there yet.
     for mistake in [] if step.is_goal else _mistakes_made(step, run, before.at_us):
         yield ".near", f"the script looks like the mistake {mistake}"

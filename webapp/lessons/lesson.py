@@ -200,6 +200,11 @@ class Player:
         return self._run.clusters
 
     @property
+    def work(self) -> int:
+        """The cost of the run so far, as a number of changes."""
+        return self._run.work
+
+    @property
     def results(self) -> list[StepResults]:
         """The results of each cluster so far."""
         return [_results(cluster) for cluster in self._run.clusters]

@@ -6,10 +6,9 @@ moves from there. The page takes its hints from the maps. An *ending* is a run i
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 from hashlib import sha256
 from itertools import chain
-from math import inf
-from time import process_time
 from typing import NamedTuple, TypeAlias
 
 import msgspec
@@ -22,8 +21,10 @@ from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import REACTION_S, Lesson, Player
 from webapp.lessons.situations import Features, Situation, describe, features_of, name_of
 
-# How many moves a lesson may take to explore: about a minute. A goal that allows ever new situations ends here.
+# The limit for exploring a lesson, in simple moves: about two minutes. A goal with ever new situations ends here.
 MOVES_MAX = 40_000
+# A move that causes this many changes, such as with a workload, costs as much as one more simple move.
+_CHANGES_PER_MOVE = 200
 
 # How long the learner thinks before each of a script's moves, in seconds.
 THINK_S = 1
@@ -32,7 +33,10 @@ THINK_S = 1
 _LOOKS = 16
 
 # The fields of a step that decide what moves lead to.
-_RULES = ("id", "goals", "situation", "script", "lasts_ms", "stops", "scenario", "speed", "allowed", "actions")
+_RULES = (
+    *("id", "kind", "tasks", "proofs", "impossible", "proof", "situation"),
+    *("script", "lasts_ms", "stops", "scenario", "speed", "allowed", "actions"),
+)
 
 # Problems in the experiment's file: the path of each, such as ``$.steps[2].proof``, and what's wrong.
 YamlProblems: TypeAlias = Iterator[tuple[str, str]]
@@ -83,7 +87,7 @@ class TooManyMoves(Exception):
         self.step = step
 
 
-class Playthrough(NamedTuple):
+class LearnerRun(NamedTuple):
     """A learner's run, and the moves that they've chosen in it."""
 
     player: Player
@@ -103,7 +107,7 @@ class _Graph:
         self._commands = commands
         self._tasks = tasks
         self._features = features_of(part, step)
-        # The first playthrough that reached each situation: its moves, and copies of its run.
+        # The first run that reached each situation: its moves, and copies of its run.
         self.moves: dict[str, tuple[Command, ...]] = {}
         self._copies: dict[str, Iterator[Player]] = {}
         self._edges: dict[str, dict[Command, str]] = {}
@@ -112,28 +116,31 @@ class _Graph:
         self.done: set[str] = set()
         # Those that only last until a timer or a workload changes them.
         self.passing: set[str] = set()
+        # The fewest moves that meet the step's impossible goals.
+        self.loophole: tuple[Command, ...] | None = None
 
-    def explore(self, starts: Iterable[Playthrough], count_move: Callable[[], None]) -> Iterator[Playthrough]:
-        """Try each command in each situation, breadth first. Yield each playthrough in which the tasks are done."""
-        for playthrough in starts:
+    def explore(self, starts: Iterable[LearnerRun], count_move: Callable[[int], None]) -> Iterator[LearnerRun]:
+        """Try each command in each situation, breadth first. Yield each run in which the tasks are done."""
+        for run in starts:
             known = len(self.moves)
-            situation = self._add(playthrough, depth=0)
+            situation = self._add(run, depth=0)
             if len(self.moves) > known:
                 self.starts.append(situation)
             if situation in self.done:
-                yield playthrough
+                yield run
 
         while self._frontier:
             situation, first_copy, depth = self._frontier.popleft()
             players = chain([first_copy], self._copies[situation])
             accepted = [command for command in self._commands if first_copy.accepts(command)]
             for command, player in zip(accepted, players, strict=False):
-                count_move()
+                work_before = player.work
                 self._make_move(player, command)
-                playthrough = Playthrough(player, (*self.moves[situation], command))
-                target = self._edges[situation][command] = self._add(playthrough, depth + 1)
+                count_move(player.work - work_before)
+                run = LearnerRun(player, (*self.moves[situation], command))
+                target = self._edges[situation][command] = self._add(run, depth + 1)
                 if target in self.done:
-                    yield playthrough
+                    yield run
 
     def _make_move(self, player: Player, command: Command) -> None:
         """Make a move, and wait for all its effects. Note the situations that a learner could see in the meantime."""
@@ -153,21 +160,24 @@ class _Graph:
     def _describe(self, player: Player) -> str:
         return description_of(player, self._features)
 
-    def _add(self, playthrough: Playthrough, depth: int) -> str:
-        situation = self._describe(playthrough.player)
+    def _add(self, run: LearnerRun, depth: int) -> str:
+        situation = self._describe(run.player)
         if situation in self.moves:
             return situation
-        self.moves[situation] = playthrough.moves
+        self.moves[situation] = run.moves
         self._edges[situation] = {}
-        if playthrough.player.has_met(*self._tasks):
+        if run.player.has_met(*self._tasks):
             self.done.add(situation)
+        impossible = [goal.id for goal in self._step.impossible]
+        if impossible and self.loophole is None and run.player.has_met(*impossible):
+            self.loophole = run.moves
 
         # The learner can go on after the closest try.
         is_over = situation in self.done and not self._step.impossible
         has_actions_left = self._step.kind != "puzzle" or depth < self._step.actions
         is_expanded = has_actions_left and not is_over
         if is_expanded or not self._step.is_goal:
-            self._copies[situation] = forks(playthrough.player)
+            self._copies[situation] = forks(run.player)
             # Only the first copy saves the run, which its owner is about to change.
             first_copy = next(self._copies[situation])
             if is_expanded:
@@ -197,9 +207,9 @@ class _Graph:
             command: target for command, target in self._edges[situation].items() if distances.get(target) == closer
         }
 
-    def playthrough(self, situation: str) -> Playthrough:
-        """Return a playthrough in a situation of a guided step."""
-        return Playthrough(next(self._copies[situation]), self.moves[situation])
+    def run(self, situation: str) -> LearnerRun:
+        """Return a run in a situation of a guided step."""
+        return LearnerRun(next(self._copies[situation]), self.moves[situation])
 
 
 class Explorer:
@@ -214,17 +224,16 @@ class Explorer:
         part: Experiment,
         ending_problems: Callable[[LessonStep, Player], YamlProblems],
         moves_max: int = MOVES_MAX,
-        processor_s: float = inf,
     ) -> None:
         """``ending_problems`` yields what's false at the end of a step, with paths inside the step.
 
-        Exploring ends after ``moves_max`` moves, or once it has used ``processor_s`` seconds of CPU time.
+        Exploring ends once it has cost as much as ``moves_max`` simple moves.
         """
         self._lesson = lesson
         self._part = part
         self._ending_problems = ending_problems
         self._moves_max = moves_max
-        self._deadline_s = process_time() + processor_s
+        self._cost = 0.0
         self.moves = 0
         self.endings = 0
         self.maps: dict[str, StepMap] = {}
@@ -233,75 +242,78 @@ class Explorer:
     def explore(self) -> None:
         """Raises TooManyMoves, or like ``Lesson.run_part``."""
         scripted = self._lesson.player(self._part)
-        playthroughs: Iterable[Playthrough] = ()
+        runs: Iterable[LearnerRun] = ()
         for place, step in enumerate(self._part.steps):
             if step.tasks or place == 0:
                 # After a skipped step, the learner continues with the script's cluster.
                 opening = fork(scripted)
                 opening.hand_over(place)
-                playthroughs = chain(playthroughs, [Playthrough(opening)])
-            playthroughs = self._take(step, playthroughs)
+                runs = chain(runs, [LearnerRun(opening)])
+            runs = self._take(step, runs)
             scripted.run_script(place, step)
-        # Each step passes its playthroughs on one by one, so that few runs are in memory.
-        deque(playthroughs, maxlen=0)
+        # Each step passes its runs on one by one, so that few runs are in memory.
+        deque(runs, maxlen=0)
 
-    def _take(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
+    def _take(self, step: LessonStep, runs: Iterable[LearnerRun]) -> Iterator[LearnerRun]:
         """Yield the endings of a step."""
         if step.is_goal and step.tasks:
-            playthroughs = self._reach_goal(step, playthroughs)
+            runs = self._reach_goal(step, runs)
         else:
-            playthroughs = self._without_spoilers(step, playthroughs)
+            runs = self._without_spoilers(step, runs)
             for task in step.tasks:
-                playthroughs = self._follow_order(step, task.id, playthroughs)
-        for playthrough in playthroughs:
-            playthrough.player.leave_step(step, THINK_S)
+                runs = self._follow_order(step, task.id, runs)
+        for run in runs:
+            run.player.leave_step(step, THINK_S)
             self.endings += bool(step.tasks)
-            for path, reason in self._ending_problems(step, playthrough.player):
-                self._report(step, path, reason, playthrough.moves)
-            yield playthrough
+            for path, reason in self._ending_problems(step, run.player):
+                self._report(step, path, reason, run.moves)
+            yield run
 
-    def _without_spoilers(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
-        """Pass playthroughs on, and report those that have already done what a step asks for, or asks about."""
+    def _without_spoilers(self, step: LessonStep, runs: Iterable[LearnerRun]) -> Iterator[LearnerRun]:
+        """Pass runs on, and report those that have already done what a step asks for, or asks about."""
         too_early = {f".tasks[{number}]": task.id for number, task in enumerate(step.tasks)}
         if step.proof:
             too_early[".proof"] = step.proof
-        for playthrough in playthroughs:
+        for run in runs:
             for path, goal in too_early.items():
-                if playthrough.player.has_met(goal):
-                    self._report(step, path, f"{goal} is already met before its step starts", playthrough.moves)
-            yield playthrough
+                if run.player.has_met(goal):
+                    self._report(step, path, f"{goal} is already met before its step starts", run.moves)
+            yield run
 
-    def _reach_goal(self, step: LessonStep, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
+    def _reach_goal(self, step: LessonStep, runs: Iterable[LearnerRun]) -> Iterator[LearnerRun]:
         graph = _Graph(self._part, step, self._commands(step), [task.id for task in step.tasks])
-        yield from graph.explore(playthroughs, lambda: self._count_move(step))
+        try:
+            yield from graph.explore(runs, partial(self._count_move, step))
+        finally:
+            # A part of the map is enough to prove this.
+            if graph.loophole is not None:
+                self._report(step, ".impossible", "this can be done", graph.loophole)
 
         distances = graph.distances()
         self._report_dead_starts(step, graph, distances)
-        for situation, moves in graph.moves.items():
-            lines = situation.split("\n")
-            if step.impossible and all(f"0 goal {goal.id}" in lines for goal in step.impossible):
-                self._report(step, ".impossible", "this can be done", moves)
+        for situation in graph.moves:
             best = list(graph.best_moves(situation, distances))[:1]
             entry = [distances[situation], *self._indexes(step, best)] if situation in distances else []
             self._note(step, situation, entry)
         self._note_passing(step, graph)
 
-    def _follow_order(self, step: LessonStep, task: str, playthroughs: Iterable[Playthrough]) -> Iterator[Playthrough]:
+    def _follow_order(self, step: LessonStep, task: str, runs: Iterable[LearnerRun]) -> Iterator[LearnerRun]:
         equivalents = step.equivalents(task)
         if not equivalents:
             features = features_of(self._part, step)
             seen = set()
-            for playthrough in playthroughs:
-                if (situation := description_of(playthrough.player, features)) not in seen:
+            for run in runs:
+                if (situation := description_of(run.player, features)) not in seen:
                     seen.add(situation)
-                    self._count_move(step)
-                    playthrough.player.do_task(step, task, THINK_S)
-                    yield playthrough
+                    work_before = run.player.work
+                    run.player.do_task(step, task, THINK_S)
+                    self._count_move(step, run.player.work - work_before)
+                    yield run
             return
 
         usable = [*chain(*step.moves(task)), *equivalents]
         graph = _Graph(self._part, step, [command for command in self._commands(step) if command in usable], [task])
-        deque(graph.explore(playthroughs, lambda: self._count_move(step)), maxlen=0)
+        deque(graph.explore(runs, partial(self._count_move, step)), maxlen=0)
         distances = graph.distances()
         self._report_dead_starts(step, graph, distances)
 
@@ -309,7 +321,7 @@ class Explorer:
         # The list grows while it's read.
         for situation in on_the_way:
             if situation in graph.done:
-                yield graph.playthrough(situation)
+                yield graph.run(situation)
                 continue
             best = graph.best_moves(situation, distances)
             self._note(step, situation, [distances[situation], *self._indexes(step, best)])
@@ -336,9 +348,10 @@ class Explorer:
         for situation in sorted(graph.passing - graph.moves.keys()):
             self._note(step, situation, [0])
 
-    def _count_move(self, step: LessonStep) -> None:
+    def _count_move(self, step: LessonStep, changes: int) -> None:
         self.moves += 1
-        if self.moves > self._moves_max or process_time() > self._deadline_s:
+        self._cost += 1 + changes / _CHANGES_PER_MOVE
+        if self._cost > self._moves_max:
             raise TooManyMoves(step.id)
 
     def _report_dead_starts(self, step: LessonStep, graph: _Graph, distances: dict[str, int]) -> None:

@@ -50,9 +50,8 @@ class Features(Struct, frozen=True):
 
 def features_of(part: Experiment, step: LessonStep) -> Features:
     """Return the features for a step of a story or a puzzle."""
-    commands = [
-        command for other in part.steps for command in (*other.commands, *(cue.command for cue in other.script))
-    ]
+    so_far = part.steps[: part.place(step.id) + 1]
+    commands = [command for other in so_far for command in (*other.commands, *(cue.command for cue in other.script))]
     settings = {name for command in commands if isinstance(command, Configure) for name in named(command)}
     fields = _SETUP | {"cluster": tuple(sorted(settings)), "measure": ("id", "value")}
     # A workload's data is never the same twice.

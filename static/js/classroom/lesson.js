@@ -6,7 +6,7 @@
  * @import { TeacherAction } from "./classroom.js"
  */
 import { Card } from "../lessons/card.js";
-import { Course, showsClosestTry } from "../lessons/course.js";
+import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { Progress } from "../lessons/progress.js";
@@ -184,7 +184,7 @@ export class LiveLesson {
     if (!card || !step) return undefined;
     const go = () => card.go(place);
     if (step.kind === "puzzle") return { label: t("live.to_puzzle"), go };
-    if (showsClosestTry(course.steps, place + 1)) return { label: t("live.to_reason"), go };
+    if (claimedBefore(course.steps, place + 1)) return { label: t("live.to_reason"), go };
     if (step.kind === "predict") return { label: t("live.to_question"), go };
     return { label: t("live.next_step"), go };
   }

@@ -7,7 +7,7 @@
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
-import { showsClosestTry } from "../lessons/course.js";
+import { claimedBefore } from "../lessons/course.js";
 import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
@@ -126,7 +126,7 @@ export class ProjectorText {
     const awaitedGoal = timeline.at("goal", lessonStep?.awaits ?? "", Infinity);
     const awaitsResult = awaitedGoal?.done_us === null;
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
-    this.closest.hidden = !(awaitsResult && showsClosestTry(steps, place));
+    this.closest.hidden = !(awaitsResult && claimedBefore(steps, place));
 
     showNumbers(step, app.run);
     colorValues(step.querySelectorAll("q-value"), timeline);

@@ -15,16 +15,17 @@
  * @property {LessonStep} step
  * @property {SentCommand[]} sent the learner's moves in the step
  * @property {boolean} isSettled whether they've had all their effects
+ * @property {boolean} isOver whether nothing more will happen without a move, not even by a timer or a workload
  * @property {boolean} hasMetTasks
  * @property {((at_us?: number) => Way | null) | null} wayFrom looks a moment up on the step's map; null: it has none
  */
 import { matches } from "./moves.js";
 
 /** @param {Position} position @returns {Advice} */
-export function adviceFor({ step, sent, isSettled, hasMetTasks, wayFrom }) {
+export function adviceFor({ step, sent, isSettled, isOver, hasMetTasks, wayFrom }) {
   if (!isSettled) return { type: "wait" };
   if (hasMetTasks) return { type: "closest" };
-  if (!wayFrom) return adviceByScript(step.solution, sent);
+  if (!wayFrom) return adviceByScript(step.solution, sent) ?? { type: isOver ? "restart" : "wait" };
 
   const fits = (/** @type {Way | null} */ way, /** @type {number} */ used) =>
     way !== null && way.distance < Infinity && (step.actions === 0 || used + way.distance <= step.actions);
@@ -37,10 +38,13 @@ export function adviceFor({ step, sent, isSettled, hasMetTasks, wayFrom }) {
   return wrongTurn ? { type: "undo", command: wrongTurn.command, isDeadEnd: way !== null } : { type: "restart" };
 }
 
-/** Lead back to a known solution, and along it. @param {LessonCommand[]} solution @param {SentCommand[]} sent @returns {Advice} */
+/**
+ * Lead back to a known solution, and along it. null: all its moves are made.
+ * @param {LessonCommand[]} solution @param {SentCommand[]} sent @returns {Advice | null}
+ */
 function adviceByScript(solution, sent) {
   const wrongTurn = sent.find(({ command }, i) => !solution[i] || !matches(command, solution[i]));
   if (wrongTurn) return { type: "undo", command: wrongTurn.command, isDeadEnd: false };
   const command = solution[sent.length];
-  return command ? { type: "move", command } : { type: "restart" };
+  return command ? { type: "move", command } : null;
 }

@@ -12,7 +12,7 @@ import { isOperation } from "../model/operations.js";
 import { setNeedsConnection } from "../page.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { CoachView } from "./coach_view.js";
-import { showsClosestTry } from "./course.js";
+import { claimedBefore } from "./course.js";
 import { largeFigures } from "./figures.js";
 import { commandsOf } from "./step_controls.js";
 
@@ -164,7 +164,7 @@ export class Card {
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
     const wasWaiting = document.activeElement === this.waiting;
     this.waiting.hidden = !isWaiting;
-    setText(this.waiting, t(showsClosestTry(steps, place) ? "lesson.closest" : "lesson.watch"));
+    setText(this.waiting, t(claimedBefore(steps, place) ? "lesson.closest" : "lesson.watch"));
     if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;

@@ -44,7 +44,7 @@
  * @typedef {{ type: "changed" }
  *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean, isOffMap?: boolean }
  *   | { type: "restarted", show: boolean }
- *   | { type: "acted", command: LessonCommand, isExpected: boolean, continuesMove: boolean }
+ *   | { type: "acted", command: LessonCommand, isExpected: boolean, isUnchecked?: boolean, continuesMove: boolean }
  *   | { type: "undone" }
  *   | { type: "returned", at_us: number }
  *   | { type: "paused" | "ran" | "played" }
@@ -235,7 +235,7 @@ function restart(next, show) {
  * Record the learner's command, and send it.
  *  @param {Transition} next  @param {CoachFacts} facts  @param {CoachEvent & { type: "acted" }} event
  */
-function act(next, facts, { command, isExpected, continuesMove }) {
+function act(next, facts, { command, isExpected, isUnchecked, continuesMove }) {
   const { state } = next;
   const { task, movesLeft } = facts;
   const activityBefore = activityOf(state);
@@ -250,7 +250,10 @@ function act(next, facts, { command, isExpected, continuesMove }) {
   const wasHolding = activityBefore === "holding";
   const startsMove = !continuesMove && !(wasHolding && isAsked);
   const isMidway = state.isPaused && facts.isActive;
-  state.sent = [...state.sent, { id: ++state.lastId, command, task, isAsked, startsMove, wasHolding, isMidway }];
+  state.sent = [
+    ...state.sent,
+    { id: ++state.lastId, command, task, isAsked, isUnchecked, startsMove, wasHolding, isMidway },
+  ];
   next.commands.push({ type: "send", id: state.lastId });
 
   const wasWaiting = wasHolding || state.isPaused;

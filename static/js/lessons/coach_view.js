@@ -128,6 +128,7 @@ export class CoachView {
       step,
       sent: state.sent,
       isSettled: turns.isSettled && turns.queued.length === 0 && !awaitsServer && !isHalfway,
+      isOver: turns.isOver,
       hasMetTasks: step.tasks.every((task) => isMet(timeline, task)),
       wayFrom: maps.has(step) ? (at_us) => maps.wayFrom(step, at_us) : null,
     });
@@ -338,10 +339,11 @@ export class CoachView {
     if (!this.leads()) return send();
     // The learner may have looked at the past while the move was waiting. A lesson has no branches.
     this.app.playhead.goLive();
-    const { step, movesLeft, equivalents } = this.facts;
-    const expected = step.kind === "goal" ? step.allowed.flat() : [...movesLeft.flat(), ...equivalents];
+    const { step, movesLeft, best, unchecked } = this.facts;
+    const expected = step.kind === "goal" ? step.allowed.flat() : [...movesLeft.flat(), ...best];
     const isExpected = expected.some((other) => matches(command, other));
-    const answer = this.dispatch({ type: "acted", command, isExpected, continuesMove }, send);
+    const isUnchecked = !isExpected && unchecked.some((other) => matches(command, other));
+    const answer = this.dispatch({ type: "acted", command, isExpected, isUnchecked, continuesMove }, send);
     this.answered = Promise.all([this.answered, answer]).then(() => {});
     return answer;
   }

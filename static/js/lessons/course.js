@@ -5,8 +5,8 @@
  * @import { LessonProgress, Progress } from "./progress.js"
  */
 
-/** Whether a step is about the closest try at an impossible goal. @param {LessonStep[]} steps @param {number} place */
-export const showsClosestTry = (steps, place) => (steps[place - 2]?.impossible.length ?? 0) > 0;
+/** Return the impossible goal whose closest try a step is about, if any. @param {LessonStep[]} steps @param {number} place */
+export const claimedBefore = (steps, place) => (steps[place - 2]?.impossible.length ? steps[place - 2] : undefined);
 
 export class Course {
   /** @param {LessonPlan} lesson @param {Progress} progress */

@@ -14,7 +14,7 @@ import { matches } from "./moves.js";
  */
 export function detourOf({ sent, hasStrayed }, { step, task, isBusy, movesLeft }) {
   const last = sent.at(-1);
-  if (!task || !last || !hasStrayed || step.is_goal) return null;
+  if (!task || !last || !hasStrayed || step.is_goal || last.isUnchecked) return null;
   const isAmong = (/** @type {LessonCommand[][]} */ moves = []) =>
     moves.flat().some((expected) => matches(last.command, expected));
 

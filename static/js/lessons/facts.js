@@ -15,12 +15,14 @@
  * @property {LessonCommand} command
  * @property {string} [task] the task that was open
  * @property {boolean} isAsked whether that task asks for it
+ * @property {boolean} [isUnchecked] whether that task allows it, but no map said where it leads
  * @property {boolean} startsMove false: it's one move with the command before it
  * @property {boolean} wasHolding whether time was waiting for the rest of a move
  * @property {boolean} [isMidway] whether the learner had paused time while messages were in flight
  * @property {number} [seq]
  * @property {number} [at_us]
  */
+import { claimedBefore } from "./course.js";
 import { isInEffect, matches } from "./moves.js";
 
 /** Return the goals that a learner passes in a step, in order. @param {LessonStep} step */
@@ -72,11 +74,11 @@ function guidance({ app, course: { step }, turns, maps }, task, sentForTask, at_
   const types = new Set(scripted.flat().map(({ type }) => type));
   const alternatives = step.allowed.flat().filter(({ type }) => types.has(type));
   const best = alternatives.length > 0 ? (maps.wayFrom(step, at_us)?.moves ?? []) : [];
-  if (best.length > 0) return { movesLeft: [best.slice(0, 1)], best, equivalents: best };
+  if (best.length > 0) return { movesLeft: [best.slice(0, 1)], best, unchecked: [] };
   // The map only knows the cluster at rest, and the script may be about other nodes.
   const awaitsRest = alternatives.length > 0 && maps.has(step) && at_us === Infinity && !turns.isSettled;
   const movesLeft = awaitsRest ? [] : remainingMoves(scripted, sentForTask, app.run.timeline, at_us);
-  return { movesLeft, best, equivalents: alternatives };
+  return { movesLeft, best, unchecked: alternatives };
 }
 
 /**
@@ -85,8 +87,8 @@ function guidance({ app, course: { step }, turns, maps }, task, sentForTask, at_
  * @param {Page} page
  */
 function closestTryOf({ app, course, turns, maps }) {
-  const claimed = course.steps[course.place - 2];
-  if (!claimed?.impossible.length || isMet(app.run.timeline, course.step.awaits)) return null;
+  const claimed = claimedBefore(course.steps, course.place);
+  if (!claimed || isMet(app.run.timeline, course.step.awaits)) return null;
   if (maps.isLoading || !turns.isSettled || app.run.waiting) return "wait";
   const way = maps.wayFrom(claimed);
   return way?.distance === 0 ? "wait" : (way?.moves[0] ?? "script");
@@ -117,7 +119,7 @@ export function factsOf(page, sent, at_us = Infinity) {
   const task = [...step.tasks, ...step.impossible].find((goal) => !isMet(timeline, goal, at_us));
   const sentForTask = sent.filter((entry) => entry.task === task).map(({ command }) => command);
   const lastCommand = sentForTask.at(-1);
-  const { movesLeft, best, equivalents } = guidance(page, task ?? "", sentForTask, at_us);
+  const { movesLeft, best, unchecked } = guidance(page, task ?? "", sentForTask, at_us);
 
   const hasWorkload = timeline.at("workload", "workload", Infinity) !== null;
   const isActive = hasWorkload || timeline.inFlight(timeline.momentBefore(Infinity) ?? 0).length > 0;
@@ -136,8 +138,8 @@ export function factsOf(page, sent, at_us = Infinity) {
     movesLeft,
     /** The commands that are known to be as good as the next one in `movesLeft`, including that. */
     best,
-    /** The commands that the task accepts in its place. */
-    equivalents,
+    /** The commands that the task allows in its place, if no map says where they lead. */
+    unchecked,
     closestTry: closestTryOf(page),
     hasWorkload,
     isActive,

@@ -80,9 +80,27 @@ def test_a_loophole_in_an_impossible_goal_is_found() -> None:
 
 
 @pytest.mark.slow
+def test_a_loophole_is_found_even_if_the_map_is_too_large_to_finish() -> None:
+    rules = ("{type: heal}", "{type: crash, node: [n1, n2, n3]}")
+    more_moves = ("      - &cherry", "".join(f"      - {rule}\n" for rule in rules) + "      - &cherry")
+    problems = check(changed("64-data-centers", more_moves), is_quick=True).problems
+    assert any("too many situations" in problem.reason for problem in problems)
+    assert any(problem.reason.startswith("this can be done") and not problem.is_warning for problem in problems)
+
+
+@pytest.mark.parametrize(
+    ("condition", "reason"),
+    [("{kind: node, at_most: 0}", "never holds"), ("{kind: operation, where: {copies: 3}}", "can't test copies")],
+)
+def test_a_condition_that_cannot_work_is_refused(condition: str, reason: str) -> None:
+    (error,) = errors(changed("64-data-centers", ("value: cherry}}", f"value: cherry}}, while: [{condition}]}}")))
+    assert reason in error
+
+
+@pytest.mark.slow
 def test_a_goal_that_accepts_too_much_makes_the_next_text_false() -> None:
-    any_delete = (", while: &one-plum [{kind: record, where: {value: plum}}]}", ", while: &one-plum []}")
-    assert "tombstones is 3, after: delete A x" in errors(changed("42-deletes", any_delete))
+    any_cluster = ("at_least: 0, at_most: 0}]}", "at_least: 0}]}")
+    assert any(error.startswith("copies-left is 1, after: ") for error in errors(changed("42-deletes", any_cluster)))
 
 
 @pytest.mark.slow
@@ -96,7 +114,6 @@ def test_a_number_in_the_text_has_to_hold_in_every_ending() -> None:
     lesson = changed(
         "42-deletes",
         ("<p>Nodes with plum:", "<p>1 node had it. Nodes with plum:"),
-        ("what: count, is: [0, 1]", "what: count"),
         ("stated:\n", 'stated:\n  "1": left-behind\n'),
     )
     (error,) = errors(lesson)

@@ -120,29 +120,29 @@ steps:
     kind: puzzle
     speed: 0.001
     scenario:
-      nodes: 4
-      settings: {versions: counter, w: 2, r: 3, latency: EVEN}
+      nodes: 5
+      settings: {versions: counter, w: 3, r: 3, latency: EVEN}
       prepared:
-        - {type: crash, node: n4}
+        - {type: crash, node: n5}
     allowed:
-      - {type: configure, w: [1, 3, 4]}
-      - {type: configure, r: [1, 2, 4]}
+      - {type: configure, w: [1, 2, 4, 5]}
+      - {type: configure, r: [1, 2, 4, 5]}
       - {type: write, client: A, key: x, value: buns}
     actions: 3
     tasks:
-      - {id: tuned, kind: cluster, where: {w: 3, r: 2}}
-      - {id: won, kind: operation, where: {type: write, outcome: ok, needed: 3}}
+      - {id: tuned, kind: cluster, where: {w: 4, r: 2}}
+      - {id: won, kind: operation, where: {type: write, outcome: ok, needed: 4}}
     near:
-      - {id: all-four, kind: cluster, where: {w: 4}, together: true,
-         example: [{command: {type: configure, w: 4}}]}
+      - {id: all-five, kind: cluster, where: {w: 5}, together: true,
+         example: [{command: {type: configure, w: 5}}]}
       - {id: one-reply, kind: cluster, where: {r: 1}, together: true,
          example: [{command: {type: configure, r: 1}}]}
       - {id: gap, kind: cluster, where: {overlap: false}, together: true,
-         example: [{command: {type: configure, w: 1}}]}
-      - {id: more-replies, kind: cluster, where: {r: 4}, together: true,
+         example: [{command: {type: configure, w: 2}}]}
+      - {id: more-replies, kind: cluster, where: {r: {min: 4}}, together: true,
          example: [{command: {type: configure, r: 4}}]}
     script:
-      - {at_ms: 0, command: {type: configure, w: 3}}
+      - {at_ms: 0, command: {type: configure, w: 4}}
       - {at_ms: 2, command: {type: configure, r: 2}}
       - {at_ms: 4, command: {type: write, client: A, key: x, value: buns}}
     lasts_ms: 9
@@ -152,8 +152,9 @@ stated:
   "1": r
   "2": [w, r]
   "3": puzzle.r
-  "4": puzzle.nodes
+  "4": puzzle.w
+  "5": puzzle.nodes
   two: [w, r]
   three: nodes
-  four: puzzle.nodes
-  five: general
+  five: puzzle.nodes
+  six: general
