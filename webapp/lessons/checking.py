@@ -24,7 +24,7 @@ from engine.model.units import Us
 from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
-from webapp.lessons.maps import Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
+from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
 from webapp.rooms.scenarios import text_of
 
