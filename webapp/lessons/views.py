@@ -9,6 +9,7 @@ from flask import Response, json, request, url_for
 from jinja2.utils import htmlsafe_json_dumps
 
 from engine.model.commands import Command, Gossip, Workload, Write
+from engine.model.outcomes import Refused
 from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson, Experiment
@@ -70,7 +71,11 @@ def prose(slug: str) -> str:
 @feature.get("/hints/<slug>.json")
 def hints(slug: str) -> Response:
     """Return a lesson's maps by step, or none if they're out of date. Raises Refused("unknown_lesson")."""
-    saved = saved_hints(site()[Library].get(slug))
+    # Only listed lessons have hints, so there's no need to load a class for a teacher's own.
+    lesson = next((lesson for lesson in site()[Library] if lesson.slug == slug), None)
+    if lesson is None:
+        raise Refused("unknown_lesson", "slug")
+    saved = saved_hints(lesson)
     response = Response(msgspec.json.encode(saved.steps if saved else {}), mimetype="application/json")
     response.cache_control.no_cache = True
     response.add_etag()

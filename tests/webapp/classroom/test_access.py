@@ -201,7 +201,7 @@ PUBLIC = routes("GET", """
     /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.js /lti/jwks /lti/login /account/sign-up /account/new-password
-    /account/oidc /account/oidc/callback /network
+    /account/oidc /account/oidc/callback /network /hints/<slug>.json
 """) | routes("POST", """
     /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
     /lti/login
@@ -212,7 +212,7 @@ PAGES = routes("GET", """
     /account /teach /teach/<class_id> /teach/<class_id>/chapter /teach/<class_id>/live /teach/<class_id>/live/<slug>
     /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
-    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug> /hints/<slug>.json
+    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
 """)  # fmt: skip
 
 OF_ROOMS = routes("GET", """

@@ -20,6 +20,7 @@ FILES = {
     "GET /docs/",
     "GET /docs/<path:path>",
     "GET /embed/quorum-scope.js",
+    "GET /hints/<slug>.json",
     "GET /join/<code>/qr.svg",
     "GET /python/<version>/<name>",
     "GET /static/<version>/<path:filename>",
