@@ -89,9 +89,9 @@ def test_at_200_percent_a_lesson_shows_its_text_next_to_the_stage(server: Server
     expect(step.locator("p").first).to_be_in_viewport(ratio=1)
     page.click("#lesson-next")
     expect(page.locator(".frame-count")).to_contain_text("2 of")
-    expect(step.locator(".task").first).to_be_in_viewport(ratio=0.99)
+    expect(step.locator(".goal")).to_be_in_viewport(ratio=0.99)
     expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
-    page.click("#lesson-do")
+    page.click("#lesson-hint")
     expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
     assert page.evaluate("document.documentElement.scrollWidth") <= ZOOMED["width"]
 

@@ -138,7 +138,8 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
         painted(page)
         assert_fits(page)
         if left:
-            page.click("#lesson-next")
+            # At a goal, Skip is in the menu.
+            page.dispatch_event("#lesson-next", "click")
 
 
 @pytest.mark.long

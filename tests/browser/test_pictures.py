@@ -126,7 +126,7 @@ def shown(page: Page) -> None:
     """The second step of a lesson, after its first task."""
     page.click("#lesson-next")
     page.click("[data-next-move]")
-    expect(page.locator("[data-switch][data-next-move]")).to_have_count(2)
+    expect(page.locator("[data-switch][data-next-move]")).to_have_count(5)
     expect(page.locator("g.message")).to_have_count(0)
 
 

@@ -139,16 +139,17 @@ test("a task highlights its control, and the button only helps", async () => {
 });
 
 test("the view in Show me doesn't change where a step's controls are", async () => {
-  const page = await openAt("down", 99, "how-many-may-fail");
+  const page = await openAt("why", 99, "how-many-may-fail");
   const showMe = await until(() => page.all("#guarantees button").find((button) => /Show me/.test(button.textContent)));
   showMe.click();
   await page.shows("#counterexample .step-next", "Next");
   page.one("#counterexample").querySelector("[value=spacetime]").click();
   await until(() => page.one("#counterexample .world").dataset.view === "spacetime");
   page.one("#counterexample").close();
-  await act(page, { type: "crash", node: "n1" });
-  await act(page, { type: "crash", node: "n2" });
-  await page.shows("#stage [data-next-move]", "Read");
+  await begin(page, "#lesson-next");
+  await page.shows("#stage [data-do=write]", "plum");
+  await page.shows(".options", "Wipe n1");
+  assert.doesNotMatch(page.text(".options"), /Write|Crash/);
 });
 
 test("time waits until both clients have written, so they write at the same moment", async () => {
@@ -391,8 +392,10 @@ test("a solution ends when the learner reloads or leaves the step (long)", async
 
 test("the question about a rejected ballot shows the rejection, except on a path that a message is using", async () => {
   const page = await openAt("loser", 6, "compare-and-set");
+  await until(() => page.one("#main > .world").dataset.view === "spacetime");
+  page.one("#main > .world").querySelector("[value=stage]").click();
   await page.shows("#caption .headline", "n2’s ballot #1 is rejected");
+  await page.shows("#stage .trail-tag", "Rejected");
   const rejections = page.all("#stage .trail[data-color=fail]").map(({ dataset }) => dataset.trail);
   assert.deepEqual(rejections, ["n1>n2"]);
-  assert.equal(page.text("#stage .trail-tag"), "Rejected");
 });

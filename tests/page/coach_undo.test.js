@@ -114,11 +114,12 @@ test("without a connection, Undo and the other moves are disabled, and Back isn'
   assert.deepEqual(disabled(), [false, true]);
 });
 
-test("Undo takes back a setting, and its slider follows", async () => {
+test("Undo takes back a setting, and its controls follow", async () => {
   const page = await openAt("version-numbers", "change");
-  await page.fill("#set-r", "1");
-  await until(() => page.app.run.timeline.at("cluster", "cluster", Infinity).r === 1);
+  await page.press(".options button", "Set r to 1");
+  await page.reads(".options summary", "r: 1");
   await page.press("#lesson-back", "Undo");
+  await page.reads(".options summary", "r: 3");
   await page.reads("#show-r", "3");
   assert.deepEqual([page.one("#set-r").value, await logged(page)], ["3", []]);
 });

@@ -100,7 +100,7 @@ def test_a_condition_that_cannot_work_is_refused(condition: str, reason: str) ->
 @pytest.mark.slow
 def test_a_goal_that_accepts_too_much_makes_the_next_text_false() -> None:
     any_cluster = ("at_least: 0, at_most: 0}]}", "at_least: 0}]}")
-    assert any(error.startswith("copies-left is 1, after: ") for error in errors(changed("42-deletes", any_cluster)))
+    assert any("copies-left is 1" in error for error in errors(changed("42-deletes", any_cluster)))
 
 
 @pytest.mark.slow

@@ -118,7 +118,7 @@ def test_a_lesson_has_its_numbers_for_paper_without_being_run(site: Site, monkey
     for lesson in site[Library]:
         page = lxml.html.fromstring(get(site, f"/lessons/{lesson.slug}").data)
         numbers = page.xpath("//@data-scripted")
-        assert len(numbers) == len(lesson.prose.root.findall(".//q-number"))
+        assert len(numbers) == len(lesson.prose.root.xpath(".//q-number | .//q-node[@of]"))
         assert "–" not in numbers
     # Classes get this text.
     assert "data-scripted" not in get(site, "/lessons/how-stale/prose").text
