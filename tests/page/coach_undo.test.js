@@ -116,6 +116,7 @@ test("without a connection, Undo and the other moves are disabled, and Back isn'
 
 test("Undo takes back a setting, and its controls follow", async () => {
   const page = await openAt("version-numbers", "change");
+  (await until(() => page.all(".options details")[0])).open = true;
   await page.press(".options button", "Set r to 1");
   await page.reads(".options summary", "r: 1");
   await page.press("#lesson-back", "Undo");

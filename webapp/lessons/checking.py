@@ -153,6 +153,19 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
         result = results[-1] if mark.get("side") else results[0]
         if _is_displayed(mark, results[0]) and result.measures[mark.get("of")].value is None:
             yield ".id", f"the text shows {mark.get('of')}, which has no value"
+    yield from _outdated_numbers(lesson, step, results)
+
+
+def _outdated_numbers(lesson: Lesson, step: LessonStep, results: list[StepResults]) -> YamlProblems:
+    """Check that the numbers of earlier steps still have their expected values where a text shows them again."""
+    earlier_steps = lesson.experiment.steps[: lesson.experiment.place(step.id)]
+    numbers = {number.id: number for earlier in earlier_steps for number in earlier.numbers}
+    for mark in _SHOWN_MEASURES(lesson.prose.sections[step.id]):
+        result = results[-1] if mark.get("side") else results[0]
+        if (number := numbers.get(mark.get("of"))) and _is_displayed(mark, results[0]):
+            actual = result.measures[number.id].value
+            if not _is_as_expected(actual, number.expected_in_comparison if mark.get("side") else number.expected):
+                yield ".id", f"the text shows {number.id}, which is {shown(actual)} by now"
 
 
 def _is_stated(lesson: Lesson, measure: str, scripted: float | str | None) -> bool:

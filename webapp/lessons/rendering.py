@@ -31,7 +31,7 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     _set_step_attributes(section, step)
     if step.kind == "puzzle":
         _render_puzzle(section, lesson, step, language)
-    _render_goals(section, language)
+    _render_goals(section, step, language)
     for element in section.xpath(".//*[@data-if or @data-unless]"):
         element.set("data-applies", "false")
     for kind in CONDITIONAL:
@@ -74,11 +74,14 @@ def _render_puzzle(section: Element, lesson: Lesson, puzzle: LessonStep, languag
         section.insert(1, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
 
 
-def _render_goals(section: Element, language: Language) -> None:
+def _render_goals(section: Element, step: LessonStep, language: Language) -> None:
     """Turn each paragraph with a goal into a card. The first one says that it's a goal."""
     paragraphs = section.xpath("p[*[@data-goal]]")
     for paragraph in paragraphs:
         paragraph.set("class", GOAL_CLASSES)
+    # The text may leave out a task, which the last card then has to wait for.
+    for last in paragraphs[-1:]:
+        last.set("data-tasks", " ".join(goal.id for goal in step.tasks))
     for first in paragraphs[:1]:
         label = etree.Element("em")
         label.text = language.words["lesson.goal"]

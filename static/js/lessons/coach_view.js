@@ -525,6 +525,7 @@ export class CoachView {
   /** @param {HTMLElement} answer @param {boolean} isShown */
   reveal(answer, isShown) {
     const isNew = isShown && answer.hidden;
+    if (!isShown && !answer.hidden && this.status.textContent === answer.textContent) this.status.textContent = "";
     answer.hidden = !isShown;
     if (!isNew) return;
     this.status.textContent = answer.textContent;

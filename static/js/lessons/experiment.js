@@ -200,7 +200,11 @@ export function markGoals(prose, timeline) {
     goal.classList.toggle("met", done_us !== null);
     goal.setAttribute("data-count", done_us === null && count > 0 && needed >= COUNTED_MIN ? `${count}/${needed}` : "");
     const card = goal.closest(".goal");
-    card?.classList.toggle("met", !card.querySelector("[data-goal]:not(.met)"));
+    const hasOpenTask = card
+      ?.getAttribute("data-tasks")
+      ?.split(" ")
+      .some((task) => !isMet(timeline, task));
+    card?.classList.toggle("met", !hasOpenTask && !card.querySelector("[data-goal]:not(.met)"));
   }
 }
 
@@ -287,6 +291,8 @@ export class StepView {
     this.place = place;
     const { selection, playhead } = this.app;
     selection.clear();
+    // The learner may have looked at another key in the ring.
+    this.app.key = "x";
     if (this.hasGoneBack) playhead.goLive();
     this.hasGoneBack = false;
     this.pendingGoal = step.select;

@@ -49,12 +49,13 @@ function remainingMoves(moves, sentCommands, timeline, at_us) {
 
 /**
  * Return the ID of the latest typical mistake that still matters.
- * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent
+ * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent @param {Maps} maps
  */
-function latestNearMiss(step, timeline, sent) {
+function latestNearMiss(step, timeline, sent, maps) {
   if (step.kind === "goal" && sent.length === 0) return undefined;
-  // With unlimited tries, a mistake only matters while it lasts, or until the next move.
-  const since_us = step.kind === "goal" ? (sent.at(-1)?.at_us ?? Infinity) : -Infinity;
+  // With unlimited tries, a mistake only matters while it lasts, or until the next move. In a dead end, it lasts.
+  const isDeadEnd = step.kind === "goal" && maps.wayFrom(step)?.distance === Infinity;
+  const since_us = step.kind === "goal" ? (sent.at(isDeadEnd ? 0 : -1)?.at_us ?? Infinity) : -Infinity;
   const mistakes = [];
   for (const { id, at_least, until, together } of step.near) {
     const measure = timeline.versions("measure", id).at(-1);
@@ -162,6 +163,6 @@ export function factsOf(page, sent, at_us = Infinity) {
     isAtStop,
     /** Whether the room has made its stop, and only a move or a later step may continue time. */
     isHeld: !running && stops_left <= stopsAhead && (isAtStop || awaitsFirstMove),
-    nearMiss: task ? latestNearMiss(step, timeline, sent) : undefined,
+    nearMiss: task ? latestNearMiss(step, timeline, sent, page.maps) : undefined,
   };
 }

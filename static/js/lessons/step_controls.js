@@ -107,6 +107,9 @@ export class StepControls {
   hasSwitch(node) {
     const isAllowed = (/** @type {LessonCommand} */ command) => command.node === node && stageControl(command) !== "";
     const { step, steps } = this.course;
+    // A switch that only goes one way would be refused afterward.
+    const isDown = this.app.run.timeline.at("node", node, Infinity)?.status === "down";
+    if (step.kind === "goal") return this.commands.some((one) => isAllowed(one) && (one.type === "restart") === isDown);
     // A story that only cuts the network has no use for them.
     const types = new Set(steps.flatMap(commandsOf).map(({ type }) => type));
     const isOnlyAboutCuts = types.has("partition") && !types.has("crash") && !types.has("restart");

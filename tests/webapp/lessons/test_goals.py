@@ -120,6 +120,12 @@ def test_a_number_in_the_text_has_to_hold_in_every_ending() -> None:
     assert error.startswith("left-behind is 0, after: ")
 
 
+@pytest.mark.slow
+def test_a_number_that_has_changed_when_a_later_text_shows_it_is_found() -> None:
+    (error,) = errors(changed("43-values-that-merge", ("until: looked", "until: back")))
+    assert error.startswith("the text shows cart, which is {pear, plum} by now")
+
+
 def test_a_guided_step_that_only_fits_the_scripts_node_is_found() -> None:
     only_n3 = ("    allowed: [*restart]\n", "")
     assert any(error.startswith("back isn't met, after: crash n1") for error in errors(changed("42-deletes", only_n3)))

@@ -119,6 +119,7 @@ def test_a_lesson_has_its_numbers_for_paper_without_being_run(site: Site, monkey
         page = lxml.html.fromstring(get(site, f"/lessons/{lesson.slug}").data)
         numbers = page.xpath("//@data-scripted")
         assert len(numbers) == len(lesson.prose.root.xpath(".//q-number | .//q-node[@of]"))
-        assert "–" not in numbers
+        # The script makes no mistakes, and their answers aren't printed.
+        assert "–" not in page.xpath("//*[@data-scripted][not(ancestor::*[@data-near])]/@data-scripted")
     # Classes get this text.
     assert "data-scripted" not in get(site, "/lessons/how-stale/prose").text

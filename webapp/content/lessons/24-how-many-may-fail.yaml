@@ -52,10 +52,10 @@ steps:
       - &r {type: configure, r: [2, 3, 4]}
       - *plum
       - *read
-    # Each asks for settings that let the other one work, too.
+    # The settings have to be right in the end, whichever comes last.
     tasks:
-      - {id: both-write, kind: operation, where: {type: write, outcome: ok}, after: write-fails,
-         while: [{kind: cluster, where: {overlap: true, r: {max: 3}}}]}
+      - {id: both-write, kind: operation, where: {type: write, outcome: ok, needed: 3}, after: write-fails}
+      - {id: shared, kind: cluster, where: {w: 3, r: 3}, together: true, after: both-write}
       - {id: both-read, kind: operation, where: {type: read, outcome: ok}, after: write-fails,
          while: [{kind: cluster, where: {overlap: true, w: {max: 3}}}]}
     numbers:

@@ -35,6 +35,9 @@ steps:
     tasks:
       - {id: added, kind: operation, where: {type: add_item, client: B, value: plum, outcome: ok}, after: removed}
       - {id: back, kind: operation, where: {type: read, client: A, outcome: ok, value: "{apple, plum}"}, after: added}
+    proofs:
+      # Unlike `back`, this is met in both clusters.
+      - {id: looked, kind: operation, where: {type: read, client: A, outcome: ok}, after: added}
     near:
       - {id: peeked, kind: operation, where: {type: read, client: B}, after: removed, until: back,
          example: [{command: {type: read, client: B, key: x}}]}
@@ -48,7 +51,7 @@ steps:
     cluster: first
     select: back
     numbers:
-      - {id: cart, kind: operation, where: {type: read, client: A, outcome: ok}, after: added, until: back, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+      - {id: cart, kind: operation, where: {type: read, client: A, outcome: ok}, after: added, until: looked, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
 
   - id: careful
     kind: goal
