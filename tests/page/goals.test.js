@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inMenu, openPage, until } from "../support/page/page.js";
-import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -85,16 +84,25 @@ for (const [nodes, sleeper] of [
   test(`moves in mid-flight count, and the story goes on only from a checked ending: ${nodes}`, async () => {
     const page = await openAt("cancel", "deletes");
     const [first, second] = nodes;
-    const moveInPause = async (/** @type {object} */ command, /** @type {number} */ ms) => {
-      await pass(page.app, ms);
+    const { actions, playhead, run } = page.app;
+    const pause = async () => {
+      await until(() => playhead.pace.running);
+      await page.command({ type: "pause" });
+      await until(() => !playhead.pace.running);
       await coachOf(page).dispatch({ type: "paused" });
-      await page.app.actions.send(command);
     };
+    // A message takes ten seconds.
     await page.command({ type: "set_speed", speed: 0.0001 });
-    await page.app.actions.send({ type: "delete", client: "A", key: "x" });
-    await moveInPause(crash(first), 0);
-    if (second) await moveInPause(crash(second), 1);
-    await pass(page.app, 5);
+    await actions.send({ type: "delete", client: "A", key: "x" });
+    await pause();
+    await actions.send(crash(first));
+    if (second) {
+      await pause();
+      await page.command({ type: "step" });
+      await until(() => run.timeline.at("record", `${second}/x`, Infinity).value !== "plum");
+      await actions.send(crash(second));
+    }
+    await page.command({ type: "set_speed", speed: 0.1 });
     await page.press("#lesson-next", "Next");
     await page.shows(".step", `No one remembers ${sleeper}.`);
   });
@@ -134,6 +142,15 @@ test("a move that the goal doesn't allow changes nothing, and skipping continues
   await page.shows("#toasts", "That move isn’t allowed for this goal.");
   inMenu(page, "#lesson-skip").click();
   await page.shows(".step", "n4 and n5 still say nut.");
+});
+
+test("a dead end from another tab starts the goal over, because its moves can't be undone", async () => {
+  const first = await openAt("write");
+  await play(first, PEAR);
+  const saved = { "quorumscope.progress": first.window.localStorage.getItem("quorumscope.progress") };
+  assert.ok(saved["quorumscope.progress"].includes(first.app.joined.room));
+  const second = await openPage("lessons/read-by-majority", { saved });
+  await second.shows("#caption", "All 5 nodes have nut");
 });
 
 test("a puzzle's hints name a move to undo, but never one to make", async () => {

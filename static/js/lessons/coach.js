@@ -150,6 +150,8 @@ function watch(next, facts) {
     state.phase = { name: "counting", id: ++state.lastId, before: activityOf(state) };
     commands.push({ type: "count", id: state.lastId });
   }
+  // The moves that led there were made in another tab, so there's nothing to undo.
+  if (facts.isDeadEnd && facts.isOver && state.sent.length === 0 && !facts.isInClass) return begin(next);
   const { closestTry } = facts;
   // If the learner has run the clock past a stop, the result may never come.
   const isOutOfReach = closestTry ? closestTry === "script" : facts.awaitsResult && facts.isOver;

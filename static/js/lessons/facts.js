@@ -49,12 +49,11 @@ function remainingMoves(moves, sentCommands, timeline, at_us) {
 
 /**
  * Return the ID of the latest typical mistake that still matters.
- * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent @param {Maps} maps
+ * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent @param {boolean} isDeadEnd
  */
-function latestNearMiss(step, timeline, sent, maps) {
+function latestNearMiss(step, timeline, sent, isDeadEnd) {
   if (step.kind === "goal" && sent.length === 0) return undefined;
   // With unlimited tries, a mistake only matters while it lasts, or until the next move. In a dead end, it lasts.
-  const isDeadEnd = step.kind === "goal" && maps.wayFrom(step)?.distance === Infinity;
   const since_us = step.kind === "goal" ? (sent.at(isDeadEnd ? 0 : -1)?.at_us ?? Infinity) : -Infinity;
   const mistakes = [];
   for (const { id, at_least, until, together } of step.near) {
@@ -101,7 +100,7 @@ function closestTryOf({ app, course, turns, maps }) {
  * @param {number} [at_us] the moment that `task` and `movesLeft` are about. All other facts are about the present
  */
 export function factsOf(page, sent, at_us = Infinity) {
-  const { app, course, turns, leads } = page;
+  const { app, course, turns, maps, leads } = page;
   const { step, steps } = course;
   const { room, timeline, now_us, seq } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
@@ -129,6 +128,7 @@ export function factsOf(page, sent, at_us = Infinity) {
     operation?.outcome === "pending" && operation.client === lastCommand?.client && movesLeft.length === 0;
   const { running, stops_left } = app.playhead.pace;
   const stopsAhead = story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length;
+  const isDeadEnd = step.kind === "goal" && maps.wayFrom(step)?.distance === Infinity;
   const awaitsFirstMove = step.stopped && sent.length === 0 && step.tasks.every(isOpen);
   return {
     room,
@@ -161,8 +161,10 @@ export function factsOf(page, sent, at_us = Infinity) {
     isSkipped: earlierGoals.some(isOpen),
     /** Whether the run is at the end of a step that stops time. The learner may be at a later one. */
     isAtStop,
+    /** Whether the step's map says that its goal is out of reach. */
+    isDeadEnd,
     /** Whether the room has made its stop, and only a move or a later step may continue time. */
     isHeld: !running && stops_left <= stopsAhead && (isAtStop || awaitsFirstMove),
-    nearMiss: task ? latestNearMiss(step, timeline, sent, page.maps) : undefined,
+    nearMiss: task ? latestNearMiss(step, timeline, sent, isDeadEnd) : undefined,
   };
 }

@@ -152,6 +152,9 @@ steps:
       - {id: promised, kind: operation, where: {type: write, value: plum, outcome: ok, needed: 1, copies: 0}}
       - {id: never-copied, kind: record, where: {node: [n2, n3], value: pear}, together: true, at_least: 2, after: promised}
       - {id: won, kind: note, where: {code: [disk_wiped, disk_lost]}}
+    # A failed write leaves the same copy as one that's OK.
+    situation:
+      - {id: last-outcome, kind: operation, where: {type: write, value: plum}, what: last, of: outcome}
     near:
       - {id: no-ok, kind: operation, where: {type: write, outcome: fail, needed: {min: 2}},
          example: [{command: {type: crash, node: n2}}, {at_ms: 8, command: {type: crash, node: n3}}, {at_ms: 16, command: {type: write, client: A, key: x, value: plum}}]}
