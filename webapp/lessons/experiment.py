@@ -256,7 +256,7 @@ class Number(Measure, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A measure, and its expected value at the end of the step, when the scripts have run.
 
     Attributes:
-        expected: ``is`` in the file: the value, or all that the learner's moves can give. None if it isn't checked.
+        expected: ``is`` in the file: the value, or each one that a learner can get. None if it isn't checked.
         expected_in_comparison: ``comparison`` in the file: the value in the comparison cluster.
     """
 
@@ -268,7 +268,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     """A step of a lesson.
 
     In a step of the kind ``goal``, the learner finds their own way to meet the tasks, and the script is one solution.
-    A puzzle is a goal with limited moves, and a cluster of its own: ``scenario``, or the lesson's from the start.
+    A puzzle is a goal with limited moves, and its own cluster: ``scenario``, or the lesson's from the start.
     Other steps with tasks are *guided*: the page points at each move.
 
     Attributes:
@@ -287,7 +287,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         view: The view that the step opens.
         cluster: With a comparison: the only cluster to show. Without it, both are shown.
         select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
-        excerpt: Goals. The space-time diagram shows only what met them, and all that happened between those of a pair.
+        excerpt: Goals. The space-time diagram shows only what met them, and everything between those of a pair.
         hides_threshold: For a prediction: whether the earlier steps must hide how many answers an operation needs, too.
         lucky_proof: For a prediction: its proof needs the lesson's seed, but its right choice holds with any.
     """

@@ -63,7 +63,7 @@ class HintFile(Struct, frozen=True):
 
 
 def fingerprint(lesson: Lesson) -> str:
-    """Return a hash of all that a lesson's maps depend on."""
+    """Return a hash of everything that a lesson's maps depend on."""
     experiment = lesson.experiment
     steps = [[getattr(step, name) for name in _RULES] for step in experiment.steps]
     rules = [ENGINE_VERSION, experiment.scenario, experiment.seed, experiment.speed, steps]

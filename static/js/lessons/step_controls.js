@@ -109,7 +109,8 @@ export class StepControls {
     const { step, steps } = this.course;
     // A switch that only goes one way would be refused afterward.
     const isDown = this.app.run.timeline.at("node", node, Infinity)?.status === "down";
-    if (step.kind === "goal") return this.commands.some((one) => isAllowed(one) && (one.type === "restart") === isDown);
+    if (step.kind === "goal")
+      return this.commands.some((move) => isAllowed(move) && (move.type === "restart") === isDown);
     // A story that only cuts the network has no use for them.
     const types = new Set(steps.flatMap(commandsOf).map(({ type }) => type));
     const isOnlyAboutCuts = types.has("partition") && !types.has("crash") && !types.has("restart");
