@@ -88,8 +88,9 @@ def follow_hints(learner: Learner) -> None:
         if kind == "undo":
             undo(page)
         elif kind == "move":
-            for control in page.locator("[data-next-move]").all():
-                control.click()
+            if (menu := page.locator("summary[data-next-move]")).count():
+                menu.click()
+            page.locator("[data-next-move]:not(summary):visible").first.click()
     raise AssertionError(f"the hints never reach the goal of {learner.step.id}")
 
 
