@@ -47,7 +47,7 @@ class StepMap(Struct, frozen=True):
 
     Attributes:
         situations: For each, how many moves it takes to meet the tasks, and then the indexes of the best first moves
-            in ``commands``: one for a goal, and all for a guided step. [0]: it takes time at most. []: a dead end.
+            in ``commands``: one for a goal, and all for a guided step. [0]: no move is needed. []: a dead end.
     """
 
     features: Features

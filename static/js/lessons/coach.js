@@ -49,7 +49,8 @@
  *   | { type: "returned", at_us: number }
  *   | { type: "paused" | "ran" | "played" }
  *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
- *   step's start; isOffMap: the learner leaves a goal in a situation that its map lacks; returned: the learner is about to move in the past; paused, ran: the time control has sent that to
+ *   step's start; isOffMap: the learner leaves a goal in a situation that isn't on its map;
+ *   returned: the learner is about to move in the past; paused, ran: the time control has sent that to
  *   the room; played: a replay has reached the present; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean, start?: RewindRequest }
  *   | { type: "rewind", id: number, to: RewindRequest }

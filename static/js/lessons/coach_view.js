@@ -111,7 +111,7 @@ export class CoachView {
     return this.state.sent.length + this.turns.queued.length;
   }
 
-  /** Whether a goal is met on screen. The next step goes on with this cluster, so it has to stay as it is. */
+  /** Whether a goal is met on screen. The next step continues with this cluster, so it has to stay as it is. */
   get isReached() {
     return this.course.step.kind === "goal" && !this.factsOnScreen.task;
   }

@@ -56,7 +56,7 @@ export class Help {
     return this.triedStep === this.course.step.id;
   }
 
-  /** The advice that the page may point at. That of a puzzle never names a move to make. @returns {Advice | null} */
+  /** The advice that the page may point at. In a puzzle, that's never a move to make. @returns {Advice | null} */
   get advice() {
     if (this.request?.type !== "hint") return null;
     const { advice } = this.coach;

@@ -7,7 +7,7 @@
  * @import { Features } from "./situation.js"
  * @typedef {{ features: Features, commands: LessonCommand[], situations: Record<string, number[]> }} StepMap
  * @typedef {{ distance: number, moves: LessonCommand[] }} Way how many moves it takes, and the best first ones.
- *   0: it takes time at most; Infinity: a dead end
+ *   0: no more moves are needed; Infinity: a dead end
  */
 import { situationOf } from "./situation.js";
 
@@ -17,7 +17,7 @@ export class Maps {
     this.app = app;
     /** By the ID of their step. @type {Record<string, StepMap>} */
     this.steps = {};
-    /** Where they are; null: the lesson has none, or they're loaded. */
+    /** Their address. It's null if the lesson has none, or once they're loaded. */
     this.url = app.boot.lesson?.hints ?? null;
     this.isLoading = false;
   }

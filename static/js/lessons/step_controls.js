@@ -73,8 +73,8 @@ export class StepControls {
   }
 
   /**
-   * Return the buttons on a client's card. A goal has all its writes, and a guided step only the next one. There, a client
-   * with nothing to do can still read.
+   * Return the buttons on a client's card. A goal has all its writes, and a guided step only the next one.
+   * There, a client with nothing to do can still read.
    * @param {string} client @returns {Action[]}
    */
   actionsOf(client) {
