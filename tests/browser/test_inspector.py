@@ -28,6 +28,14 @@ def press_until_focused(page: Page, key: str, selector: str) -> None:
     pytest.fail(f"{key} never came to {selector}")
 
 
+def test_enter_presses_the_buttons_of_a_selected_client(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}scenario/five-nodes")
+    page.locator("#stage .client[data-client=A]").press("Enter")
+    expect(page.locator("#inspector-title")).to_contain_text("Ada")
+    page.locator("#stage .stage-actions[data-client=A] [data-do=write]").press("Enter")
+    page.wait_for_function("() => quorumscope.run.timeline.invoked.length === 1")
+
+
 def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=500, scenario="just-misses"))
     # The first Enter selects and keeps the focus, the second moves it into the card, and Escape returns.

@@ -13,6 +13,8 @@ const rootOf = (/** @type {string} */ name) =>
   /** @type {HTMLElement} */ (document.querySelector(`[data-figure=${name}]`));
 
 linkToClass();
+// Orca takes a new term for the start of a list of definitions, and breaks its sentence to count them.
+for (const term of document.querySelectorAll("dfn")) term.setAttribute("role", "none");
 // A browser that's too old keeps the still pictures.
 if (document.documentElement.classList.contains("has-scripts")) start();
 

@@ -35,7 +35,7 @@ export class Puzzle {
     const section = document.querySelector("#prose [data-kind=puzzle]");
     this.status = createElement("span", "soft actions-left");
     announceChanges(this.status);
-    (section?.querySelector(".goal") ?? section)?.append(this.status);
+    (section?.querySelector(".goal") ?? section)?.append(" ", this.status);
     this.ending = new Ending(course);
   }
 

@@ -248,6 +248,13 @@ class Gestures:
         if isinstance(command, Write | Read) and command.via is not None:
             self._see_who_took_it(command.via, operations)
 
+    def substitute(self, meant: str, node: str) -> None:
+        """Use a node wherever a script names ``meant``. The node that did that so far takes over its part."""
+        previous = self.instead.get(meant, meant)
+        other = next((name for name, used in self.instead.items() if used == node), node)
+        self.instead[other] = previous
+        self.instead[meant] = node
+
     def close_details(self) -> None:
         """Return to a frame's text, if its details have taken that place."""
         if self.page.locator(".frame[data-pane=details]").count():

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
 from engine.model.commands import Crash, OperationCommand, Partition, Restart
+from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, reveal, watch
 from tests.support.server import Server
@@ -265,11 +266,14 @@ class Learner:
     def _use(self, control: str, cue: Cue) -> None:
         assert (control == "#lesson-do") == self._is_off_stage(cue), f"{cue.command} is made with {control}"
         self.check_in_sight(control)
-        # After a goal, the highlighted node can be another one than the script's.
-        if self.step.allowed:
-            self.device.press(self.page.locator(control).first)
-        else:
-            self.gestures.give(cue.command, self.page.locator(control).first)
+        highlighted = self.page.locator(control).first
+        if not self.step.allowed:
+            self.gestures.give(cue.command, highlighted)
+            return
+        # After a goal, the highlighted node can be another one than the script's. Then the two swap their parts.
+        if isinstance(cue.command, Crash | Restart) and (node := highlighted.get_attribute("data-switch")):
+            self.gestures.substitute(cue.command.node, node)
+        self.device.press(highlighted)
 
     def perform(self, script: tuple[Cue, ...]) -> None:
         """Give commands with the picture and the usual controls, or the goal's. Then let time run."""
@@ -301,9 +305,12 @@ class Learner:
     def _option(self, cue: Cue) -> Locator | None:
         """Return the button for a goal's move, or None if it has a switch. If it's in a menu, open that."""
         if isinstance(cue.command, OperationCommand) and not self._is_off_stage(cue):
-            buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
-            words, value = self.language.words, cue.command.value
-            return buttons.filter(has_text=words.get(f"sample.{value}", value) if value else words["hands.read"])
+            kind = cue.command.kind
+            buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] [data-do^={kind}]")
+            if not OPERATION_TYPES[kind].takes_value:
+                return buttons
+            value = cue.command.value
+            return buttons.filter(has_text=self.language.words.get(f"sample.{value}", value))
         if not self._is_off_stage(cue):
             return None
         options = [command for command in self.step.commands if self._is_off_stage(replace(cue, command=command))]

@@ -136,7 +136,9 @@ export class Inspector {
       return;
     }
     const focused = focusedThing();
-    const isEnterOnSelected = event.key === "Enter" && focused && selection.is(focused.kind, focused.id);
+    // A button on a client's card keeps Enter for itself.
+    const isEnterOnThing = event.key === "Enter" && !(event.target instanceof HTMLButtonElement);
+    const isEnterOnSelected = isEnterOnThing && focused && selection.is(focused.kind, focused.id);
     if (event.key !== "i" && !isEnterOnSelected) return;
     event.preventDefault();
     event.stopPropagation();
