@@ -33,8 +33,13 @@ class Simulation:
     A call that raises Refused changes nothing.
     """
 
-    def __init__(self, scenario: Scenario, seed: int) -> None:
-        """Create a cluster. Raises Refused if the scenario or seed is invalid, or if the settings conflict."""
+    def __init__(self, scenario: Scenario, seed: int, *, has_details: bool = True) -> None:
+        """Create a cluster. Raises Refused if the scenario or seed is invalid, or if the settings conflict.
+
+        Args:
+            has_details: Without details, the same run is faster. But it has no digest, and its changes may lack
+                the messages, and the notes and answers of operations.
+        """
         _check_form(scenario, Scenario)
         if type(seed) is not int or not 0 <= seed <= SEED_MAX:
             raise Refused("out_of_range", "seed", min=0, max=SEED_MAX, value=str(seed)[:40])
@@ -46,7 +51,7 @@ class Simulation:
         self.seed = seed
         self._schedule = Schedule()
         self._streams = Streams(seed)
-        self._journal = Journal(OWN_DEFAULTS)
+        self._journal = Journal(OWN_DEFAULTS, has_details=has_details)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)

@@ -106,11 +106,11 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         >>> import quorumscope as qs
         >>> sim = qs.Simulation(nodes=3, strategy="leader", follower_reads=True)
         >>> sim.apply(qs.Crash("n3"))
-        >>> sim.apply(qs.Write("A", "x", "apple"))
+        >>> write = sim.apply(qs.Write("A", "x", "apple"))
         >>> sim.run()
         >>> sim.apply(qs.Partition((("n1", "n2"), ("n3",))))
         >>> sim.apply(qs.Restart("n3"))
-        >>> sim.apply(qs.Read("B", "x", via="n3"))
+        >>> read = sim.apply(qs.Read("B", "x", via="n3"))
         >>> sim.run()
         >>> verdict = qs.check(sim)
         >>> verdict.word, verdict.witness
@@ -132,7 +132,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
     elif not isinstance(subject, Simulation):
         raise ValueError(f"Only a simulation can be checked for {condition}, because that needs the nodes' versions.")
     elif condition == "convergence":
-        verdict = checks.converged(subject.snapshot(), subject.replicas_of)
+        verdict = checks.converged(subject._entities(), subject.replicas_of)
     elif has_siblings(subject.settings):
         raise ValueError(f"With version vectors, {condition} can't be checked, because versions have no single order.")
     elif coverage_of(history).has_no_answers:

@@ -1,26 +1,34 @@
-"""A simulation that remembers its operations, and can describe itself."""
+"""A simulation that remembers its commands and operations, and can describe itself.
 
-from typing import Any, cast
+It runs without *details*, which are the messages, the answers, and most notes.
+If someone asks for them, it replays its commands.
+"""
+
+from typing import Any, cast, overload
 
 from msgspec import structs
 
 import engine
-from engine import SCENARIOS, Refused, Scenario
+from engine import SCENARIOS, Refused, Scenario, Scripted
 from engine.checks import Operation
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.cluster import check_declared
+from engine.kernel.rng import Streams
 from engine.model.changes import (
+    AnswerState,
     Change,
     ClusterState,
     NodeState,
+    NoteState,
     OperationState,
     PartitionState,
     RecordState,
-    operations_in,
+    State,
 )
-from engine.model.commands import Command, combined
+from engine.model.commands import Command, OperationCommand, combined
 from engine.model.inspection import Inspection
 from engine.model.units import MS, Us
+from quorumscope._operations import LiveOperation, Operations
 from quorumscope._text import Table, as_html, as_text, explained
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
@@ -28,6 +36,9 @@ from webapp.i18n.catalog import counted
 # A workload makes thousands of operations on many keys. Tables show only this many.
 OPERATIONS_SHOWN = 20
 KEYS_SHOWN = 5
+
+# The number of events or changes after which a long run is interrupted.
+_SLICE = 10_000
 
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
@@ -57,12 +68,11 @@ class Simulation(engine.Simulation):
 
         >>> import quorumscope as qs
         >>> sim = qs.Simulation(nodes=3, w=2, r=2)
-        >>> sim.apply(qs.Write("A", "x", "apple"))
+        >>> write = sim.apply(qs.Write("A", "x", "apple"))
         >>> sim.run()
         >>> sim.apply(qs.Crash("n1"))
-        >>> sim.apply(qs.Read("B", "x"))
+        >>> read = sim.apply(qs.Read("B", "x"))
         >>> sim.run()
-        >>> read = sim.operations["op2"]
         >>> read.outcome, read.value
         ('ok', 'apple')
     """
@@ -82,9 +92,19 @@ class Simulation(engine.Simulation):
             scenario = structs.replace(scenario, nodes=nodes)
         if settings:
             scenario = structs.replace(scenario, settings=combined(scenario.settings, settings))
-        super().__init__(scenario, seed)
+        # The accepted commands. With the scenario and the seed, they determine the run.
+        self._log: list[Scripted] = []
+        # If this is a copy: the length of the log, and the time, when it was made.
+        self._copied_at: tuple[int, Us] | None = None
+        self._begin(scenario, seed, has_details=False)
+
+    def _begin(self, scenario: Scenario, seed: int, *, has_details: bool) -> None:
+        super().__init__(scenario, seed, has_details=has_details)
         self._operations: dict[str, OperationState] = {}
-        self._changes: list[Change] = []
+        self._pending: dict[str, None] = {}
+        self._untaken: list[Change] = []
+        # The changes that the history needs, until someone asks for it.
+        self._unrecorded: list[Change] = []
         self._recorder = Recorder()
         self._events: list[Event] = []
 
@@ -94,22 +114,44 @@ class Simulation(engine.Simulation):
         return cast(ClusterState, self.get("cluster", "cluster"))
 
     @property
-    def operations(self) -> dict[str, OperationState]:
+    def operations(self) -> Operations:
         """Every operation so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
-        self._collect()
-        return dict(self._operations)
+        return Operations(self)
 
     @property
     def in_progress(self) -> list[str]:
         """The IDs of the operations that have no outcome yet."""
-        return [name for name, operation in self.operations.items() if operation.outcome == "pending"]
+        self._collect()
+        return list(self._pending)
 
-    @explained()
+    @overload
+    def apply(self, command: OperationCommand) -> LiveOperation: ...  # type: ignore[override]
+    @overload
+    def apply(self, command: Command) -> LiveOperation | None: ...
+    def apply(self, command: Command) -> LiveOperation | None:
+        """Run a command now, without advancing the clock. If it starts an operation, return that.
+
+        Raises:
+            Refused: A field has the wrong type or range ("invalid"), or the command isn't possible now. Each command's
+                docstring lists the codes for that. Nothing has changed.
+        """
+        # As in a room, a command comes after whatever is due at its time, such as the start of a script.
+        super().run_until(self.now_us)
+        super().apply(command)
+        self._log.append(Scripted(self.now_us, command))
+        return LiveOperation(self, f"op{self._cluster.operations}") if isinstance(command, OperationCommand) else None
+
     def check(self, command: Command) -> None:
         """Raise Refused if ``apply`` would. Change nothing. To check consistency, use ``quorumscope.check``."""
-        if isinstance(command, type):
-            raise Refused("invalid", reason=f"Expected a command, such as {command.__name__}() with its parentheses")
-        super().check(command)
+        try:
+            if isinstance(command, type):
+                reason = f"Expected a command, such as {command.__name__}() with its parentheses"
+                raise Refused("invalid", reason=reason)
+            super().check(command)
+        except Refused:
+            # This runs for every command, and entering a context manager takes longer than the check.
+            with explained():
+                raise
 
     def run(self) -> None:
         """Play the scenario to its end, and wait until the operations in progress have an outcome.
@@ -118,11 +160,12 @@ class Simulation(engine.Simulation):
         check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
         """
         script_times_us = [step.at_us for step in self.scenario.script]
-        self.run_until(max(self.now_us, self.scenario.ends_us, *script_times_us))
-        for name in self.in_progress:
-            while self._operations[name].outcome == "pending" and self.step():
-                self._collect()
-        self.run_until((self.now_us // MS + 1) * MS)
+        super().run_until(max(self.now_us, self.scenario.ends_us, *script_times_us))
+        awaited = self.in_progress
+        while not self._pending.keys().isdisjoint(awaited) and (next_us := self.next_event_us) is not None:
+            super().run_until(_next_full_ms(next_us) - 1)
+            self._collect()
+        super().run_until(_next_full_ms(self.now_us))
 
     @explained()
     def run_until(self, at_us: float) -> None:
@@ -133,7 +176,15 @@ class Simulation(engine.Simulation):
         """
         # 1.5 * SECOND is a float.
         is_whole = isinstance(at_us, float) and at_us.is_integer()
-        super().run_until(int(at_us) if is_whole else cast(Us, at_us))
+        until_us = int(at_us) if is_whole else cast(Us, at_us)
+        if type(until_us) is not int:
+            raise Refused("invalid", "at_us", reason="Expected `int`")
+        self._advance(until_us)
+
+    def _advance(self, until_us: Us) -> None:
+        """Run in slices, so that the changes that no one needs are dropped along the way."""
+        while not super().run_slice(until_us, _SLICE):
+            self._collect()
 
     @explained()
     def inspect(self, node: str) -> Inspection:
@@ -146,31 +197,105 @@ class Simulation(engine.Simulation):
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call, in order. Checks still see the whole run afterward."""
+        self._add_details()
         self._collect()
-        changes = self._changes
-        self._changes = []
+        changes = self._untaken
+        self._untaken = []
         return changes
+
+    def snapshot(self) -> list[Change]:
+        """Return the latest version of every existing entity."""
+        self._add_details()
+        return super().snapshot()
+
+    def get(self, kind: str, entity: str) -> State | None:
+        """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
+        if kind == "message":
+            self._add_details()
+        return super().get(kind, entity)
+
+    def digest(self) -> str:
+        """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""
+        self._add_details()
+        return super().digest()
+
+    def run_slice(self, at_us: Us, work_max: int) -> bool:
+        """Run the events that are due by ``at_us``, but at most ``work_max``. Return True if that was all of them."""
+        # A replay couldn't stop in the middle of a moment.
+        self._add_details()
+        return super().run_slice(at_us, work_max)
+
+    def reroll(self, streams: Streams) -> None:
+        """Continue with other random numbers. No log can repeat such a run."""
+        self._add_details()
+        super().reroll(streams)
 
     def fork(self) -> "Simulation":
         """Return an independent copy that continues from here. It has the same operations."""
         return cast(Simulation, super().fork())
 
+    def _add_details(self) -> None:
+        """Replay the run with details, and keep them from now on."""
+        if self._journal.has_details:
+            return
+        now_us = self.now_us
+        copied, copied_us = self._copied_at or (0, 0)
+        moment_is_over = self.moment_is_over
+        self._begin(self.scenario, self.seed, has_details=True)
+        if self._copied_at:
+            self._replay(self._log[:copied], copied_us)
+            self.take_changes()
+        self._replay(self._log[copied:], now_us)
+        if moment_is_over:
+            super().run_until(now_us)
+
+    def _replay(self, log: list[Scripted], until_us: Us) -> None:
+        for entry in log:
+            super().run_until(entry.at_us)
+            self._execute(entry.command)
+        # What is due at the start, or right after a command, may not have run yet.
+        if until_us > self.now_us:
+            super().run_until(until_us)
+
+    def _entities(self) -> list[Change]:
+        """Return a snapshot that may lack the details."""
+        return super().snapshot()
+
+    def _operation_states(self) -> dict[str, OperationState]:
+        self._collect()
+        return self._operations
+
     def _history(self) -> list[Operation]:
         """Return what the clients saw."""
         self._collect()
+        self._events += [event for change in self._unrecorded for event in self._recorder.observe(change)]
+        self._unrecorded = []
         return from_events(self._events)
 
     def _collect(self) -> None:
-        """Take the engine's new changes, and update the operations and the history with them."""
+        """Take the engine's new changes, and update the operations with them."""
         changes = super().take_changes()
-        self._changes += changes
-        self._events += [event for change in changes for event in self._recorder.observe(change)]
-        self._operations |= operations_in(changes)
+        if self._journal.has_details:
+            self._untaken += changes
+        for change in changes:
+            state = change.fields
+            if type(state) is AnswerState:
+                if state.of == "operation":
+                    self._operations[change.id] = state.added_to(self._operations[change.id])
+            elif type(state) is OperationState:
+                self._operations[change.id] = state
+                self._unrecorded.append(change)
+                if state.outcome == "pending":
+                    self._pending[change.id] = None
+                else:
+                    self._pending.pop(change.id, None)
+            elif type(state) is ClusterState or (type(state) is NoteState and state.code == "purged"):
+                self._unrecorded.append(change)
 
     def __getstate__(self) -> dict[str, object]:
         # As in the engine, changes that weren't taken stay with the original.
         self._collect()
-        return vars(self) | {"_changes": []}
+        return vars(self) | {"_untaken": [], "_copied_at": (len(self._log), self.now_us)}
 
     def __repr__(self) -> str:
         return f"<Simulation {self._summary()}>"
@@ -189,7 +314,7 @@ class Simulation(engine.Simulation):
         return f"at {now_ms} ms: {counted(settings.nodes, 'node')}, {quorums}, {operations}"
 
     def _description(self) -> list[str | Table]:
-        operations = list(self.operations.values())
+        operations = list(self._operation_states().values())
         heading = f"The last {OPERATIONS_SHOWN} operations:" if len(operations) > OPERATIONS_SHOWN else "Operations:"
         return [
             f"Simulation {self._summary()}",
@@ -206,7 +331,7 @@ class Simulation(engine.Simulation):
         return [f"Partition: {' | '.join(', '.join(group) for group in partition.groups)}"]
 
     def _node_rows(self) -> list[tuple[str, str, str]]:
-        snapshot = self.snapshot()
+        snapshot = self._entities()
         nodes = {change.id: change.fields for change in snapshot if isinstance(change.fields, NodeState)}
         records = [change.fields for change in snapshot if isinstance(change.fields, RecordState)]
         # k2 comes before k10.
@@ -219,6 +344,10 @@ class Simulation(engine.Simulation):
             status = ", ".join(filter(None, (nodes[name].status, nodes[name].role)))
             rows.append((name, status, ", ".join(stored) or "nothing"))
         return rows
+
+
+def _next_full_ms(at_us: Us) -> Us:
+    return (at_us // MS + 1) * MS
 
 
 def _describe(record: RecordState) -> str:

@@ -15,8 +15,10 @@ from msgspec import UNSET
 
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import has_siblings
+from engine.kernel.journal import World
 from engine.model.changes import (
     STATES,
+    AnswerState,
     Change,
     ClusterState,
     GoalState,
@@ -439,6 +441,7 @@ class LiveGoals:
             (pattern.after or pattern.conditions) and pattern.kind == "operation" for pattern in patterns
         )
         self._present: dict[tuple[str, str], Change] = {}
+        self._requests = World()
         self.comparisons = 0
 
     def _index(self) -> None:
@@ -465,12 +468,20 @@ class LiveGoals:
             watched += self._emit(start_us, self._trackers)
         for change in changes:
             watched.append(change)
-            trackers = self._of_kind.get(change.kind)
-            if trackers is None:
+            version = self._with_full_state(change)
+            if version is None or version.kind not in self._of_kind:
                 continue
-            if affected := self._observe(change, trackers):
+            if affected := self._observe(version, self._of_kind[version.kind]):
                 watched += self._settle(change.at_us, affected)
         return watched
+
+    def _with_full_state(self, change: Change) -> Change | None:
+        """Return a change, or for an answer, the next version of its entity. None: that has been forgotten."""
+        if type(change.fields) is AnswerState:
+            return self._requests.add_answer(change, change.fields)
+        if change.kind in ("operation", "coordination"):
+            self._requests.record(change)
+        return change
 
     def _observe(self, change: Change, trackers: list[_Tracker]) -> list[_Tracker]:
         """Show a change to the trackers for its kind. Return the ones that it affected."""

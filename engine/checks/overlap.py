@@ -11,6 +11,7 @@ from msgspec import UNSET, Struct, UnsetType
 from engine.cluster import protocol_of
 from engine.model.changes import (
     Answer,
+    AnswerState,
     Change,
     ClusterState,
     CoordinationState,
@@ -48,12 +49,13 @@ class CountedAnswers(Struct, frozen=True, gc=False):
 
 
 class _Pending(Struct):
-    """An operation in progress, and the main round of each of its fan-outs, by coordinator."""
+    """An operation in progress, the main round of each of its fan-outs by coordinator, and its coordinations by ID."""
 
     state: OperationState
     settings: ClusterState
     epoch: int
     fan_outs: dict[str | None, _FanOut] = {}
+    coordinations: dict[str, CoordinationState] = {}
 
 
 class QuorumTracker:
@@ -70,6 +72,8 @@ class QuorumTracker:
     def observe(self, change: Change) -> None:
         """Add any change. An operation is followed until ``forget``."""
         state = change.fields
+        if type(state) is AnswerState:
+            state = self._answered(change.id, state)
         if type(state) is OperationState:
             if change.id not in self._pending and state.outcome == "pending":
                 self._pending[change.id] = _Pending(state, self._settings, self._epoch)
@@ -78,6 +82,7 @@ class QuorumTracker:
                 self._add_fan_out(change.id, None, state)
         elif type(state) is CoordinationState:
             if state.operation in self._pending:
+                self._pending[state.operation].coordinations[change.id] = state
                 self._add_fan_out(state.operation, state.node, state)
         elif type(state) is ClusterState:
             self._settings = state
@@ -87,6 +92,14 @@ class QuorumTracker:
                 self._epoch += 1
         elif type(state) is NodeState:
             self._nodes[change.id] = state
+
+    def _answered(self, entity: str, answer: AnswerState) -> _FanOut | None:
+        """Return the state of an operation or a coordination after an answer, or None if it isn't followed."""
+        pending = self._pending.get(entity.partition("@")[0])
+        if pending is None:
+            return None
+        earlier = pending.state if answer.of == "operation" else pending.coordinations.get(entity)
+        return earlier and answer.added_to(earlier)
 
     def _add_fan_out(self, operation_id: str, coordinator: str | None, state: _FanOut) -> None:
         """Keep the latest state of a main round. Answers that arrive after the outcome didn't count."""

@@ -79,6 +79,7 @@ class Outbox:
     Attributes:
         send: ``send(target, message)`` sends a message to a node or client. It may be late, lost, or duplicated.
             One to the actor itself arrives as soon as the current handler has returned.
+        has_details: Whether anyone reads the progress of operations: their notes, and each answer as it arrives.
     """
 
     def __init__(self, owner: "Actor", schedule: Schedule, streams: Streams, network: Network, journal: Journal):
@@ -86,6 +87,7 @@ class Outbox:
         self._schedule = schedule
         self._streams = streams
         self._write = journal.lines.append
+        self.has_details = journal.has_details
         self.send: Callable[[str, Message], None] = partial(network.send, owner.id)
 
     @property

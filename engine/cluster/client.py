@@ -179,7 +179,8 @@ class OperationRole(Role):
 
     def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
         """Add a note about an operation."""
-        self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
+        if self.out.has_details:
+            self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
 
 
 class ClientRole(OperationRole):

@@ -3,12 +3,13 @@
 import hashlib
 from collections import deque
 from collections.abc import Mapping
-from functools import partial
-from typing import Protocol, TypeAlias
+from typing import Any, Protocol, TypeAlias, cast
 
 import msgspec
+from msgspec import structs
 
 from engine.model.changes import (
+    AnswerState,
     Change,
     ClusterState,
     CoordinationState,
@@ -24,11 +25,10 @@ OPERATIONS_KEPT = 100
 NOTES_KEPT = 200
 
 # Number of bytes to hash at a time.
-BLOCK = 4096
+BLOCK = 16_384
 
-_DEFAULTS = {field.name: field.default for field in msgspec.structs.fields(ClusterState)}
+_DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}
 _encoder = msgspec.json.Encoder()
-_hash = partial(hashlib.blake2b, digest_size=16)
 
 
 class _LazyMessage(Protocol):
@@ -37,7 +37,7 @@ class _LazyMessage(Protocol):
     @property
     def id(self) -> str: ...
 
-    def state(self, fate: Fate) -> MessageState: ...
+    def state(self, fate: Fate, earlier: MessageState | None = None) -> MessageState: ...
 
 
 # A new state, a message and its fate, or an entity that is gone and its kind. A note gets its ID later. Lines have no
@@ -49,32 +49,56 @@ class World:
     """The current state of every entity, for viewers who join late.
 
     It keeps only the latest operations and notes, and no messages that have ended. The changes have the full history.
+
+    Attributes:
+        messages: Those that are in flight or held, by ID.
+        notes: The latest ones.
     """
 
     def __init__(self) -> None:
+        self.messages: dict[str, Change] = {}
         self._entities: dict[tuple[str, str], Change] = {}
         self._operations: dict[str, Change] = {}
         # The number of finished operations. If it is 0, there is nothing to forget, even with hundreds of pending ones.
         self._ended = 0
-        self._notes: deque[Change] = deque(maxlen=NOTES_KEPT)
+        self.notes: deque[Change] = deque(maxlen=NOTES_KEPT)
 
     def record(self, change: Change) -> None:
         """Apply a change. A coordinator's view of an operation is only kept as long as that operation."""
-        fields = change.fields
-        if change.kind == "note":
-            self._notes.append(change)
-        elif isinstance(fields, OperationState):
+        state = change.fields
+        if type(state) is MessageState:
+            if state.fate in ("in_flight", "held"):
+                self.messages[change.id] = change
+            else:
+                self.messages.pop(change.id, None)
+        elif type(state) is NoteState:
+            self.notes.append(change)
+        elif type(state) is AnswerState:
+            self.add_answer(change, state)
+        elif type(state) is OperationState:
             if _has_ended(self._operations.get(change.id)):
                 self._ended -= 1
-            if fields.outcome != "pending":
+            if state.outcome != "pending":
                 self._ended += 1
             self._operations[change.id] = change
             if self._ended and len(self._operations) > OPERATIONS_KEPT:
                 self._forget_oldest_operation()
-        elif fields is None or (isinstance(fields, MessageState) and fields.fate not in ("in_flight", "held")):
+        elif state is None:
             self._entities.pop((change.kind, change.id), None)
-        elif not isinstance(fields, CoordinationState) or fields.operation in self._operations:
+        elif type(state) is not CoordinationState or state.operation in self._operations:
             self._entities[change.kind, change.id] = change
+
+    def add_answer(self, change: Change, answer: AnswerState) -> Change | None:
+        """Apply the change of an answer. Return the new version of its entity, or None if that is forgotten."""
+        earlier: Any = self.get(answer.of, change.id)
+        if earlier is None:
+            return None
+        answered = Change(change.at_us, answer.of, change.id, answer.added_to(earlier))
+        if answer.of == "operation":
+            self._operations[change.id] = answered
+        else:
+            self._entities[answer.of, change.id] = answered
+        return answered
 
     def _forget_oldest_operation(self) -> None:
         """Forget the oldest operation that has ended, and its coordinator's view of it."""
@@ -88,11 +112,16 @@ class World:
 
     def entities(self) -> list[Change]:
         """Return every existing entity once. Within each kind, the oldest version comes first."""
-        return [*self._entities.values(), *self._operations.values(), *self._notes]
+        return [*self._entities.values(), *self.messages.values(), *self._operations.values(), *self.notes]
 
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, or None if it doesn't exist."""
-        change = self._operations.get(entity) if kind == "operation" else self._entities.get((kind, entity))
+        if kind == "operation":
+            change = self._operations.get(entity)
+        elif kind == "message":
+            change = self.messages.get(entity)
+        else:
+            change = self._entities.get((kind, entity))
         return change.fields if change else None
 
 
@@ -105,7 +134,7 @@ def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> obje
     """Return a change of the settings as the digest sees it. This way, adding a setting changes no digest."""
     settings = change.fields
     assert isinstance(settings, ClusterState)
-    values = msgspec.structs.asdict(settings)
+    values = structs.asdict(settings)
     del values["thresholds"]  # They follow from the other values.
     own = {name: value for name, value in (settings.own or {}).items() if value != own_defaults.get(name)}
     values["own"] = own or msgspec.UNSET
@@ -116,10 +145,15 @@ class Journal:
     """A log of everything that happens, which also feeds the world and the digest.
 
     To keep the simulation fast, it only appends lines. They become changes when someone reads them.
+
+    Attributes:
+        has_details: Whether it has the messages, and the notes and answers of operations. They are most of a
+            run's changes. Without them, there is no digest.
     """
 
-    def __init__(self, own_defaults: Mapping[str, object]) -> None:
+    def __init__(self, own_defaults: Mapping[str, object], *, has_details: bool = True) -> None:
         """Begin a journal. Its digest leaves out a protocol's own setting while it has one of these defaults."""
+        self.has_details = has_details
         self._own_defaults = own_defaults
         self._world = World()
         # Other parts keep a reference to ``lines.append``, so this list is cleared, never replaced.
@@ -143,33 +177,41 @@ class Journal:
         """Convert all lines to changes, and update the world and the digest."""
         if not self.lines:
             return
-        first = len(self._settled)
-        add = self._settled.append
-        for at_us, entity, content in self.lines:
-            if not isinstance(entity, str):
-                add(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
-            elif isinstance(content, NoteState):
+        world = self._world
+        messages = world.messages
+        changes = self._settled
+        # A message's last state says all about its flight, so the digest waits for that.
+        hashed: list[object] = []
+        # This loop runs for every line, so it does the world's work for the two most common kinds itself.
+        for at_us, entity, content in cast(list[Any], self.lines):
+            if type(entity) is not str:
+                earlier: Any = messages.pop(entity.id, None)
+                change = Change(at_us, "message", entity.id, entity.state(content, earlier and earlier.fields))
+                if content in ("in_flight", "held"):
+                    messages[entity.id] = change
+                if content != "in_flight":
+                    hashed.append(change)
+            elif type(content) is NoteState:
                 self._notes += 1
-                add(Change(at_us, "note", f"note{self._notes}", content))
-            elif isinstance(content, str):
-                add(Change(at_us, content, entity, None))
+                change = Change(at_us, "note", f"note{self._notes}", content)
+                world.notes.append(change)
+                hashed.append(change)
             else:
-                add(Change(at_us, content.kind, entity, content))
+                state: Any = None if type(content) is str else content
+                change = Change(at_us, state.kind if state else content, entity, state)
+                world.record(change)
+                hashed.append(without_defaults(change, self._own_defaults) if type(state) is ClusterState else change)
+            changes.append(change)
         self.lines.clear()
-        changes = self._settled[first:]
-        for change in changes:
-            self._world.record(change)
-        self._add_to_digest(changes)
+        if self.has_details:
+            self._add_to_digest(hashed)
 
-    def _add_to_digest(self, changes: list[Change]) -> None:
+    def _add_to_digest(self, hashed: list[object]) -> None:
         """Hash each complete block of the encoded changes. The remaining bytes wait for the next call."""
-        hashed = [
-            without_defaults(change, self._own_defaults) if change.kind == "cluster" else change for change in changes
-        ]
         self._unhashed += _encoder.encode_lines(hashed)
         complete_bytes = len(self._unhashed) // BLOCK * BLOCK
         for start in range(0, complete_bytes, BLOCK):
-            self._hashed = _hash(self._hashed + self._unhashed[start : start + BLOCK]).digest()
+            self._hashed = hashlib.sha256(self._hashed + self._unhashed[start : start + BLOCK]).digest()
         del self._unhashed[:complete_bytes]
 
     @property
@@ -187,7 +229,9 @@ class Journal:
     def digest(self) -> str:
         """Return a digest of all changes so far, in 32 hex digits. It doesn't depend on when they were drained."""
         self._settle()
-        return _hash(self._hashed + self._unhashed).hexdigest()
+        assert self.has_details
+        in_flight = _encoder.encode_lines(self._world.messages.values())
+        return hashlib.sha256(self._hashed + self._unhashed + in_flight).hexdigest()[:32]
 
     def __getstate__(self) -> dict[str, object]:
         """Leave out changes that aren't drained yet. They stay with the original."""

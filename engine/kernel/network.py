@@ -5,11 +5,13 @@ other. An actor has no link to itself: see ``Network.loopback``.
 """
 
 import re
+from collections import deque
 from collections.abc import Mapping
 from typing import ClassVar, Literal
 
 import msgspec
 from msgspec import UNSET, Struct
+from msgspec.structs import replace
 
 from engine.kernel.copying import without
 from engine.kernel.journal import Journal
@@ -57,8 +59,10 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
 
     def shown(self) -> tuple[str | None, Version | None]:
         """Return the value and the version that the picture shows."""
-        record = as_shown(self.records)[-1] if self.records else None
-        return (record.value, record.version) if record else (None, None)
+        if not self.records:
+            return None, None
+        record = as_shown(self.records)[-1]
+        return record.value, record.version
 
     def objection(self) -> str | None:
         """Return the code for why a reply turns its request down, if it does."""
@@ -85,8 +89,12 @@ class Envelope(Struct, frozen=True, gc=False):
     due_us: Us
     slowdown: int = 1
 
-    def state(self, fate: Fate) -> MessageState:
+    def state(self, fate: Fate, earlier: MessageState | None = None) -> MessageState:
+        """Return the message in the form that's shown. With an ``earlier`` state of it, that's several times faster."""
+        if earlier is not None:
+            return replace(earlier, sent_us=self.sent_us, due_us=self.due_us, fate=fate)
         body = self.body
+        value, version = body.shown()
         return MessageState(
             body.type,
             body.role,
@@ -94,7 +102,8 @@ class Envelope(Struct, frozen=True, gc=False):
             self.target,
             body.operation,
             body.key,
-            *body.shown(),
+            value,
+            version,
             body.count(),
             len(_encoder.encode(body)),
             self.sent_us,
@@ -134,7 +143,7 @@ class Network:
         # Bound once, because these three are called for every message.
         self._pair = streams.pair
         self._push = schedule.push
-        self._write = journal.lines.append
+        self._write = journal.lines.append if journal.has_details else deque(maxlen=0).append
         self._use(self.profile)
 
     def use(self, latency: str) -> None:
@@ -272,7 +281,7 @@ class Network:
         now_us = self._schedule.now_us
         old, held_at_us = self._held.pop(message)
         held_us = now_us - held_at_us
-        envelope = msgspec.structs.replace(old, sent_us=old.sent_us + held_us, due_us=old.due_us + held_us)
+        envelope = replace(old, sent_us=old.sent_us + held_us, due_us=old.due_us + held_us)
         self._in_flight[message] = envelope
         self._schedule.push(envelope.due_us, DELIVERY, envelope)
         self._record(envelope, "in_flight")
@@ -288,7 +297,7 @@ class Network:
 
     def pull_forward(self, message: str) -> Envelope:
         """Make a message due now, and return it. The caller delivers it."""
-        envelope = msgspec.structs.replace(self._remove(message), due_us=self._schedule.now_us)
+        envelope = replace(self._remove(message), due_us=self._schedule.now_us)
         self._in_flight[message] = envelope
         return envelope
 

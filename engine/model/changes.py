@@ -2,10 +2,13 @@
 
 A change carries the complete new state of one entity, or None if the entity is gone. To show any moment, take each
 entity's last state at or before it. So the browser does not need to know the simulation's rules.
+
+The exception is an ``answer``, which only has what it adds to its operation. If each answer repeated the earlier ones,
+the changes would grow with the square of the nodes.
 """
 
-from collections.abc import Iterable
-from typing import ClassVar, Literal, TypeAlias, get_args
+from collections.abc import Iterable, Iterator
+from typing import ClassVar, Literal, TypeAlias, TypeVar, get_args
 
 from msgspec import UNSET, Struct, UnsetType, structs
 
@@ -344,6 +347,30 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
     ballots: tuple[Version, ...] | UnsetType = UNSET
 
 
+_Request = TypeVar("_Request", bound=OperationState | CoordinationState)
+
+
+class AnswerState(Struct, frozen=True, gc=False, tag_field="kind", tag="answer"):
+    """One more of the ``answers`` of the entity that has the same id, and the kind ``of``. It's no entity itself.
+
+    ``have`` and ``needed`` replace that entity's. If the answer ``counts``, its node is added to ``counted``.
+    """
+
+    kind: ClassVar[str] = "answer"
+    of: Literal["operation", "coordination"]
+    answer: Answer
+    have: int
+    needed: int
+    counts: bool | UnsetType = UNSET
+
+    def added_to(self, state: _Request) -> _Request:
+        """Return the entity's next state."""
+        state = structs.replace(state, answers=(*state.answers, self.answer), have=self.have, needed=self.needed)
+        if self.counts and isinstance(state, CoordinationState):
+            return structs.replace(state, counted=(*(state.counted or ()), self.answer.node))
+        return state
+
+
 class WorkloadState(Struct, frozen=True, tag_field="kind", tag="workload"):
     """The workload: ``rate`` operations per virtual second on ``keys`` keys. ``read_share`` of them are reads."""
 
@@ -547,6 +574,7 @@ State: TypeAlias = (
     | MessageState
     | OperationState
     | CoordinationState
+    | AnswerState
     | WorkloadState
     | VerdictState
     | StaleReadState
@@ -570,6 +598,27 @@ class Change(Struct, frozen=True, gc=False):
     fields: State | None
 
 
+def with_full_states(
+    changes: Iterable[Change], latest: dict[str, OperationState | CoordinationState] | None = None
+) -> Iterator[Change]:
+    """Yield the changes, but in place of an answer, the next state of its entity. Without an earlier one, skip it.
+
+    Args:
+        latest: The states that earlier changes have left, by ID. It's updated, so that the next call can continue.
+    """
+    latest = {} if latest is None else latest
+    for change in changes:
+        state = change.fields
+        if type(state) is not AnswerState:
+            if isinstance(state, OperationState | CoordinationState):
+                latest[change.id] = state
+            yield change
+        elif change.id in latest:
+            latest[change.id] = state.added_to(latest[change.id])
+            yield Change(change.at_us, state.of, change.id, latest[change.id])
+
+
 def operations_in(changes: Iterable[Change]) -> dict[str, OperationState]:
     """Return the last state of each operation by its ID, in the order in which they first appear."""
-    return {change.id: change.fields for change in changes if isinstance(change.fields, OperationState)}
+    full_changes = with_full_states(changes)
+    return {change.id: change.fields for change in full_changes if isinstance(change.fields, OperationState)}

@@ -137,6 +137,6 @@ def as_read(records: Siblings) -> Siblings:
 def as_shown(records: Siblings) -> Siblings:
     """Return records as the picture shows them on a node or a message. Whole values remain siblings."""
     last = records[-1] if records else None
-    if isinstance(last, Part) and not last.is_whole:
+    if type(last) is not Record and isinstance(last, Part) and not last.is_whole:
         return as_read(records)
     return records

@@ -12,7 +12,7 @@ from typing import get_args
 from msgspec import structs
 
 from engine.cluster import Node, OperationRole, Placement
-from engine.model.changes import LevelThresholds, Threshold
+from engine.model.changes import AnswerState, LevelThresholds, Threshold
 from engine.model.datacenters import Datacenter, Datacenters
 from engine.model.settings import Settings, majority
 from engine.model.values import Level, WriteLevel
@@ -175,12 +175,18 @@ class LevelTally(Tally):
 
 
 def counted(tally: Tally) -> tuple[str, ...]:
-    """Return the nodes whose answers count: the first ones of each quorum."""
-    nodes: list[str] = []
+    """Return the nodes whose answers count, in order of arrival: the first ones of each quorum."""
+    nodes: set[str] = set()
     for quorum in tally.quorums:
         responders = [node for node in tally.yes if node in quorum.replicas]
-        nodes += responders[: quorum.needed]
-    return tuple(nodes)
+        nodes.update(responders[: quorum.needed])
+    return tuple([node for node in tally.yes if node in nodes])
+
+
+def with_counts(update: AnswerState, operation: TalliedOperation) -> AnswerState:
+    """Add whether an operation's latest answer is among those that are ``counted``."""
+    is_current = update.answer.round == operation.round
+    return structs.replace(update, counts=is_current and update.answer.node in counted(operation.tally))
 
 
 def surroundings(node: Node) -> tuple[str | None, tuple[str, ...]]:

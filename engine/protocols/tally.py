@@ -6,7 +6,7 @@ from typing import Any, Literal
 from msgspec import Struct
 
 from engine.cluster import Actor, ClientReply, Invocation
-from engine.model.changes import CoordinationState
+from engine.model.changes import AnswerState, CoordinationState
 from engine.model.outcomes import OUTCOMES
 from engine.model.values import Siblings, Version
 
@@ -197,3 +197,11 @@ class TalliedOperation(Invocation, eq=False):
 
     def show_at(self, node: Actor[Any]) -> None:
         node.out.show(f"{self.id}@{node.id}", self.state_at(node.id))
+
+    def last_answer(self) -> AnswerState:
+        """Return what the latest answer adds to ``state_at``."""
+        return AnswerState("coordination", self.answers[-1], self.tally.have, self.tally.needed)
+
+    def show_answer_at(self, node: Actor[Any]) -> None:
+        """Like ``show_at``, if all that's new is one answer."""
+        node.out.show(f"{self.id}@{node.id}", self.last_answer())

@@ -175,6 +175,20 @@ export interface AnswerMessage {
 }
 
 /**
+ * One more of the `answers` of the entity that has the same id, and the kind `of`. It's no entity itself.
+ *
+ * `have` and `needed` replace that entity's. If the answer `counts`, its node is added to `counted`.
+ */
+export interface AnswerState {
+  readonly kind: "answer";
+  readonly of: "coordination" | "operation";
+  readonly answer: Answer;
+  readonly have: number;
+  readonly needed: number;
+  readonly counts: boolean;
+}
+
+/**
  * Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
  *
  * Without one, ask a `text` with the choices A to D. It has no right answer.
@@ -462,6 +476,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "message"; readonly id: string; readonly fields: MessageState | null } |
   { readonly at_us: number; readonly kind: "operation"; readonly id: string; readonly fields: OperationState | null } |
   { readonly at_us: number; readonly kind: "coordination"; readonly id: string; readonly fields: CoordinationState | null } |
+  { readonly at_us: number; readonly kind: "answer"; readonly id: string; readonly fields: AnswerState | null } |
   { readonly at_us: number; readonly kind: "workload"; readonly id: string; readonly fields: WorkloadState | null } |
   { readonly at_us: number; readonly kind: "verdict"; readonly id: string; readonly fields: VerdictState | null } |
   { readonly at_us: number; readonly kind: "stale_read"; readonly id: string; readonly fields: StaleReadState | null } |
@@ -3300,6 +3315,7 @@ export interface States {
   readonly message: MessageState;
   readonly operation: OperationState;
   readonly coordination: CoordinationState;
+  readonly answer: AnswerState;
   readonly workload: WorkloadState;
   readonly verdict: VerdictState;
   readonly stale_read: StaleReadState;

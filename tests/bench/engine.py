@@ -8,6 +8,7 @@ from collections.abc import Callable, Sequence
 
 import msgspec
 
+import quorumscope as qs
 from engine import ENGINE_VERSION, Scenario, Simulation
 from engine.model.changes import MessageState
 from engine.model.commands import Command, Configure, Crash, Gossip, Read, Restart, Write
@@ -42,6 +43,17 @@ def ours(operations: int, drain: bool = False) -> Simulation:
         if drain:
             msgspec.json.encode(sim.take_changes())
     return sim
+
+
+def public(operations: int) -> int:
+    """Run the same operations with the guide's loop, and read each result. Return how many were OK."""
+    sim = qs.Simulation(nodes=5, w=3, r=3, latency="LNKD-SSD")
+    succeeded = 0
+    for number in range(operations):
+        operation = sim.apply(qs.Write("A", "x", str(number)) if number % 4 < 2 else qs.Read("A", "x"))
+        sim.run()
+        succeeded += operation.outcome == "ok" and operation.value is not None
+    return succeeded
 
 
 def delivered(sim: Simulation) -> int:

@@ -6,7 +6,7 @@ import pytest
 
 from engine.cluster import ClientRequest, Message, Node, Protocol, Role, handles
 from engine.cluster.protocol import PROTOCOLS
-from engine.model.changes import CoordinationState, MessageState
+from engine.model.changes import CoordinationState, MessageState, with_full_states
 from engine.model.commands import Command, CompareAndSet, Crash, Link, Partition, Read, Slow, Write
 from engine.model.outcomes import ProtocolError
 from tests.support.engine import story_of
@@ -25,7 +25,7 @@ def test_a_coordinator_has_its_own_answer_first_and_immediately(strategy: str, f
     story.play(fault, *OPERATIONS)
     rounds = Counter[str]()
     began_us: dict[tuple[str, int], int] = {}
-    for change in story.sim.take_changes():
+    for change in with_full_states(story.sim.take_changes()):
         state = change.fields
         if isinstance(state, MessageState):
             assert state.source != state.target

@@ -4,13 +4,14 @@ from contextlib import suppress
 from random import Random
 
 import pytest
-from msgspec import UNSET
+from msgspec import UNSET, json
 
 from engine import SCENARIOS, Simulation
 from engine.kernel.journal import OPERATIONS_KEPT, Journal
 from engine.model.changes import ClusterState, OperationState
-from engine.model.commands import AddClient, Read
+from engine.model.commands import AddClient, Read, Write
 from engine.model.outcomes import Refused
+from tests.support.engine import story_of
 
 
 def retained(sim: Simulation) -> dict[str, str]:
@@ -59,3 +60,15 @@ def test_the_digest_ignores_a_built_in_protocols_setting_while_it_has_its_defaul
     assert digest(batch=1) == digest()
     assert digest(batch=2) != digest()
     assert digest(from_a_file=1) != digest()
+
+
+@pytest.mark.parametrize("strategy", ["client", "coordinator", "leader", "cassandra"])
+def test_the_changes_of_a_write_grow_in_step_with_the_nodes(strategy: str) -> None:
+    def size(nodes: int) -> int:
+        story = story_of(nodes, strategy=strategy)
+        story.sim.take_changes()
+        story.do(Write("A", "x", "apple"))
+        story.wait(10)
+        return len(json.encode(story.sim.take_changes()))
+
+    assert size(50) < 2.1 * size(25)

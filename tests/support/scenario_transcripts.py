@@ -6,7 +6,7 @@ from typing import Any
 from engine import ENGINE_VERSION, SCENARIOS, Scenario, Simulation
 from engine.checks import from_changes, linearizable
 from engine.kernel.journal import World
-from engine.model.changes import Change, NoteState, OperationState, RecordState, operations_in
+from engine.model.changes import Change, NoteState, OperationState, RecordState, operations_in, with_full_states
 from engine.model.units import MS
 from tests.support import ROOT
 from webapp.i18n.catalog import narrate
@@ -25,7 +25,7 @@ class Run:
         self.sim = Simulation(self.scenario, seed)
         self.sim.run_until(self.scenario.ends_us)
         self.digest = self.sim.digest()
-        self.changes = self.sim.take_changes()
+        self.changes = list(with_full_states(self.sim.take_changes()))
         self.operations = operations_in(self.changes)
 
     # Notes

@@ -7,7 +7,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
 
 from engine import Scenario, Simulation
 from engine.checks.linearizability.monitor import Monitor
-from engine.model.changes import Change, MessageState, NodeState
+from engine.model.changes import Change, MessageState, NodeState, with_full_states
 from engine.model.commands import (
     AddClient,
     Command,
@@ -66,6 +66,7 @@ class ClusterMachine(RuleBasedStateMachine):
         self.start = (settings, seed)
         self.monitor = Monitor()
         self.changes: list[Change] = []
+        self.latest: dict[str, Any] = {}
         self.trace: list[tuple[int, Command]] = []
         self.forked: Simulation | None = None
         self.disks_lost = 0
@@ -76,7 +77,7 @@ class ClusterMachine(RuleBasedStateMachine):
 
     def observe(self) -> None:
         """Take the changes since the last call."""
-        for change in self.sim.take_changes():
+        for change in with_full_states(self.sim.take_changes(), self.latest):
             self.changes.append(change)
             self.monitor.observe_change(change)
 

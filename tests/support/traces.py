@@ -146,13 +146,16 @@ class TracedCluster:
             only: The types of messages, codes of notes, and kinds of entities to show, separated by spaces. By default,
                 that's everything but the progress of an "operation" or a "coordination".
         """
+        latest: dict[str, Any] = {
+            c.id: c.fields for c in self.sim.snapshot() if c.kind in ("operation", "coordination")
+        }
         self.sim.take_changes()
         start_us = self.sim.now_us
         old_messages = set(self._bodies)
         self.run(*steps)
 
         lines: list[str] = []
-        for change in self.sim.take_changes():
+        for change in changes.with_full_states(self.sim.take_changes(), latest):
             if change.id in old_messages:
                 continue
             if change.kind == "message":

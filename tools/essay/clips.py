@@ -18,6 +18,7 @@ from engine.model.changes import (
     RecordState,
     StaleReadState,
     VerdictState,
+    with_full_states,
 )
 from engine.model.commands import Command, Configure, Crash, Read, Restart, Slow, Write
 from engine.model.units import MS, SECOND, Us
@@ -74,6 +75,7 @@ class Clip:
         self.run = Run(self.row)
         self.nodes = [f"n{number + 1}" for number in range(nodes)]
         self.operation = ""
+        self._latest: dict[str, Any] = {}
         self._begin(None)
 
     def _begin(self, parent: "Clip | None") -> None:
@@ -88,9 +90,15 @@ class Clip:
     def branch(self) -> "Clip":
         """Return a clip that starts where this one ends."""
         other = object.__new__(Clip)
-        vars(other).update(vars(self), run=fork(self.run))
+        vars(other).update(vars(self), run=fork(self.run), _latest=dict(self._latest))
         other._begin(self)
         return other
+
+    def _take_changes(self) -> list[Change]:
+        """Record the new changes, and return them. They have full states, so that each can replace an earlier one."""
+        changes = list(with_full_states(self.run.drain()[0], self._latest))
+        self.changes += changes
+        return changes
 
     # What the run is like now
 
@@ -153,7 +161,7 @@ class Clip:
     def wait(self, time_us: Us, ms: int | None = None) -> Self:
         """Advance the run. On screen, that takes ``ms``, by default at the usual pace of a message."""
         deque(self.run.advance(self.run.now_us + time_us), maxlen=0)
-        self.changes += self.run.drain()[0]
+        self._take_changes()
         if self._caption:
             ms = round(time_us / MS * HOP_MS) if ms is None else ms
             self.steps.append(ClipStep(self.run.now_us, ms, *self._caption, self.operation))
@@ -165,8 +173,7 @@ class Clip:
         for command in commands:
             self.run.apply("essay", command)
             self.log.append((self.run.now_us, command))
-        changes = self.run.drain()[0]
-        self.changes += changes
+        changes = self._take_changes()
         pending_operation = self.operation if self.operation and self.last.outcome == "pending" else ""
         self.operation = next((change.id for change in changes if change.kind == "operation"), pending_operation)
         return self

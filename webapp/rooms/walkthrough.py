@@ -20,6 +20,7 @@ from engine.model.changes import (
     OperationState,
     RecordState,
     StaleReadState,
+    with_full_states,
 )
 from engine.model.operations import OPERATION_TYPES, reads, writes
 from engine.model.sentence import Sentence
@@ -55,7 +56,7 @@ def walkthrough(scenario: Scenario, seed: int, *conclusion: Sentence) -> Walkthr
     """Describe a scenario's run. Each fault and each outcome ends a step, and the conclusion is the last."""
     log = log_of(scenario, seed)
     narrator = _Narrator()
-    for at_us, changes in groupby(stream(*log), key=lambda change: change.at_us):
+    for at_us, changes in groupby(with_full_states(stream(*log)), key=lambda change: change.at_us):
         narrator.add_moment(at_us, list(changes))
     steps = narrator.steps
     if conclusion:

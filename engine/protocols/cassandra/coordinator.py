@@ -7,10 +7,18 @@ these phases has a *tally*, which counts its answers. While replicas change, the
 from msgspec import structs
 
 from engine.cluster import ClientRequest
-from engine.model.changes import CoordinationState
+from engine.model.changes import AnswerState, CoordinationState
 from engine.model.units import Us
 from engine.model.values import Level
-from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, overlaps, surroundings
+from engine.protocols.levels import (
+    LevelTally,
+    counted,
+    is_unavailable,
+    level_quorums,
+    overlaps,
+    surroundings,
+    with_counts,
+)
 from engine.protocols.paxos import Proposer
 from engine.protocols.quorum.coordinator import Coordinator
 from engine.protocols.quorum.hints import Hints
@@ -64,6 +72,9 @@ class LevelOperation(QuorumOperation, eq=False):
 
     def state_at(self, node: str) -> CoordinationState:
         return structs.replace(super().state_at(node), level=self.level_of(self.phase), counted=counted(self.tally))
+
+    def last_answer(self) -> AnswerState:
+        return with_counts(super().last_answer(), self)
 
 
 class CassandraCoordinator(Coordinator[LevelOperation]):

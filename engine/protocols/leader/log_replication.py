@@ -270,7 +270,8 @@ class Leadership(Role):
         for node in self.others:
             self._send_log(node, read.id)
         read.acknowledge(host.id, now_us)
-        self._settle(read)
+        if not self._settle(read):
+            read.show_at(host)
 
     def _log_write(self, request: ClientRequest) -> Record:
         """Add a write to the log, unless it's a retry that is already there. Return its record."""
@@ -322,20 +323,21 @@ class Leadership(Role):
             if self._matched.get(node, 0) >= write.length:
                 write.acknowledge(node, now_us)  # It has the entry from an earlier attempt.
         write.acknowledge(host.id, now_us)
-        self._settle(write)
+        if not self._settle(write):
+            write.show_at(host)
 
     def _note_record(self, code: str, key: str, record: Record, **facts: int) -> None:
         node = self.host.id
         counter = record.version.counter
         self.out.note(code, node=node, operation=record.write, key=key, value=record.value, counter=counter, **facts)
 
-    def _settle(self, operation: LeaderOperation) -> None:
-        """Answer the client if an operation has just reached its quorum. Otherwise, only show its progress."""
-        if operation.pending and operation.tally.verdict == "reached":
-            self._conclude(operation, "quorum_reached")
-            self._last_ok = (operation,)
-        else:
-            operation.show_at(self.host)
+    def _settle(self, operation: LeaderOperation) -> bool:
+        """Answer the client if an operation has just reached its quorum. Return whether it has."""
+        if not operation.pending or operation.tally.verdict != "reached":
+            return False
+        self._conclude(operation, "quorum_reached")
+        self._last_ok = (operation,)
+        return True
 
     def _conclude(self, operation: LeaderOperation, code: str) -> None:
         del self._waiting[operation.id]
@@ -404,8 +406,9 @@ class Leadership(Role):
         for operation in operations:
             has_entries = operation.length <= reply.matched
             is_confirmed = operation.type.writes or source in operation.confirmed
-            if has_entries and is_confirmed and operation.acknowledge(source, self.out.now_us):
-                self._settle(operation)
+            is_counted = has_entries and is_confirmed and operation.acknowledge(source, self.out.now_us)
+            if is_counted and not self._settle(operation):
+                operation.show_answer_at(self.host)
 
     @handles_refusal(Append)
     def on_refused_append(self, source: str, append: Append) -> None:

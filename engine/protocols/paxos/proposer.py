@@ -12,11 +12,11 @@ from typing import Any
 from msgspec import UNSET, field, structs
 
 from engine.cluster import ClientRequest, Invocation, Node, OperationRole, Timer, handles, handles_refusal
-from engine.model.changes import Answer, CoordinationState, Fact
+from engine.model.changes import Answer, AnswerState, CoordinationState, Fact
 from engine.model.settings import Settings
 from engine.model.units import MS, SECOND
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
-from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, surroundings
+from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, surroundings, with_counts
 from engine.protocols.paxos import messages
 from engine.protocols.paxos.acceptor import PaxosStorage
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
@@ -107,6 +107,9 @@ class Transaction(TalliedOperation, eq=False):
         level = self.commit_level if self.step == "commit" else self.serial_level
         state = super().state_at(node)
         return structs.replace(state, level=level, counted=counted(self.tally), steps=self.steps, ballots=self.ballots)
+
+    def last_answer(self) -> AnswerState:
+        return with_counts(super().last_answer(), self)
 
 
 class TransactionTimeout(Timer, frozen=True, gc=False):
@@ -351,7 +354,7 @@ class Proposer(OperationRole):
             transaction.answers += (Answer(node, self.out.now_us, message.round, kind, None, message.promised),)
         else:
             transaction.add_answer(node, self.out.now_us, message.round, kind, message.records)
-        transaction.show_at(self.host)
+        transaction.show_answer_at(self.host)
         if transaction.pending:
             self._advance(transaction, kind)
 

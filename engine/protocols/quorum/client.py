@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 from msgspec import UNSET, structs
 
 from engine.cluster import Client, ClientRole, Invocation, Request
-from engine.model.changes import ClusterState, Fact, OperationState, parts, siblings
+from engine.model.changes import AnswerState, ClusterState, Fact, OperationState, parts, siblings
 from engine.model.commands import NO_OPTIONS, OperationCommand, Options
 from engine.model.datatypes import PARTS, Shard, as_read
 from engine.model.operations import OPERATION_TYPES
@@ -178,6 +178,10 @@ class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
         if self.has_details or operation.options is not NO_OPTIONS or operation.type.compares:
             state = self.with_details(operation, state, operation.result)
         self.out.show(operation.id, state)
+
+    def show_answer(self, operation: QuorumOperation) -> None:
+        tally = operation.tally
+        self.out.show(operation.id, AnswerState("operation", operation.answers[-1], tally.have, tally.needed))
 
     def concluded(self, operation: QuorumOperation) -> None:
         self.ended(operation, operation.result, operation.tally.yes)

@@ -51,6 +51,9 @@ class Coordinator(QuorumRequest[Op]):
     def show(self, operation: Op) -> None:
         operation.show_at(self.host)
 
+    def show_answer(self, operation: Op) -> None:
+        operation.show_answer_at(self.host)
+
     def concluded(self, operation: Op) -> None:
         self.note("coordinator_answers", operation, code=operation.code, acks=operation.tally.have)
         reply = self.host.storage.replies[operation.id] = operation.reply()

@@ -33,6 +33,8 @@ class MergingRole(OperationRole):
 
     def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
         """Add a note about an operation. For a counter or a set, it names the change, because versions say nothing."""
+        if not self.out.has_details:
+            return
         if operation.settings.datatype != "register":
             facts["merged"] = "yes"
             if operation.type.writes:

@@ -67,6 +67,10 @@ class QuorumRequest(MergingRole, Generic[Op]):
         """Publish the operation's state."""
         raise NotImplementedError
 
+    def show_answer(self, operation: Op) -> None:
+        """Publish the operation's latest answer."""
+        raise NotImplementedError
+
     def concluded(self, operation: Op) -> None:
         """Report an operation's outcome."""
         raise NotImplementedError
@@ -260,7 +264,8 @@ class QuorumRequest(MergingRole, Generic[Op]):
         operation = self.operations.get(message.operation)
         if operation is None or not operation.answer(node, kind, message.round, message.records, self.out.now_us):
             return None
-        self.show(operation)
+        if self.out.has_details:
+            self.show_answer(operation)
         return operation
 
     # Replicas that don't answer

@@ -5,7 +5,7 @@
  * It stores up to `CHANGES_MAX` changes. In longer runs, it drops the oldest ones, and model/history.js can load them again.
  * The timeline is complete from `from_us` on. For a single snapshot, `from_us` is the snapshot's time.
  *
- * @import { Change, MessageState, NoteState, OperationState, States } from "../wire.js"
+ * @import { AnswerState, Change, MessageState, NoteState, OperationState, States } from "../wire.js"
  *
  * @typedef {{ at_us: number, fields: any }} EntityVersion
  *
@@ -92,6 +92,10 @@ export class Timeline {
 
   /** @param {Change} change */
   add(change) {
+    if (change.fields?.kind === "answer") {
+      this.addAnswer(change.at_us, change.id, change.fields);
+      return;
+    }
     this.moments.push(change.at_us);
     if (change.kind === "note") {
       if (change.fields) this.notes.push({ id: change.id, at_us: change.at_us, note: change.fields });
@@ -110,6 +114,18 @@ export class Timeline {
     versions.push({ at_us: change.at_us, fields: change.fields });
     if (change.kind === "message") this.indexFlight(change.id, versions, change.at_us, change.fields);
     if (change.kind === "operation" && change.fields) this.indexOperation(change.id, versions, change.fields);
+  }
+
+  /**
+   * Add the next version of an operation or a coordination, unless that was dropped.
+   * @param {number} at_us @param {string} id @param {AnswerState} update
+   */
+  addAnswer(at_us, id, { of: kind, answer, have, needed, counts }) {
+    const earlier = this.versions(kind, id).at(-1)?.fields;
+    if (!earlier) return;
+    const fields = { ...earlier, answers: [...earlier.answers, answer], have, needed };
+    if (counts) fields.counted = [...earlier.counted, answer.node];
+    this.add({ at_us, kind, id, fields });
   }
 
   /**

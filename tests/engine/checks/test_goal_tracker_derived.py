@@ -7,7 +7,7 @@ from engine import SCENARIOS, Simulation
 from engine.checks import from_changes
 from engine.checks.goal_tracker import Derived
 from engine.checks.stale_reads import rank_of
-from engine.model.changes import Change, OperationState, RecordState, operations_in
+from engine.model.changes import Change, OperationState, RecordState, operations_in, with_full_states
 from engine.model.commands import Command, Configure, Crash, Read, Restart, Wipe, Workload, Write
 from engine.model.scenario import Scenario
 
@@ -28,7 +28,7 @@ def derived(changes: list[Change], field: str) -> dict[str, list[object]]:
     watch = Derived(ALL)
     read = watch.reader("operation", field)
     found: dict[str, list[object]] = {}
-    for change in changes:
+    for change in with_full_states(changes):
         seen = [(change.id, change.fields)] if isinstance(change.fields, OperationState) else []
         for operation, state in [*watch.observe(change), *seen]:
             values = found.setdefault(operation, [])

@@ -53,7 +53,7 @@ def test_work_counts_changes_and_comparisons_with_patterns() -> None:
         cluster.simulation.apply(Read("A", "x"))
         costs += cluster.advance(until_us)
         kinds = [change.kind for change in cluster.drain()]
-        assert costs[-1] == len(kinds) + kinds.count("operation")
+        assert costs[-1] == len(kinds) + kinds.count("operation") + kinds.count("answer")
     assert list(cluster.advance(60_000)) == [1], "even nothing costs something"
     assert cluster.work == sum(costs) + 1
 

@@ -1,0 +1,85 @@
+"""A simulation for Python programs runs without details, and replays its log when someone asks for them."""
+
+import pickle
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+import engine
+import quorumscope as qs
+from engine.checks import from_changes
+from engine.model.changes import operations_in
+
+NAMES = ["five-nodes", "coordinator", "leader-dies", "cassandra", "hinted-handoff"]
+
+
+def side_by_side(name: str, commands: int = 30) -> tuple[qs.Simulation, engine.Simulation]:
+    """Give the same random commands to a public simulation, and to the engine's, which always has details."""
+    public = qs.Simulation(name, seed=4)
+    detailed = engine.Simulation(qs.SCENARIOS[name], seed=4)
+    random = Random(name)
+    for number in range(commands):
+        choices = [qs.Write("A", "x", f"v{number}"), qs.Read("B", "x"), qs.Crash("n2"), qs.RestartAll(), qs.Gossip()]
+        command = random.choice(choices)
+        detailed.run_until(public.now_us)
+        with suppress(qs.Refused):
+            public.apply(command)
+            detailed.apply(command)
+        if random.random() < 0.5:
+            public.run()
+        else:
+            public.run_until(public.now_us + random.randrange(2_000))
+    detailed.run_until(public.now_us)
+    return public, detailed
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_run_without_details_has_the_same_results(name: str) -> None:
+    public, detailed = side_by_side(name)
+    changes = detailed.take_changes()
+    results = {name: (state.outcome, state.value, state.responded_us) for name, state in operations_in(changes).items()}
+    assert {name: (op.outcome, op.value, op.responded_us) for name, op in public.operations.items()} == results
+    assert qs.check(public).history.operations == from_changes(changes)
+    assert str(public) and qs.check(public, "convergence").word
+    assert not public._journal.has_details
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_the_details_are_those_of_the_same_run(name: str) -> None:
+    public, detailed = side_by_side(name)
+    changes = detailed.take_changes()
+    assert {name: op.answers for name, op in public.operations.items()} == {
+        name: state.answers for name, state in operations_in(changes).items()
+    }
+    assert public.take_changes() == changes
+    assert (public.digest(), public.snapshot()) == (detailed.digest(), detailed.snapshot())
+
+
+@pytest.mark.parametrize("copy_of", [qs.Simulation.fork, lambda sim: pickle.loads(pickle.dumps(sim))])
+def test_a_copy_only_has_its_own_changes(copy_of) -> None:
+    public, detailed = side_by_side("five-nodes")
+    copy = copy_of(public)
+    detailed.take_changes()
+    for sim in (copy, detailed):
+        sim.apply(qs.Read("A", "x"))
+        sim.run_until(sim.now_us + qs.SECOND)
+    assert copy.take_changes() == detailed.take_changes()
+    assert copy.digest() == detailed.digest()
+
+
+def test_asking_for_details_does_not_start_a_script() -> None:
+    scenario = qs.Scenario(name="s", title="", claim="", script=(qs.Scripted(0, qs.Crash("n1")),))
+    assert qs.Simulation(scenario).digest() == engine.Simulation(scenario, 1).digest()
+
+
+def test_an_operation_follows_its_simulation() -> None:
+    sim = qs.Simulation(nodes=3)
+    before = sim.operations
+    write = sim.apply(qs.Write("A", "x", "apple"))
+    assert (write.id, write.outcome, sim.in_progress) == ("op1", "pending", ["op1"])
+    sim.run()
+    assert (write.outcome, sim.in_progress) == ("ok", [])
+    assert sim.operations["op1"] == write
+    assert "op1" not in before
+    assert sim.apply(qs.Crash("n1")) is None
