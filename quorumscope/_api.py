@@ -65,6 +65,7 @@ from engine.model.values import Record, Version
 from engine.pbs import Staleness
 from quorumscope._checks import Verdict, check, read_histories, write_history
 from quorumscope._mycluster import assess
+from quorumscope._operations import LiveOperation
 from quorumscope._search import Counterexample, SearchResult, find, search
 from quorumscope._simulation import Simulation
 from quorumscope._text import explained
@@ -81,6 +82,7 @@ __all__ = [  # noqa: RUF022 (sorted by topic)
     "SECOND",
     "SCENARIOS",
     "Change",
+    "LiveOperation",
     "Refused",
     "Scenario",
     "Scripted",

@@ -1,9 +1,14 @@
 """The operations of a simulation, as objects that follow its progress."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any
 
 from engine.model.changes import OperationState
+from engine.model.operations import OperationKind
+from engine.model.outcomes import Word
+from engine.model.units import MS, Us
+from webapp.histories.verdicts import run_rows
 
 if TYPE_CHECKING:
     from quorumscope._simulation import Simulation
@@ -12,12 +17,35 @@ if TYPE_CHECKING:
 _DETAILS = {"answers", "have", "needed", "effect"}
 
 
+# It's a dataclass so that pandas makes a column of each field.
+@dataclass(init=False, repr=False, eq=False)
 class LiveOperation:
     """An operation of a simulation. Its fields, such as ``outcome`` and ``value``, change as the simulation runs.
 
+    It also has the other fields of its ``state``, such as ``version`` and ``answers``.
+
     Attributes:
         id: op1, op2, and so on, in the order in which operations start.
+        type: read, write, delete, cas, increment, add_item, remove_item, or clear.
+        value: What it writes, or has read. That's None if a read is pending, or has found nothing.
+        outcome: pending, ok, fail, or unknown. ``code`` says why.
+        invoked_us: When it started. ``responded_us`` is when it got its outcome, or None.
+        latency_ms: How long its client waited for the outcome, or None if it's pending.
+        is_stale: Whether it's a read that was OK, but missed a write that was acknowledged before the read began.
+            It's None for counters and sets, which have no newest value.
     """
+
+    id: str
+    client: str
+    type: OperationKind
+    key: str
+    value: str | None
+    outcome: Word
+    code: str
+    invoked_us: Us
+    responded_us: Us | None
+    latency_ms: float | None
+    is_stale: bool | None
 
     def __init__(self, simulation: "Simulation", operation_id: str) -> None:
         self._simulation = simulation
@@ -33,8 +61,15 @@ class LiveOperation:
         # Unpickling looks for special methods before there is a simulation.
         if name.startswith("_"):
             raise AttributeError(name)
+        if name == "is_stale":
+            return self._simulation._is_stale(self.id)
         state = self.state if name in _DETAILS else self._simulation._operation_states()[self.id]
+        if name == "latency_ms":
+            return None if state.responded_us is None else (state.responded_us - state.invoked_us) / MS
         return getattr(state, name)
+
+    def __dir__(self) -> list[str]:
+        return [*dict.fromkeys((*COLUMNS, *OperationState.__struct_fields__)), "state"]
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, LiveOperation) and (self.id, self.state) == (other.id, other.state)
@@ -43,7 +78,14 @@ class LiveOperation:
         return hash(self.id)
 
     def __repr__(self) -> str:
-        return f"<{self.id}: {self.client} {self.type} {self.key} = {self.value}, {self.outcome}>"
+        [(_, client, request, outcome)] = run_rows([self._simulation._operation_states()[self.id]])
+        if self.outcome == "pending":
+            return f"<{self.id}: {client}, {request}, pending until you call run()>"
+        stale = ", stale" if self.is_stale else ""
+        return f"<{self.id}: {client}, {request}, {self.latency_ms:g} ms{stale}, {outcome}>"
+
+
+COLUMNS = tuple(column.name for column in fields(LiveOperation))
 
 
 class Operations(Mapping[str, LiveOperation]):

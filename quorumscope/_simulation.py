@@ -12,6 +12,7 @@ import engine
 from engine import SCENARIOS, Refused, Scenario, Scripted
 from engine.checks import Operation
 from engine.checks.recorder import Event, Recorder, from_events
+from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import check_declared
 from engine.kernel.rng import Streams
 from engine.model.changes import (
@@ -28,7 +29,7 @@ from engine.model.changes import (
 from engine.model.commands import Command, OperationCommand, combined
 from engine.model.inspection import Inspection
 from engine.model.units import MS, Us
-from quorumscope._operations import LiveOperation, Operations
+from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._text import Table, as_html, as_text, explained
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
@@ -103,10 +104,14 @@ class Simulation(engine.Simulation):
         self._operations: dict[str, OperationState] = {}
         self._pending: dict[str, None] = {}
         self._untaken: list[Change] = []
-        # The changes that the history needs, until someone asks for it.
-        self._unrecorded: list[Change] = []
+        # The changes that checks need. Each check catches up with them when someone asks for its result.
+        self._checkable: list[Change] = []
         self._recorder = Recorder()
+        self._recorded = 0
         self._events: list[Event] = []
+        self._stale_reads = LiveStaleReads()
+        self._judged = 0
+        self._stale: set[str] = set()
 
     @property
     def settings(self) -> ClusterState:
@@ -117,6 +122,10 @@ class Simulation(engine.Simulation):
     def operations(self) -> Operations:
         """Every operation so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
         return Operations(self)
+
+    def rows(self) -> list[dict[str, Any]]:
+        """Return a plain dict for each operation, with the fields of a ``LiveOperation``, for ``pandas.DataFrame``."""
+        return [{name: getattr(operation, name) for name in COLUMNS} for operation in self.operations.values()]
 
     @property
     def in_progress(self) -> list[str]:
@@ -268,9 +277,17 @@ class Simulation(engine.Simulation):
     def _history(self) -> list[Operation]:
         """Return what the clients saw."""
         self._collect()
-        self._events += [event for change in self._unrecorded for event in self._recorder.observe(change)]
-        self._unrecorded = []
+        for change in self._checkable[self._recorded :]:
+            self._events += self._recorder.observe(change)
+        self._recorded = len(self._checkable)
         return from_events(self._events)
+
+    def _is_stale(self, operation_id: str) -> bool | None:
+        self._collect()
+        for change in self._checkable[self._judged :]:
+            self._stale.update(read.operation.id for read in self._stale_reads.observe(change) if read.is_stale)
+        self._judged = len(self._checkable)
+        return operation_id in self._stale if self.settings.datatype == "register" else None
 
     def _collect(self) -> None:
         """Take the engine's new changes, and update the operations with them."""
@@ -284,13 +301,13 @@ class Simulation(engine.Simulation):
                     self._operations[change.id] = state.added_to(self._operations[change.id])
             elif type(state) is OperationState:
                 self._operations[change.id] = state
-                self._unrecorded.append(change)
+                self._checkable.append(change)
                 if state.outcome == "pending":
                     self._pending[change.id] = None
                 else:
                     self._pending.pop(change.id, None)
             elif type(state) is ClusterState or (type(state) is NoteState and state.code == "purged"):
-                self._unrecorded.append(change)
+                self._checkable.append(change)
 
     def __getstate__(self) -> dict[str, object]:
         # As in the engine, changes that weren't taken stay with the original.
