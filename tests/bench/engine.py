@@ -1,10 +1,16 @@
-"""How fast is the engine, compared with SimPy and a bare heap, in replays, and when forking? (``make bench``)"""
+"""How fast is the Python API next to SimPy? And the engine with JSON, in replays, and when forking? (``make bench``)
+
+With ``--baseline``, it also compares the path with JSON with that of another checkout.
+"""
 
 import argparse
-import heapq
 import random
+import subprocess
+import sys
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
+from pathlib import Path
 
 import msgspec
 
@@ -13,13 +19,15 @@ from engine import ENGINE_VERSION, Scenario, Simulation
 from engine.model.changes import MessageState
 from engine.model.commands import Command, Configure, Crash, Gossip, Read, Restart, Write
 from tests.bench import quorum_simpy
+from tests.support import ROOT
 from webapp.rooms.replay import replay
 from webapp.store.log_store import Entry, RoomRow
 
-# Sizes of runs and logs, to show how the time grows.
+# Sizes of logs and runs, to show how the time grows.
 SIZES = (1_250, 2_500, 5_000, 10_000)
-OPERATIONS = 5_000
-ROUNDS = 3
+LOOP_SIZES = (1_000, 100_000)
+OPERATIONS = 1_000
+ROUNDS = 9
 
 
 def seconds(work: Callable[[], object]) -> float:
@@ -45,54 +53,76 @@ def ours(operations: int, drain: bool = False) -> Simulation:
     return sim
 
 
-def public(operations: int) -> int:
-    """Run the same operations with the guide's loop, and read each result. Return how many were OK."""
+def public(operations: int) -> qs.Simulation:
+    """Run the same operations with the guide's loop, and read each result."""
     sim = qs.Simulation(nodes=5, w=3, r=3, latency="LNKD-SSD")
-    succeeded = 0
     for number in range(operations):
         operation = sim.apply(qs.Write("A", "x", str(number)) if number % 4 < 2 else qs.Read("A", "x"))
         sim.run()
-        succeeded += operation.outcome == "ok" and operation.value is not None
-    return succeeded
+        if operation.outcome != "ok" or operation.value is None:
+            raise SystemExit(f"An operation has failed: {operation}")
+    return sim
 
 
 def delivered(sim: Simulation) -> int:
-    """Count the messages that a run has delivered."""
+    """Count the messages that a run has delivered, once the last one has arrived."""
+    sim.run_until(sim.now_us + 200_000)
     return sum(
         isinstance(change.fields, MessageState) and change.fields.fate == "delivered" for change in sim.take_changes()
     )
 
 
-def heap(messages: int) -> None:
-    """Push and pop an event for each message, which is the least that any simulation does."""
-    queue: list[tuple[float, int]] = []
-    for number in range(messages):
-        heapq.heappush(queue, (number * 0.7 % 13, number))
-        if len(queue) > 10:
-            heapq.heappop(queue)
+def fastest(*contenders: Callable[[], float]) -> list[float]:
+    """Return each one's best time. They take turns, so that a busy moment doesn't count against only one of them."""
+    rounds = [[contender() for contender in contenders] for _ in range(ROUNDS)]
+    return [min(times) for times in zip(*rounds, strict=True)]
 
 
-def compare(operations: int, sizes: Sequence[int]) -> None:
-    messages, in_simpy = delivered(ours(operations)), quorum_simpy.run(operations)
-    if messages != in_simpy:
-        raise SystemExit(f"The workloads differ: the engine delivers {messages:,} messages, and SimPy {in_simpy:,}.")
-    contenders = (
-        lambda: ours(operations),
-        lambda: ours(operations, drain=True),
-        lambda: quorum_simpy.run(operations),
-        lambda: heap(messages),
-    )
-    # They take turns, so that a busy moment of the machine doesn't count against only one of them.
-    rounds = [[seconds(work) for work in contenders] for _ in range(ROUNDS)]
-    recorded, streamed, simpy, bare = (messages / min(took) for took in zip(*rounds, strict=True))
-    print(f"messages a second: {operations:,} operations on 5 nodes, w = r = 3, {messages:,} messages on each side")
-    print(f"  engine, every change recorded            {recorded:10,.0f}   {recorded / simpy:5.2f} x SimPy")
-    print(f"  engine, every change encoded as JSON too {streamed:10,.0f}   {streamed / simpy:5.2f} x SimPy")
-    print(f"  the same workload in SimPy, no record    {simpy:10,.0f}")
-    print(f"  a bare heap                              {bare:10,.0f}   engine: {recorded / bare:.3f} of it")
+def compare(operations: int) -> None:
+    counts = delivered(public(operations)), delivered(ours(operations)), quorum_simpy.run(operations)
+    if len(set(counts)) > 1:
+        raise SystemExit(f"The workloads differ: the API, the engine, and SimPy deliver {counts} messages.")
+    contenders = {
+        "apply and run, reading each result": partial(public, operations),
+        "the same work in SimPy": partial(quorum_simpy.run, operations),
+        "the engine, recording every change": partial(ours, operations),
+        "the engine, with the changes as JSON": partial(ours, operations, drain=True),
+    }
+    times = fastest(*(partial(seconds, work) for work in contenders.values()))
+    print(f"operations a second: {operations:,} on 5 nodes, w = r = 3, {counts[0]:,} messages on each side")
+    for name, took in zip(contenders, times, strict=True):
+        print(f"  {name:38} {operations / took:7,.0f}   {times[1] / took:5.2f} x SimPy")
+
+
+def growth(sizes: Sequence[int]) -> None:
+    print("the cost of an operation with apply and run")
     for size in sizes:
-        took = seconds(lambda count=size: ours(count))
-        print(f"  growth: {size:6,} operations in {took:.2f} s")
+        # Each size gets the same work, so that all of them meet busy moments.
+        runs = max(sizes) // size
+        took = sum(seconds(partial(public, size)) for _ in range(runs))
+        print(f"  {size:7,} operations: {took / (runs * size) * 1e6:.0f} µs")
+
+
+def sizes_of_changes() -> None:
+    print("the changes of one write, as JSON")
+    for nodes in (5, 10, 25, 50):
+        sim = Simulation(cluster(nodes), seed=1)
+        sim.take_changes()
+        sim.apply(Write("A", "x", "apple"))
+        sim.run_until(200_000)
+        size_kb = len(msgspec.json.encode(sim.take_changes())) / 1000
+        print(f"  {nodes:2} nodes: {size_kb:4.0f} kB, or {size_kb / nodes:.1f} for each")
+
+
+def seconds_with_json(checkout: Path, operations: int) -> float:
+    """Return the CPU time that a checkout's own benchmark takes with JSON."""
+    program = f"from tests.bench.engine import *; print(seconds(lambda: ours({operations}, drain=True)))"
+    return float(subprocess.check_output([sys.executable, "-c", program], cwd=checkout))
+
+
+def compare_with(baseline: Path, operations: int) -> None:
+    before, now = fastest(*(partial(seconds_with_json, checkout, operations) for checkout in (baseline, ROOT)))
+    print(f"with the changes as JSON: {before / now:.2f} times as fast as {baseline}")
 
 
 def hour(commands: int) -> tuple[RoomRow, list[Entry]]:
@@ -140,10 +170,15 @@ def forks(count: int) -> None:
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--short", action="store_true", help="only check that the benchmark works")
-    shrink = 50 if options.parse_args().short else 1
-    sizes = [size // shrink for size in SIZES]
-    compare(OPERATIONS // shrink, sizes)
-    replays(sizes)
+    options.add_argument("--baseline", type=Path, help="the folder of another checkout")
+    arguments = options.parse_args()
+    shrink = 50 if arguments.short else 1
+    compare(OPERATIONS // shrink)
+    if arguments.baseline:
+        compare_with(arguments.baseline, OPERATIONS // shrink)
+    growth([size // shrink for size in LOOP_SIZES])
+    sizes_of_changes()
+    replays([size // shrink for size in SIZES])
     forks(200 // shrink)
 
 

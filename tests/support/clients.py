@@ -162,9 +162,21 @@ def fold(frames: list[dict[str, Any]]) -> dict[Entity, dict[str, Any]]:
             key = (change["kind"], change["id"])
             if change["fields"] is None:
                 world.pop(key, None)
+            elif change["kind"] == "answer":
+                _add_answer(world, change["id"], change["fields"])
             else:
-                world[key] = change["fields"]
+                # As a page gets them: JSON has lists where the engine has tuples.
+                world[key] = json.loads(json.dumps(change["fields"]))
     return world
+
+
+def _add_answer(world: dict[Entity, dict[str, Any]], name: str, update: dict[str, Any]) -> None:
+    key = (update["of"], name)
+    if key in world:
+        world[key] = world[key] | {"have": update["have"], "needed": update["needed"]}
+        world[key]["answers"] = [*world[key]["answers"], update["answer"]]
+        if update.get("counts"):
+            world[key]["counted"] = [*world[key]["counted"], update["answer"]["node"]]
 
 
 def lasting(world: dict[Entity, dict[str, Any]]) -> dict[Entity, dict[str, Any]]:

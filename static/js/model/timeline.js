@@ -122,7 +122,10 @@ export class Timeline {
    */
   addAnswer(at_us, id, { of: kind, answer, have, needed, counts }) {
     const earlier = this.versions(kind, id).at(-1)?.fields;
-    if (!earlier) return;
+    // A history ends with a whole moment, so the next frame may repeat a part of it.
+    const isSame = (/** @type {typeof answer} */ { node, round, at_us: arrived_us }) =>
+      node === answer.node && round === answer.round && arrived_us === answer.at_us;
+    if (!earlier || earlier.answers.some(isSame)) return;
     const fields = { ...earlier, answers: [...earlier.answers, answer], have, needed };
     if (counts) fields.counted = [...earlier.counted, answer.node];
     this.add({ at_us, kind, id, fields });
