@@ -21,5 +21,6 @@ def check() -> None:
         message = f"{other} hides a part of Quorumscope that is also called {name!r}. Please rename it."
         is_command = Path(sys.argv[0]).name == "quorumscope" or sys.orig_argv[1:3] == ["-m", "quorumscope"]
         if is_command:
-            sys.exit(f"quorumscope: {message}")
+            print(f"quorumscope: {message}", file=sys.stderr)
+            sys.exit(2)  # Status.BAD_INPUT, which can't be imported now
         raise ImportError(message, name=name, path=file)

@@ -267,5 +267,5 @@ def test_a_module_that_hides_ours_is_named_and_not_run(tmp_path: Path, file: str
     assert imported.stdout == "" and imported.stderr.splitlines()[-1].startswith(f"ImportError: {expected}")
     for command in ((sys.executable, "-m", "quorumscope"), ("env", f"PYTHONPATH={tmp_path}", CONSOLE)):
         done = run(*command, "scenarios", cwd=tmp_path)
-        assert (done.returncode, done.stdout, done.stderr.count("\n")) == (1, "", 1)
+        assert (done.returncode, done.stdout, done.stderr.count("\n")) == (2, "", 1)
         assert done.stderr.startswith(f"quorumscope: {expected}")

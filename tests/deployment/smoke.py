@@ -267,7 +267,10 @@ class Smoke(unittest.TestCase):
             wait_until(lambda: not is_running(worker), BEFORE_LIMITS_S)
 
     def test_the_limits_that_doctor_promises_hold(self) -> None:
-        findings = self.run_command("doctor", PORT=str(self.server.port), QUORUMSCOPE_DATA=self.server.data).decode()
+        # On Windows, it can't check who can read a folder outside the user's own.
+        is_unknown = IS_WINDOWS and not Path(self.server.data).resolve().is_relative_to(Path.home().resolve())
+        settings = {"PORT": str(self.server.port), "QUORUMSCOPE_DATA": self.server.data}
+        findings = self.run_command("doctor", code=3 if is_unknown else 0, **settings).decode()
         assert not IS_WINDOWS or not re.search("chmod|systemd|as root", findings), findings
         assert ("Run a public site on Linux" in findings) == (sys.platform != "linux")
         unenforced = "".join(re.findall("can't limit .* of a calculation", findings))

@@ -24,7 +24,7 @@ from webapp.classroom.admission import as_typed, new_token_id, replace_links
 from webapp.classroom.events import LinkReplaced, read_event
 from webapp.classroom.personal_data import StudentData, erase_student, read_log
 from webapp.classroom.state import ClassState, fold
-from webapp.cli.console import fail, settings_or_fail
+from webapp.cli.console import fail, json_option, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
 from webapp.server.limits.retention import DAY_MS, wall_ms
@@ -41,7 +41,6 @@ from webapp.store.tables import secrets
 
 Facts: TypeAlias = dict[str, Any]
 
-json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 yes_option = click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
 
 
@@ -241,7 +240,7 @@ def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
         if student is not None:
             member = state.named(student) or state.members[state.merged(_member(state, student))]
             if member.removed:
-                fail(f"{student} was removed from the class. A teacher can bring them back.", code=1)
+                fail(f"{student} was removed from the class. A teacher can bring them back.")
             member_id = member.id
         if replace:
             events = replace_links(state, member_id) if member_id else [LinkReplaced(new_token_id())]
@@ -302,20 +301,20 @@ def _member(state: ClassState, student: str) -> str:
     members = state.members.values()
     normalized = lookalike_key(student)
     matching_ids = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
-    return matching_ids[-1] if matching_ids else fail(f"the class has no student {student}", code=1)
+    return matching_ids[-1] if matching_ids else fail(f"the class has no student {student}")
 
 
 def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
-    return store.class_row(class_id) or fail(f"there is no class {class_id}", code=1)
+    return store.class_row(class_id) or fail(f"there is no class {class_id}")
 
 
 def _class_state(store: SqlClassStore, class_id: str) -> ClassState:
     if _class_row(store, class_id).is_deleted:
-        fail(f"the deletion of this class was interrupted. To finish it: quorumscope classes delete {class_id}", code=1)
+        fail(f"the deletion of this class was interrupted. To finish it: quorumscope classes delete {class_id}")
     try:
         return fold(read_event(entry.event) for entry in read_log(store, class_id))
     except Refused:
-        fail(f"the class {class_id} is from another version of Quorumscope, so you can only delete all of it", code=1)
+        fail(f"the class {class_id} is from another version of Quorumscope, so you can only delete all of it")
 
 
 def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:
@@ -432,7 +431,7 @@ def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
     infos = {info.row.id: info for info in store.all_rooms() if info.row.id in requested}
     for room in requested:
         if room not in infos:
-            fail(f"there is no room {room}", code=1)
+            fail(f"there is no room {room}")
     return list(infos.values())
 
 

@@ -12,7 +12,8 @@ from engine.checks import History, HistoryError, Verdict
 from engine.checks.formats import Found, parse_value
 from engine.checks.history import WriteId, op_json
 from engine.model.outcomes import Refused
-from webapp.cli.console import ProgressBar, loads_protocols
+from webapp.cli.console import ProgressBar, json_option, loads_protocols, old_exit_code_option, warn
+from webapp.cli.status import Status, overall, status_help
 from webapp.histories import verdicts
 from webapp.histories.files import history_files, read_file
 from webapp.i18n.catalog import explain, sentence
@@ -20,13 +21,20 @@ from webapp.i18n.catalog import explain, sentence
 STDIN = "-"
 
 
-@click.command()
+@click.command(
+    epilog=status_help(
+        ok="all histories are ok",
+        violated="a history violates the guarantee",
+        unknown="a verdict is unknown",
+        cannot_run="your --protocol crashed",
+    )
+)
 @click.argument("paths", metavar="FILE...", nargs=-1, required=True, type=click.Path(exists=True, allow_dash=True))
 @click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
-@click.option("--json", "as_json", is_flag=True, help="Print JSON lines.")
-@click.option("--exit-code", is_flag=True, help="Exit with status 1 unless all histories are ok, for CI.")
+@json_option
+@old_exit_code_option
 @loads_protocols
-def check(paths: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) -> None:
+def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
     """Check whether histories are linearizable.
 
     A history is linearizable if one order of all its operations explains every answer: each operation takes effect
@@ -60,37 +68,33 @@ def check(paths: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
 
     The verdict is ok, violated, or unknown, and says how many operations it covers. It's unknown if there are too many
     possible orders to check them all, or if no operation got an answer. A history gets no verdict if one of its events
-    can't be read, if it has no operations, or if it isn't about registers.
-
-    Exit status: 0, or 2 if something couldn't be read. The other histories are still checked.
+    can't be read, if it has no operations, or if it isn't about registers. The others are still checked.
     """
-    status = 0
+    statuses: set[Status] = set()
     files: list[str] = []
     for path in paths:
         try:
             files += [path] if path == STDIN else history_files(path)
         except OSError as error:
-            status = _complain(str(error))
+            statuses.add(_complain(str(error)))
 
     with ProgressBar("Checking", sum(Path(file).stat().st_size for file in files if file != STDIN)) as progress:
         for file in files:
             try:
                 for line, history in _histories(file, parse_value(initial), progress):
                     if isinstance(history, HistoryError):
-                        status = _complain(verdicts.error_sentence(file, line, history))
+                        statuses.add(_complain(verdicts.error_sentence(file, line, history)))
                         continue
-                    verdict = _print_verdict(history, as_json)
-                    if verdict != "ok" and exit_code:
-                        status = max(status, 1)
+                    statuses.add(Status.of(_print_verdict(history, as_json)))
             except Refused as refused:
-                status = _complain(f"{file}: {explain(refused, with_field=False)}")
-    sys.exit(status)
+                statuses.add(_complain(f"{file}: {explain(refused, with_field=False)}"))
+    sys.exit(overall(statuses))
 
 
-def _complain(why: str) -> int:
+def _complain(why: str) -> Status:
     """Print an error, and return the exit status."""
-    click.echo(f"quorumscope: {why}", err=True)
-    return 2
+    warn(why)
+    return Status.BAD_INPUT
 
 
 def _print_verdict(history: History, as_json: bool) -> str:

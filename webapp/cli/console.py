@@ -4,13 +4,14 @@ import os
 import sys
 import time
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
 from typing import NoReturn, TypeVar
 
 import click
 
+from webapp.cli.status import Status
 from webapp.server.logs import format_warnings
 from webapp.settings import ServerSettings, SettingError, read_settings
 
@@ -20,14 +21,30 @@ T = TypeVar("T")
 QUIET_S = 1.0
 
 
-def fail(why: str, code: int = 2) -> NoReturn:
-    """Print the message to standard error, and exit.
+def warn(text: str) -> None:
+    """Print a message to standard error."""
+    # Without a reader, the exit status still has to be right.
+    with suppress(OSError):
+        click.echo(f"quorumscope: {text}", err=True)
 
-    Args:
-        code: The exit code: 2 for an invalid request, 1 if something doesn't exist.
-    """
-    click.echo(f"quorumscope: {why}", err=True)
-    sys.exit(code)
+
+def fail(why: str, status: Status = Status.BAD_INPUT) -> NoReturn:
+    """Print the message to standard error, and exit."""
+    warn(why)
+    sys.exit(status)
+
+
+json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+
+
+def _warn_of_exit_code(_context: click.Context, _option: click.Parameter, is_given: bool) -> None:
+    if is_given:
+        warn("--exit-code is deprecated. The exit status now always has the verdict, so you can leave it out.")
+
+
+old_exit_code_option = click.option(
+    "--exit-code", is_flag=True, hidden=True, expose_value=False, callback=_warn_of_exit_code
+)
 
 
 def settings_or_fail(**options: str | int | None) -> ServerSettings:
@@ -61,7 +78,7 @@ def protocols_or_fail(files: Iterable[Path]) -> list[str]:
     try:
         return load_protocols(files)
     except BadProtocol as error:
-        fail(f"cannot use the protocol {error}")
+        fail(f"cannot use the protocol {error}", Status.CANNOT_RUN)
 
 
 # For commands that need no other settings.

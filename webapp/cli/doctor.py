@@ -22,6 +22,8 @@ from msgspec import Struct
 from sqlalchemy import select
 
 from webapp import __version__, system
+from webapp.cli.console import json_option
+from webapp.cli.status import Status, overall, status_help
 from webapp.cli.upgrade import upgrade_effects
 from webapp.lessons.experiment import BrokenLesson
 from webapp.paths import lab_runtime
@@ -64,21 +66,25 @@ NO_DATABASE = (
 )
 
 
-@click.command()
-def doctor() -> None:
+_STATUSES = {"OK": Status.OK, "NOTE": Status.OK, "PROBLEM": Status.VIOLATED, "UNKNOWN": Status.UNKNOWN}
+
+
+@click.command(
+    epilog=status_help(ok="nothing is broken", violated="something is broken", unknown="a check wasn't possible")
+)
+@json_option
+def doctor(as_json: bool) -> None:
     """Check the site, and say how to fix what's wrong.
 
-    Run it on the server's computer while the server is running, as root if that's a service. The exit code is 1 if
-    something is broken.
+    Run it on the server's computer while the server is running, as root if that's a service.
 
     Before an upgrade, run the new version's doctor. It changes nothing, and lists what the upgrade will affect.
     """
-    broken = False
+    statuses = set()
     for finding in _findings():
-        if finding.state == "PROBLEM":
-            broken = True
-        click.echo(f"{finding.state:<9}{finding.sentence}")
-    sys.exit(1 if broken else 0)
+        statuses.add(_STATUSES[finding.state])
+        click.echo(msgspec.json.encode(finding) if as_json else f"{finding.state:<9}{finding.sentence}")
+    sys.exit(overall(statuses))
 
 
 def _findings() -> Iterator[Finding]:

@@ -10,11 +10,14 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 import webbrowser
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
+from threading import Event
+from typing import Literal
 from urllib.parse import urlencode
 
 import click
@@ -26,14 +29,17 @@ from engine.lab.runtime.exercise import Rubric
 from engine.lab.runtime.goals import problem_of
 from webapp import system
 from webapp.assignments.results import safe_cell
-from webapp.cli.console import fail
+from webapp.cli.console import fail, json_option
+from webapp.cli.status import Status, overall, status_help
 from webapp.i18n.catalog import sentence
 from webapp.lab.exercises import Exercise, exercises
 from webapp.lab.feedback import Report, exercise_named, line_of, report_on, text_of
 
 MEGABYTES_MAX = 2_000
+SECONDS_DEFAULT = 300
 COLUMNS = ("file", "exercise", "result", "checks_passed", "checks", "failed_check", "line", "problem")
-_EXIT_CODES = {"ok": 0, "violated": 1, "unknown": 3, "cannot_run": 4}
+# How often a waiting thread looks whether the command was interrupted.
+_POLL_S = 0.2
 
 
 def _exercise_or_fail(name: str) -> Exercise:
@@ -98,7 +104,14 @@ def solution(name: str) -> None:
     click.echo(exercise.file_with(exercise.solution), nl=False)
 
 
-@lab.command()
+@lab.command(
+    epilog=status_help(
+        ok="all checks pass",
+        violated="a check fails",
+        unknown="the verdict is unknown, or the time ran out",
+        cannot_run="the code raised an exception, or the lab can't run it",
+    )
+)
 @click.argument("path", metavar="FILE|FOLDER", type=click.Path(exists=True, path_type=Path))
 @click.option("--exercise", "name", help="Its name, number, or file. [default: the one that each file names]")
 @click.option(
@@ -107,26 +120,34 @@ def solution(name: str) -> None:
 @click.option("--details", is_flag=True, help="Show every message and change of the failing run in full.")
 @click.option("--open", "opens", is_flag=True, help="Show the code and its failing run in your browser.")
 @click.option("--csv", "as_csv", is_flag=True, help="Print a table with a row for each file.")
+@json_option
 @click.option(
     "--seconds",
     type=click.IntRange(1, 3600),
-    default=300,
-    show_default=True,
-    help="In a folder or table: a file's time.",
+    help=f"Limit each file's time, and print one line for it. [default: {SECONDS_DEFAULT} in a folder or table]",
 )
-def check(path: Path, name: str | None, hints: int, details: bool, opens: bool, as_csv: bool, seconds: int) -> None:
+def check(
+    path: Path,
+    name: str | None,
+    hints: int,
+    details: bool,
+    opens: bool,
+    as_csv: bool,
+    as_json: bool,
+    seconds: int | None,
+) -> None:
     """Search for a run that breaks a protocol. In a folder, check each .py file in its own process.
 
     This runs the code with your permissions. For other people's files, use a container: see /docs/guides/exercises/.
-
-    Exit status: 0 if all checks pass, 1 if one fails, 2 if the command is wrong, 3 if the verdict is unknown, and
-    4 if the lab can't run the code, for example because of a syntax error or an import.
     """
     name = name and _exercise_or_fail(name).name
-    if as_csv or path.is_dir():
+    if as_csv and as_json:
+        fail("Use either --csv or --json.")
+    if as_csv or as_json or seconds or path.is_dir():
         if opens:
-            fail("--open needs a single file, without --csv")
-        sys.exit(_print_rows(path, name, seconds, as_csv))
+            fail("--open needs a single file, without --csv, --json, or --seconds")
+        form = "csv" if as_csv else "json" if as_json else "text"
+        sys.exit(_print_rows(path, name, seconds or SECONDS_DEFAULT, form))
     results_printed = 0
 
     def show(findings: Findings, percent: int) -> None:
@@ -140,7 +161,7 @@ def check(path: Path, name: str | None, hints: int, details: bool, opens: bool, 
         results_printed = len(findings.results)
 
     try:
-        report = report_on(path.read_text(encoding="utf-8-sig"), name, path.parent, show)
+        report = report_on(_source_of(path), name, path.parent, show)
     except (OSError, ValueError) as error:
         fail(f"{path}: {error}")
     show(report, 100)
@@ -151,7 +172,21 @@ def check(path: Path, name: str | None, hints: int, details: bool, opens: bool, 
         click.echo(sentence("exercise.next", {"name": names[names.index(report.exercise.name) + 1]}))
     if opens:
         _show_in_browser(report)
-    sys.exit(_EXIT_CODES[report.word])
+    sys.exit(_status_of(report))
+
+
+def _source_of(file: Path) -> str:
+    """Return a learner's code. Raises OSError, or ValueError if it's empty or isn't UTF-8."""
+    source = file.read_text(encoding="utf-8-sig")
+    if not source.strip():
+        raise ValueError("it's empty")
+    return source
+
+
+def _status_of(report: Report) -> Status:
+    """Return the exit status. An exception fails its check, but doesn't show that a guarantee is violated."""
+    has_crashed = report.problem and report.problem.code == "exercise.mistake.exception"
+    return Status.CANNOT_RUN if has_crashed else Status.of(report.word)
 
 
 def _show_in_browser(report: Report) -> None:
@@ -191,22 +226,27 @@ def _empty_folder() -> tempfile.TemporaryDirectory[str]:
     return tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
 
 
-def _print_rows(path: Path, name: str | None, seconds: int, as_csv: bool) -> int:
+def _print_rows(path: Path, name: str | None, seconds: int, form: Literal["text", "csv", "json"]) -> Status:
     """Check each file of a folder, except for the exercise, and return the exit status."""
     if name and name.endswith(".py"):
         name = str(Path(name).resolve())
     files = _learner_files(path, name)
-    writer = csv.DictWriter(sys.stdout, COLUMNS, extrasaction="ignore", lineterminator="\n")
-    if as_csv:
+    writer = csv.DictWriter(sys.stdout, COLUMNS, lineterminator="\n")
+    if form == "csv":
         writer.writeheader()
 
-    verdicts = set()
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        rows = pool.map(partial(_row_from_process, name, seconds), files)
-        for file, row in zip(files, rows, strict=True):
+    statuses = set()
+    stopped = Event()
+    with ThreadPoolExecutor(os.cpu_count()) as pool, ExitStack() as on_exit:
+        # After Ctrl+C or a closed pipe, the pool would wait for all files.
+        on_exit.callback(stopped.set)
+        results = pool.map(partial(_row_from_process, name, seconds, stopped), files)
+        for file, (status, row) in zip(files, results, strict=True):
             row["file"] = (file.relative_to(path) if path.is_dir() else file).as_posix()
-            if as_csv:
+            if form == "csv":
                 writer.writerow({column: safe_cell(text) for column, text in row.items()})
+            elif form == "json":
+                click.echo(json.dumps({column: row.get(column, "") for column in COLUMNS}))
             else:
                 title = row["file"]
                 if not name and row.get("exercise"):
@@ -214,12 +254,8 @@ def _print_rows(path: Path, name: str | None, seconds: int, as_csv: bool) -> int
                     title += f" ({row['exercise']})"
                 click.echo(sentence(f"exercise.file.{row['result']}", {"file": title, "problem": row["problem"]}))
             sys.stdout.flush()
-            verdicts.add(row["result"])
-
-    for worst in ("violated", "cannot_run", "unknown"):
-        if worst in verdicts:
-            return _EXIT_CODES[worst]
-    return 0
+            statuses.add(status)
+    return overall(statuses)
 
 
 def _learner_files(path: Path, exercise_path: str | None) -> list[Path]:
@@ -231,14 +267,16 @@ def _learner_files(path: Path, exercise_path: str | None) -> list[Path]:
     return files
 
 
-def _row_from_process(name: str | None, seconds: int, file: Path) -> dict[str, str]:
-    """Check one file in a new process. If that crashes or takes too long, the result is unknown."""
+def _row_from_process(name: str | None, seconds: int, stopped: Event, file: Path) -> tuple[Status, dict[str, str]]:
+    """Check one file in a new process. If that crashes, takes too long, or is ``stopped``, the result is unknown."""
+    if stopped.is_set():
+        return Status.INTERRUPTED, {}
     # The process gets none of our secrets, and an empty folder. With a fixed seed, sets have the same order each time.
     environment = {"PYTHONHASHSEED": "0", "PYTHONPATH": os.pathsep.join(sys.path)}
     with (
         _empty_folder() as folder,
         system.process_group(
-            ["-m", __name__, str(file.absolute()), name or ""],
+            ["-m", __name__, str(file.absolute()), name or "", str(seconds)],
             environment,
             cwd=folder,
             stdin=subprocess.DEVNULL,
@@ -246,24 +284,34 @@ def _row_from_process(name: str | None, seconds: int, file: Path) -> dict[str, s
             stderr=subprocess.DEVNULL,
         ) as process,
     ):
-        try:
-            row: dict[str, str] = json.loads(process.communicate(timeout=seconds)[0])
-        except (subprocess.TimeoutExpired, ValueError) as error:
-            why = "no_verdict" if isinstance(error, ValueError) else "too_much"
-            row = {"exercise": name or "", "result": "unknown", "problem": sentence(f"exercise.mistake.{why}")}
-    return row
+        deadline_s = time.monotonic() + seconds
+        while time.monotonic() < deadline_s and not stopped.is_set():
+            try:
+                status, row = json.loads(process.communicate(timeout=_POLL_S)[0])
+            except subprocess.TimeoutExpired:
+                continue
+            except ValueError:
+                return Status.CANNOT_RUN, _row_without_verdict(name, "no_verdict")
+            return Status(status), row
+    return Status.UNKNOWN, _row_without_verdict(name, "too_much")
 
 
-def _row(file: Path, name: str) -> dict[str, str]:
+def _row_without_verdict(name: str | None, why: str, **facts: str) -> dict[str, str]:
+    return {"exercise": name or "", "result": "unknown", "problem": sentence(f"exercise.mistake.{why}", facts)}
+
+
+def _row(file: Path, name: str, seconds: int) -> tuple[Status, dict[str, str]]:
     """Check one file in this process."""
     system.limit_memory(MEGABYTES_MAX, is_hard=True)
+    # If the command is killed, nothing else would end this process.
+    system.limit_processor_time(seconds + 1)
     try:
-        report = report_on(file.read_text(encoding="utf-8-sig"), name, file.parent)
+        report = report_on(_source_of(file), name, file.parent)
     except (OSError, ValueError) as error:
-        return {"result": "unknown", "problem": sentence("exercise.mistake.unreadable", {"reason": str(error)})}
+        return Status.BAD_INPUT, _row_without_verdict(name, "unreadable", reason=str(error))
     problem = report.problem or next((outcome_of(result) for result in report.results if result.word != "ok"), None)
     lines = [mark.line for chart in report.charts for mark in chart.marks] + [getattr(problem, "line", 0)]
-    return {
+    return _status_of(report), {
         "exercise": Path(report.exercise.name).name,
         "result": report.word,
         "checks_passed": str(sum(result.word == "ok" for result in report.results)),
@@ -275,4 +323,4 @@ def _row(file: Path, name: str) -> dict[str, str]:
 
 
 if __name__ == "__main__":
-    print(json.dumps(_row(Path(sys.argv[1]), sys.argv[2])))
+    print(json.dumps(_row(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]))))

@@ -1,12 +1,14 @@
 """``quorumscope lessons``: create a lesson, and check it."""
 
 import shutil
+import sys
 from pathlib import Path
 
 import click
 import msgspec
 
-from webapp.cli.console import fail
+from webapp.cli.console import fail, warn
+from webapp.cli.status import Status, overall, status_help
 from webapp.lessons import checking
 from webapp.lessons.experiment import BrokenLesson, LessonProblem
 from webapp.lessons.lesson import SHIPPED, Lesson, lesson_files, number_and_slug
@@ -42,7 +44,7 @@ def new(name: str, folder: Path) -> None:
     click.echo(f"Wrote {' and '.join(map(str, files))}. Next: quorumscope lessons check {folder / name}.html")
 
 
-@lessons.command()
+@lessons.command(epilog=status_help(ok="all lessons are right, apart from warnings", violated="a lesson has a mistake"))
 @click.argument("paths", metavar="[FILE|FOLDER]...", nargs=-1, type=click.Path(exists=True, path_type=Path))
 @click.option("--write-hints", is_flag=True, help="Save each lesson's hints next to it, as NN-slug.hints.json.")
 def check(paths: tuple[Path, ...], write_hints: bool) -> None:
@@ -51,25 +53,32 @@ def check(paths: tuple[Path, ...], write_hints: bool) -> None:
     A lesson has two files, NN-slug.html and NN-slug.yaml. Name one of them, or a folder to check all lessons in it.
     Without arguments, this checks the built-in lessons.
 
-    Each problem is printed with its file and line. Exit status: 1 if there's more than warnings, otherwise 0.
+    Each problem is printed with its file and line.
     """
     files: list[Path] = []
+    statuses: set[Status] = set()
     for path in paths or (SHIPPED,):
-        files += lesson_files(path) if path.is_dir() else [path]
-    if not files:
-        fail("no lessons found. A lesson has two files, NN-slug.html and NN-slug.yaml.")
+        found = lesson_files(path) if path.is_dir() else [path]
+        if not found:
+            warn(f"no lessons found in {path}. A lesson has two files, NN-slug.html and NN-slug.yaml.")
+            statuses.add(Status.BAD_INPUT)
+        files += found
     problems: list[LessonProblem] = []
     for file in files:
         try:
             lesson = Lesson(file)
         except BrokenLesson as broken:
             problems += broken.problems
+            statuses.add(Status.BAD_INPUT)
             continue
         report = checking.check(lesson)
         is_ok = all(problem.is_warning for problem in report.problems)
         if write_hints and is_ok and lesson.hints_file:
             lesson.hints_file.write_bytes(msgspec.json.encode(report.hints) + b"\n")
-        problems += [*report.problems, *checking.hint_problems(lesson, report)]
+        mistakes = [*report.problems, *checking.hint_problems(lesson, report)]
+        if not all(mistake.is_warning for mistake in mistakes):
+            statuses.add(Status.VIOLATED)
+        problems += mistakes
         if is_ok:
             counts = f"Goals: {len(lesson.experiment.goals)}, numbers: {len(lesson.experiment.measures)}"
             if report.moves:
@@ -77,5 +86,4 @@ def check(paths: tuple[Path, ...], write_hints: bool) -> None:
             click.echo(f"{file.stem}: OK. {counts}, digest: {lesson.run.digest}")
     if problems:
         click.echo("\n".join(map(str, problems)), err=True)
-    if not all(problem.is_warning for problem in problems):
-        raise SystemExit(1)
+    sys.exit(overall(statuses))

@@ -46,8 +46,17 @@ from engine.model.outcomes import Refused, validated
 from engine.model.settings import NODES_MAX, named
 from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import PRESETS
-from engine.simulation import SEED_MAX
-from webapp.cli.console import ProgressBar, fail, loads_protocols, settings_or_fail
+from webapp.cli.console import (
+    ProgressBar,
+    fail,
+    json_option,
+    loads_protocols,
+    old_exit_code_option,
+    settings_or_fail,
+    warn,
+)
+from webapp.cli.options import refusal_of_option, seed_option, takes_settings
+from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
@@ -56,19 +65,20 @@ from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.rooms import replay
-from webapp.rooms.embed import parse_settings
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
-from webapp.rooms.scenarios import log_of, row_of, with_settings
+from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 
 
-@click.command()
+@click.command(
+    epilog=status_help(ok="it has run. For a verdict, use `quorumscope check`", cannot_run="your --protocol crashed")
+)
 @click.argument("what", metavar="SCENARIO|LOG")
 @click.option("--until", metavar="MS", type=click.FloatRange(0, 1e9), help="Stop at this virtual time, in ms.")
-@click.option("--seed", type=click.IntRange(0, SEED_MAX), help="The random seed of a scenario. [default: 1]")
-@click.option("--set", "settings", metavar="NAME=VALUE", multiple=True, help="Change a setting, such as w=1.")
+@takes_settings
+@seed_option
 @click.option("--digest", is_flag=True, help="Print only the run's digest.")
 @click.option("--json", "as_json", is_flag=True, help="Print all changes as JSON lines.")
 @click.option("--edn", "export", flag_value="edn", help="Print the history of operations for Jepsen.")
@@ -78,7 +88,8 @@ def run(
     what: str,
     until: float | None,
     seed: int | None,
-    settings: tuple[str, ...],
+    settings: Configure,
+    nodes: int | None,
     digest: bool,
     as_json: bool,
     export: str | None,
@@ -95,16 +106,16 @@ def run(
 
     \b
       quorumscope run sleeping-node
-      quorumscope run sleeping-node --set w=1 --set r=1 --seed 7
+      quorumscope run sleeping-node --w 1 --r 1 --set read_repair=off --seed 7
       quorumscope export ROOM > room.jsonl; quorumscope run room.jsonl --json
       quorumscope run sleeping-node --edn | quorumscope check -
     """
-    row, entries = _source(what, seed)
+    row, entries = _source(what, seed, nodes)
     if until is not None and math.isnan(until):
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
     until_us = None if until is None else round(until * 1000)
     try:
-        played = Run(row, settings_from(settings))
+        played = Run(row, settings)
         with ProgressBar("Running", len(entries)) as progress:
             counted_entries = progress.over(entries)
             changes = replay.stream(row, counted_entries, until_us, played)
@@ -119,9 +130,10 @@ def run(
             else:
                 print_run(changes)
         for note in played.notes:
-            click.echo(f"quorumscope: {what}: {note_sentence(note)}", err=True)
+            warn(f"{what}: {note_sentence(note)}")
+        played.raise_if_protocol_failed()
     except Refused as refused:
-        fail(f"{what}: {explain(refused)}")
+        fail(f"{what}: {refusal_of_option(refused)}", Status.of_refusal(refused.code))
     except msgspec.ValidationError as error:
         fail(f"{what}: the log has an unknown command: {error}")
 
@@ -154,27 +166,24 @@ def print_run(changes: Iterable[Change]) -> None:
         click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
 
 
-def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
+def _source(what: str, seed: int | None, nodes: int | None) -> tuple[RoomRow, list[Entry]]:
     """Return the log to run: a new one for a scenario's name, or the one in a file. Otherwise, exit with an error."""
     if what in SCENARIOS:
-        return row_of(what, 1 if seed is None else seed), []
+        row = row_of(what, 1 if seed is None else seed)
+        try:
+            scenario = text_of(structs.replace(SCENARIOS[what], nodes=nodes)) if nodes else what
+        except Refused as refused:
+            fail(f"--nodes: {explain(refused, with_field=False)}")
+        return structs.replace(row, scenario=scenario), []
     if not Path(what).is_file():
         fail(f"{what!r} is neither a scenario (`quorumscope scenarios` lists them) nor a file")
-    if seed is not None:
-        fail("--seed only works with a scenario. A log has its own seed.")
+    if seed is not None or nodes:
+        fail(f"--{'nodes' if nodes else 'seed'} only works with a scenario. A log has its own.")
     try:
         with Path(what).open("rb") as file:
             return read_log(file, what)
     except (LogFileError, OSError) as error:
         fail(str(error))
-
-
-def settings_from(options: Iterable[str]) -> Configure:
-    """Return the settings from ``--set``. If one is invalid, exit with an error message."""
-    try:
-        return parse_settings(options)
-    except Refused as refused:
-        fail(explain(refused).replace("settings.", "--set ", 1).replace("settings: ", "--set: ", 1))
 
 
 @click.command()
@@ -192,7 +201,6 @@ def scenarios(as_json: bool) -> None:
         click.echo(f"{scenario.name:{width}}  {scenario.claim}")
 
 
-COUNT = click.IntRange(1, NODES_MAX)
 REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 
 
@@ -200,11 +208,15 @@ def _levels(levels: object) -> click.Choice[str]:
     return click.Choice(get_args(levels), case_sensitive=False)
 
 
-@click.command()
-@click.option("-n", "--n", type=COUNT, help="The replication factor. [default: all nodes]")
-@click.option("-w", "--w", type=COUNT, help="The write quorum. [default: a majority]")
-@click.option("-r", "--r", type=COUNT, help="The read quorum. [default: a majority]")
-@click.option("--nodes", type=REAL_COUNT, help="The number of nodes, in each data center. [default: n, 3, or unknown]")
+@click.command(
+    epilog=status_help(
+        ok="no run of this search violates the guarantee",
+        violated="there's a counterexample",
+        unknown="the search stopped at --max-runs",
+        cannot_run="your --protocol crashed",
+    )
+)
+@takes_settings
 @click.option("--keyspace", type=click.File("rb"), help="A file with CQL and `nodetool status`. - is standard input.")
 @click.option("--preset", type=click.Choice(list(PRESETS)), help="Start with the settings of a well-known system.")
 @click.option("--write-level", type=_levels(WriteLevel), metavar="LEVEL", help="Such as ONE. [default: QUORUM]")
@@ -212,7 +224,6 @@ def _levels(levels: object) -> click.Choice[str]:
 @click.option("--zones", type=REAL_COUNT, help="The racks or zones in each data center. [default: unknown]")
 @click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
 @click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
-@click.option("--set", "settings", metavar="NAME=VALUE", multiple=True, help="Change a setting, as in `run`.")
 @click.option(
     "--guarantee", type=click.Choice(get_args(CheckedGuarantee)), default="linearizability", show_default=True
 )
@@ -227,24 +238,23 @@ def _levels(levels: object) -> click.Choice[str]:
 )
 @click.option("--max-faults", type=click.IntRange(0, 100), default=FAULTS_DEFAULT, show_default=True)
 @click.option("--max-runs", type=click.IntRange(1), default=RUNS_DEFAULT, show_default=True)
-@click.option("--seed", type=click.IntRange(0, SEED_MAX), default=1, help="The random seed. [default: 1]")
+@seed_option
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
-@click.option("--json", "as_json", is_flag=True, help="Print a JSON object.")
-@click.option("--exit-code", is_flag=True, help="Exit with status 1 for a counterexample, or 3 at the limit of runs.")
+@json_option
+@old_exit_code_option
 @loads_protocols
 def find(
     nodes: int | None,
     keyspace: IO[bytes] | None,
-    settings: tuple[str, ...],
+    settings: Configure,
     guarantee: CheckedGuarantee,
     operations: str | None,
     faults: tuple[FaultKind, ...],
     max_faults: int,
     max_runs: int,
-    seed: int,
+    seed: int | None,
     log: Path | None,
     as_json: bool,
-    exit_code: bool,
     **options: Any,
 ) -> None:
     """Find a run that violates a guarantee.
@@ -265,6 +275,9 @@ def find(
       skew        a clock is 10 s ahead
       wipe        a node loses its disk after an operation
 
+    By default, there are three nodes, n is all of them, and w and r are majorities. For a real cluster, --nodes counts
+    those in each data center. `quorumscope run --help` explains --set.
+
     In --operations, a client reads, writes VALUE, or deletes. For a compare-and-set, it claims VALUE if there is none,
     or swaps OLD for NEW. With a counter, it increments. With a set, it adds ITEM, removes ITEM, or clears.
 
@@ -280,38 +293,32 @@ def find(
       quorumscope find --set versions=clock --guarantee no_lost_writes
       quorumscope find --fault loss --fault wipe
     """
-    for name in ("n", "w", "r"):
-        if size := options.pop(name):
-            settings += (f"{name}={size}",)
-    configure = settings_from(settings)
-
     # The other options describe a real cluster.
     choices = {name: value for name, value in options.items() if value is not None}
-    assessment = _assessed(choices | {"nodes": nodes}, keyspace, configure) if choices or keyspace else None
+    assessment = _assessed(choices | {"nodes": nodes}, keyspace, settings) if choices or keyspace else None
     if assessment:
         # Any latency allows the same orders of messages. With the default times, a run is easy to watch.
         plain = structs.replace(assessment.scenario.settings, latency=None, far_us=None, timeout_us=None)
         nodes = assessment.scenario.nodes
-        configure = combined(plain, named(configure))
+        settings = combined(plain, named(settings))
         if not as_json:
             click.echo(f"{assessment}\n")
     elif nodes and nodes > NODES_MAX:
         fail(f"--nodes: without --keyspace or --preset, the limit is {NODES_MAX}.")
     space = SearchSpace(
-        nodes=nodes or configure.n or 3,
-        settings=configure,
+        nodes=nodes or settings.n or 3,
+        settings=settings,
         guarantee=guarantee,
         operations=() if operations is None else parse_operations(operations),
         faults=faults,
-        seed=seed,
+        seed=1 if seed is None else seed,
     )
     site = settings_or_fail().address
     result = _search_or_fail(space, max_faults, max_runs)
     _print_result(space, result, site, assessment, as_json)
     if result.counterexample and log:
         _save_log(result.counterexample, log)
-    if exit_code:
-        sys.exit({"found": 1, "out_of_runs": 3}.get(result.status, 0))
+    sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
 def _search_or_fail(space: SearchSpace, max_faults: int, max_runs: int) -> SearchResult:
@@ -321,7 +328,7 @@ def _search_or_fail(space: SearchSpace, max_faults: int, max_runs: int) -> Searc
             results = progress.over(search(space, max_faults, max_runs))
             return next(result for result in results if result.status != "searching")
     except Refused as refused:
-        fail(explain(refused))
+        fail(refusal_of_option(refused))
 
 
 def _print_result(

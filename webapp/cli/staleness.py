@@ -6,24 +6,26 @@ import click
 import msgspec
 
 from engine.kernel.latency import PROFILES
+from engine.model.commands import Configure
 from engine.model.outcomes import Refused
+from engine.model.settings import named
 from engine.pbs import staleness as measure
-from webapp.cli.console import ProgressBar, fail
-from webapp.i18n.catalog import explain
+from webapp.cli.console import ProgressBar, fail, json_option, warn
+from webapp.cli.options import refusal_of_option, seed_option, takes_settings
 
 
-@click.command()
-@click.option("--profile", default="LNKD-DISK", show_default=True, help=f"The latency profile: {', '.join(PROFILES)}.")
-@click.option("-n", type=int, default=3, show_default=True, help="The replication factor.")
-@click.option("-r", type=int, default=1, show_default=True, help="How many replies a read waits for.")
-@click.option("-w", type=int, default=1, show_default=True, help="How many acks a write waits for.")
+@click.command(epilog=f"The latency profiles are {', '.join(PROFILES)}.")
+@takes_settings
+@click.option("--profile", hidden=True)
 @click.option("--trials", type=int, default=100_000, show_default=True, help="How many writes to simulate.")
 @click.option(
     "--at", metavar="MS,MS,...", default="0,10", show_default=True, help="When to read, in ms after the commit."
 )
-@click.option("--seed", type=int, default=1, show_default=True, help="The random seed.")
-@click.option("--json", "as_json", is_flag=True, help="Print a JSON object.")
-def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: int, as_json: bool) -> None:
+@seed_option
+@json_option
+def staleness(
+    settings: Configure, nodes: int | None, profile: str | None, trials: int, at: str, seed: int | None, as_json: bool
+) -> None:
     """Measure how often reads are stale.
 
     This also shows how long reads and writes take. The model is WARS (Bailis et al., VLDB 2012). Each trial is a
@@ -41,9 +43,23 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
     With r + w > n, every read sees the latest write. With less, this shows how often and how soon it does. The
     times rest on the slowest 0.1% of the trials, so they're rough. For a second digit, use a million trials.
 
+    This example has the default settings:
+
     \b
-      quorumscope staleness --profile LNKD-DISK -n 3 -r 1 -w 1 --at 0,5,10,50
+      quorumscope staleness --latency LNKD-DISK --n 3 --w 1 --r 1 --at 0,5,10,50
     """
+    if unused := [name for name in named(settings) if name not in ("n", "w", "r", "latency")]:
+        fail(f"--set {unused[0]}: The model only has the settings n, w, r, and latency.")
+    if profile:
+        warn("--profile is deprecated. Use --latency.")
+    profile = settings.latency or profile or "LNKD-DISK"
+    n = settings.n or nodes or 3
+    w = settings.w or 1
+    r = settings.r or 1
+    if nodes and nodes < n:
+        fail(f"--nodes: n = {n} needs at least {n} nodes.")
+    seed = 1 if seed is None else seed
+
     texts = [text.strip() for text in at.split(",")]
     try:
         times = [float(text) for text in texts]
@@ -53,8 +69,8 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
         with ProgressBar("Trials", trials) as progress:
             result = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
     except Refused as refused:
-        option = {"at_ms": "--at", "n": "-n", "r": "-r", "w": "-w"}.get(refused.field or "", f"--{refused.field}")
-        fail(f"{option}: {explain(refused, with_field=False)}")
+        field = {"at_ms": "at", "profile": "latency"}.get(refused.field or "", refused.field)
+        fail(refusal_of_option(Refused(refused.code, field, **refused.facts)))
     # As given: "10.0" stays "10.0".
     shares = {text: result.consistent_at[str(time)] for text, time in zip(texts, times, strict=True)}
     margins = {text: result.margin[str(time)] for text, time in zip(texts, times, strict=True)}

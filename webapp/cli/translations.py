@@ -13,6 +13,7 @@ from jinja2 import Environment
 from jinja2.ext import extract_from_ast, i18n
 
 from engine import SCENARIOS
+from webapp.cli.status import Status
 from webapp.i18n.translations import PLACEHOLDER, TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
 from webapp.incidents.catalog import INCIDENTS, incident_runs, steps_of
 from webapp.lab.exercises import exercises, quoted_texts
@@ -81,8 +82,8 @@ def template() -> str:
     return f"{_HEADER}\n{out.getvalue().decode().strip()}\n"
 
 
-def main() -> int:
-    """Return the exit code: 1 if a translation has errors, otherwise 0. A missing text isn't an error."""
+def main() -> Status:
+    """Return the exit status, which is VIOLATED if a translation has errors. A missing text isn't an error."""
     _TEMPLATE.parent.mkdir(exist_ok=True)
     _TEMPLATE.write_text(template(), encoding="utf-8", newline="\n")
     texts = {message.key: message for message in messages()}
@@ -91,7 +92,7 @@ def main() -> int:
         translations = read_all(TRANSLATIONS)
     except BadTranslation as error:
         print(error)
-        return 1
+        return Status.BAD_INPUT
     for translation in translations:
         code = translation.language.code
         missing = [message for key, message in texts.items() if key not in translation.known]
@@ -100,7 +101,7 @@ def main() -> int:
             print(f"{code}: {message.context}: new or changed, so it's in English: {shorten(message.text, 60)}")
         for context, reason in translation.faults:
             print(f"{code}: {context}: {reason}, so the text stays in English")
-    return 1 if any(translation.faults for translation in translations) else 0
+    return Status.VIOLATED if any(translation.faults for translation in translations) else Status.OK
 
 
 if __name__ == "__main__":

@@ -113,9 +113,13 @@ class GuardedSimulation(Simulation):
             return super().next_event_us
         return self._schedule.next_us()
 
-    def check(self, command: Command) -> None:
+    def raise_if_failed(self) -> None:
+        """Raise Refused("protocol_failed") if an error has stopped the simulation."""
         if self._failure:
             raise Refused("protocol_failed", None, **self._failure)
+
+    def check(self, command: Command) -> None:
+        self.raise_if_failed()
         with _refusing(Refused):
             super().check(command)
 
@@ -220,6 +224,11 @@ class Run:
     @property
     def scenario(self) -> Scenario:
         return self.first.simulation.scenario
+
+    def raise_if_protocol_failed(self) -> None:
+        """Raise Refused("protocol_failed") if an error in a protocol has stopped the first cluster."""
+        if isinstance(self.first.simulation, GuardedSimulation):
+            self.first.simulation.raise_if_failed()
 
     @property
     def clusters(self) -> tuple[MonitoredCluster, ...]:

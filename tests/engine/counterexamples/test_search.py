@@ -192,7 +192,7 @@ def test_an_invalid_search_is_refused(wrong: dict) -> None:
 
 def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path) -> None:
     log, invoke = str(tmp_path / "stale.jsonl"), CliRunner().invoke
-    result = invoke(main, ["find", "--n", "3", "--w", "1", "--r", "1", "--log", log, "--exit-code"])
+    result = invoke(main, ["find", "--n", "3", "--w", "1", "--r", "1", "--log", log])
     assert result.exit_code == 1
     assert 'violates "linearizability" with 1 fault (crash: n2)' in result.stdout
     assert result.stdout.split("\nClient B read x and got nothing")[0] == invoke(main, ["run", log]).stdout
@@ -208,7 +208,7 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
         ("--max-faults 1 --fault crash", 0, "with up to 1 fault.\nTried 27 runs"),
         ("--max-runs 5", 3, "stopped before it had tried all runs with 1 fault"),
         ("--set versions=vector", 1, "got 2 values"),
-        ("--w 4", 2, "quorumscope: w: "),
+        ("--w 4", 2, "quorumscope: --w: "),
         ("--operations 'A writes a,  A deletes, B reads' --max-faults 0", 0, "A writes a, A deletes, B reads"),
         ("--operations 'A claims a, B swaps a for b' --max-faults 0", 0, "A claims a, B swaps a for b"),
         ("--set datatype=set --operations 'A adds a, A removes a, B clears' --max-faults 0", 0, "removes a, B clears"),
@@ -219,7 +219,7 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
     ],
 )
 def test_the_command_says_how_the_search_ended(arguments: str, status: int, text: str) -> None:
-    result = CliRunner().invoke(main, f"find --exit-code {arguments}")
+    result = CliRunner().invoke(main, f"find {arguments}")
     assert result.exit_code == status
     assert text in result.output
 

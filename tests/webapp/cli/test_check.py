@@ -49,7 +49,7 @@ def file(tmp_path: Path) -> Path:
 def test_a_violation_comes_with_the_operations_that_prove_it(file: Path) -> None:
     file.write_text(OK + "\n" + VIOLATED)
     result = run(file)
-    assert (result.exit_code, result.stderr, result.stdout) == (0, "", ANSWER)
+    assert (result.exit_code, result.stderr, result.stdout) == (1, "", ANSWER)
 
 
 def test_a_read_of_a_failed_write(file: Path) -> None:
@@ -88,20 +88,11 @@ def test_json_has_the_same_content(file: Path) -> None:
     assert [(op["id"], op["start"], op["end"]) for op in second["witness"]] == [("ops[0]", 0, 5), ("ops[1]", 6, 9)]
 
 
-def test_exit_code_reports_a_violation_for_ci(file: Path) -> None:
-    file.write_text(OK)
-    assert run(file, "--exit-code").exit_code == 0
-    file.write_text(VIOLATED + OK)
-    assert run(file, "--exit-code").exit_code == 1
-    file.write_text(VIOLATED + "{\n")
-    assert run(file, "--exit-code").exit_code == 2
-
-
 @pytest.mark.parametrize("pack", [bytes, gzip.compress])
 def test_standard_input(pack: type[bytes]) -> None:
     command = [str(CONSOLE), "check", "-"]
-    done = subprocess.run(command, input=pack((OK + VIOLATED).encode()), capture_output=True, timeout=60, check=True)
-    assert done.stdout.decode() == ANSWER
+    done = subprocess.run(command, input=pack((OK + VIOLATED).encode()), capture_output=True, timeout=60, check=False)
+    assert (done.returncode, done.stdout.decode()) == (1, ANSWER)
 
 
 def test_compressed_files_are_recognized_by_content(tmp_path: Path) -> None:
@@ -125,7 +116,7 @@ def test_compressed_files_are_recognized_by_content(tmp_path: Path) -> None:
 def test_histories_after_a_bad_line_are_still_checked(file: Path, text: str, expected: str) -> None:
     file.write_text(text)
     result = run(file)
-    assert (result.exit_code, result.stderr, result.stdout) == (2, f"quorumscope: {file}, {expected}\n", ANSWER)
+    assert (result.exit_code, result.stderr, result.stdout) == (1, f"quorumscope: {file}, {expected}\n", ANSWER)
 
 
 def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
@@ -241,7 +232,7 @@ def test_each_run_in_a_folder_is_checked_once(store: Path, folder: str, verdicts
 
 def test_a_stray_file_does_not_hide_the_runs_below_it(store: Path) -> None:
     (store / "history.txt").write_bytes(events())
-    assert run(store, "--exit-code").exit_code == 1
+    assert run(store).exit_code == 1
 
 
 def test_an_empty_history_does_not_hide_the_log_of_its_run(store: Path) -> None:

@@ -64,7 +64,7 @@ def test_set_changes_the_settings_before_the_run() -> None:
 
 @pytest.mark.slow
 def test_staleness_repeats_its_arguments() -> None:
-    arguments = ("staleness", "--profile", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
+    arguments = ("staleness", "--latency", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
     output = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)
     assert list(output["consistent_at"]) == ["0", "1.50"]
     assert 0.4 < output["consistent_at"]["0"] < output["consistent_at"]["1.50"] <= 1
@@ -86,7 +86,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["run", "sleeping-node", "--until", "inf"], "--until"),
         (["run", "sleeping-node", "--until", "-1"], "--until"),
         (["run", "sleeping-node", "--until", "1e300"], "--until"),
-        (["run", "sleeping-node", "--set", "latency=\udcff"], "settings: "),
+        (["run", "sleeping-node", "--set", "latency=\udcff"], "--set"),
         (["run", "sleeping-node", "--seed", "-1"], "--seed"),
         (["run", "sleeping-node", "--set", "w"], "expected name=value"),
         (["run", "sleeping-node", "--set", "q=1"], "Choose from strategy, n, w"),
@@ -97,11 +97,11 @@ def test_staleness_repeats_its_arguments() -> None:
         (["run", "sleeping-node", "--set", "sloppy=perhaps"], "--set sloppy"),
         (["run", "sleeping-node", "--set", "latency=FAST"], "latency"),
         (["run", "sleeping-node", "--shout"], "--shout"),
-        (["staleness", "-r", "4"], "-r: 4 is out of range (1 to 3)"),
-        (["staleness", "-n", "0"], "-n: 0 is out of range"),
-        (["staleness", "-n", "51"], "(1 to 50)"),
+        (["staleness", "-r", "4"], "--r: 4 is out of range (1 to 3)"),
+        (["staleness", "-n", "0"], "--n: "),
+        (["staleness", "-n", "51"], "50"),
         (["staleness", "-w", "x"], "-w"),
-        (["staleness", "--profile", "FAST"], "--profile: Unknown latency profile"),
+        (["staleness", "--latency", "FAST"], "--latency: Unknown latency profile"),
         (["staleness", "--trials", "0"], "--trials"),
         (["staleness", "--at", "now"], "--at"),
         (["staleness", "--at", "-1"], "--at"),
@@ -142,7 +142,7 @@ def test_a_pipe_that_closes_before_the_last_flush_keeps_the_exit_code() -> None:
     os.close(reader)
     with os.fdopen(writer, "wb") as closed:
         done = subprocess.run(
-            [CONSOLE, "check", "--json", "--exit-code", "-"],
+            [CONSOLE, "check", "--json", "-"],
             input=b"|--Wx1--|  |--Rx--|",
             stdout=closed,
             stderr=subprocess.PIPE,

@@ -99,7 +99,8 @@ def doctor(server: Server) -> Callable[..., list[str]]:
         # On macOS, there are notes about the system.
         lines = [line for line in done.output.splitlines() if not re.match("NOTE +(macOS|This computer)", line)]
         assert all(re.match(r"(OK|PROBLEM|UNKNOWN) +[A-Zh/]", line) for line in lines), done.output
-        assert done.exit_code == any(line.startswith("PROBLEM") for line in lines), done.output
+        states = {line.split()[0] for line in lines}
+        assert done.exit_code == (1 if "PROBLEM" in states else 3 if "UNKNOWN" in states else 0), done.output
         return [line for line in lines if not line.startswith("OK")]
 
     return run

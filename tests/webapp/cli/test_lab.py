@@ -51,7 +51,7 @@ def test_a_wrong_command_says_why(
     ("body", "status", "result"),
     [
         ("pass", 1, "A write and a read: fails"),
-        ("1 / 0", 1, "A write and a read: fails"),
+        ("1 / 0", 4, "A write and a read: fails"),
         ("(", 4, "Python can’t read this"),
         ("import socket", 4, "A write and a read: stopped at code that the lab can’t run"),
     ],

@@ -123,7 +123,7 @@ def test_an_unknown_id_is_a_one_line_error_and_deletes_nothing(
     stored: StoredSite, command: Command, arguments: tuple[str, ...]
 ) -> None:
     done = command(*arguments)
-    assert done.exit_code == 1
+    assert done.exit_code == 2
     kind = {"rooms": "room", "classes": "class"}[arguments[0]]
     assert done.output == f"quorumscope: there is no {kind} nothing\n"
     assert stored.classes.class_row("klas") is not None

@@ -268,7 +268,7 @@ def test_every_preset_has_its_guarantees_and_says_what_it_simplifies(preset: str
 def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
     arguments = ["find", "--keyspace", "-", "--write-level", "one", "--read-level", "ONE"]
     result = CliRunner().invoke(main, arguments, input=SIMPLE)
-    assert result.exit_code == 0
+    assert result.exit_code == 1
     for part in (
         "Writes use ONE",
         "Copies: 3, nodes: ?",

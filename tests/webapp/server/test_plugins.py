@@ -137,7 +137,7 @@ def test_a_file_that_cannot_be_used_gets_one_line(tmp_path: Path, code: str | No
     command = ["serve", "--port", "0"] if code == "" else ["run", "five-masters"]
     command = [str(CONSOLE), *command, "--protocol", "mine.py"]
     ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False)
-    assert (ran.returncode, ran.stderr.count("\n")) == (2, 1), ran.stderr
+    assert (ran.returncode, ran.stderr.count("\n")) == (2 if code is None else 4, 1), ran.stderr
     assert message in ran.stderr
 
 

@@ -29,7 +29,7 @@ def test_the_command_and_python_refuse_or_warn(tmp_path: Path) -> None:
         file.write_text(text)
         result = CliRunner().invoke(check, [str(file)])
         assert not PARSER.search(result.output), name
-        if result.exit_code:
+        if result.exit_code not in (0, 1, 3) or result.stderr:
             assert (result.exit_code, result.stdout, result.stderr.count("\n")) == (2, "", 1), name
             with pytest.raises(qs.HistoryError) as refused:
                 qs.read_histories(file)

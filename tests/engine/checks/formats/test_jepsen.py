@@ -157,7 +157,7 @@ def test_another_initial_value_is_suggested_and_works(text: str, value: str, tmp
     (verdict,) = map(qs.check, qs.read_histories(file))
     assert verdict.notes == (f"With the initial value {value}, the operations on x would be linearizable.",)
     assert all(map(qs.check, qs.read_histories(file, initial=parse_value(value))))
-    statuses = [CliRunner().invoke(check, [str(file), "--exit-code", *more]) for more in ([], ["--initial", value])]
+    statuses = [CliRunner().invoke(check, [str(file), *more]) for more in ([], ["--initial", value])]
     assert [result.exit_code for result in statuses] == [1, 0]
 
 
@@ -171,8 +171,8 @@ def test_an_initial_value_does_not_explain_everything(tmp_path: Path) -> None:
 def test_a_history_without_answers_is_unknown_everywhere(tmp_path: Path) -> None:
     (tmp_path / "it").write_text(edn("0 invoke write 1", "0 info write 1"))
     (verdict,) = map(qs.check, qs.read_histories(tmp_path / "it"))
-    result = CliRunner().invoke(check, [str(tmp_path / "it"), "--exit-code"])
-    assert (verdict.word, verdict.operations, result.exit_code) == ("unknown", 1, 1)
+    result = CliRunner().invoke(check, [str(tmp_path / "it")])
+    assert (verdict.word, verdict.operations, result.exit_code) == ("unknown", 1, 3)
     assert result.stdout.endswith(f": unknown (1 operation checked, including 1 unanswered)\n  {verdict.sentence}\n")
     assert summary(edn("0 invoke write 1", "0 fail write 1")) == ("ok", Coverage(1, 1, 0), ["all_failed"])
 
