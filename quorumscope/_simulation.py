@@ -291,6 +291,8 @@ class Simulation(engine.Simulation):
 
     def _collect(self) -> None:
         """Take the engine's new changes, and update the operations with them."""
+        if not self._journal.has_changes:
+            return
         changes = super().take_changes()
         if self._journal.has_details:
             self._untaken += changes

@@ -17,7 +17,6 @@ from engine.model.changes import (
     BrokenGuaranteeState,
     Change,
     ClusterState,
-    MessageState,
     NoteState,
     OperationState,
     ReadReportState,
@@ -122,7 +121,7 @@ class LiveGuarantees:
         watched: list[Change] = []
         for change in changes:
             watched.append(change)
-            if type(change.fields) is MessageState:
+            if change.kind in ("message", "answer"):
                 continue
             self._now_us = change.at_us
             self._observe(change)

@@ -19,6 +19,7 @@ from engine.model.changes import (
     ComparedWrite,
     LackCause,
     MessageState,
+    NoteState,
     OperationState,
     ReadReportState,
     Relation,
@@ -78,6 +79,8 @@ class LiveReadReports:
             if type(state) is MessageState:
                 if state.role == "reply" and state.operation in self._reads:
                     self._reads[state.operation].replied_us.setdefault(state.source, state.sent_us)
+                continue
+            if type(state) is NoteState:
                 continue
             self._quorums.observe(change)
             if type(state) is OperationState:

@@ -435,6 +435,8 @@ class LiveSessions:
         watched: list[Change] = []
         for change in changes:
             watched.append(change)
+            if change.kind in ("message", "answer"):
+                continue
             state = change.fields
             if type(state) is ClusterState:
                 self._is_ordered = not has_siblings(state) and state.datatype == "register"

@@ -93,6 +93,23 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
   }
 });
 
+test("answers add up to the state that the engine reports at the outcome, and a repeated one doesn't count", () => {
+  for (const scenario of ["partition", "coordinator-dies", "last-seat-with-paxos"]) {
+    const timeline = new Timeline();
+    let compared = 0;
+    for (const change of changesOf(scenario)) {
+      const { kind, id, fields } = change;
+      const earlier = timeline.at(kind, id, Infinity);
+      if (fields?.code === "quorum_reached" && fields.have > 0 && earlier?.have === fields.have) {
+        assert.deepEqual([earlier.answers, earlier.counted], [fields.answers, fields.counted]);
+        compared += 1;
+      }
+      timeline.append(kind === "answer" ? [change, change] : [change]);
+    }
+    assert.ok(compared > 0, scenario);
+  }
+});
+
 test("after a rest, the playhead shows the next change at once, but it never skips anything", () => {
   const change = (at_us, fate) => ({ at_us, kind: "message", id: "m1", fields: { sent_us: 0, due_us: 900, fate } });
   for (const [known, expected_us] of [

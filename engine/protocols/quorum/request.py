@@ -221,7 +221,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
             return
 
         if operation.pending and operation.round == reply.round:
-            self._note_reply(operation, node, as_read(reply.records))
+            self._note_reply(operation, node, reply.records)
         else:
             self.note("late_reply", operation, node=node)
             if operation.type.reads and operation.code == "quorum_reached":
@@ -230,6 +230,9 @@ class QuorumRequest(MergingRole, Generic[Op]):
         self._settle(operation)
 
     def _note_reply(self, operation: Op, node: str, records: Siblings) -> None:
+        if not self.out.has_details:
+            return
+        records = as_read(records)
         have = operation.tally.have
         needed = operation.tally.needed
         if not records:
