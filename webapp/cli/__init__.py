@@ -129,7 +129,9 @@ class Commands(click.Group):
                 click.echo(error.format_message())
             sys.exit(Status.BAD_INPUT)
         except click.ClickException as error:
-            fail(" ".join(error.format_message().split()))
+            from webapp.cli.usage import usage_sentence
+
+            fail(usage_sentence(error))
         except click.Abort:
             sys.exit(Status.INTERRUPTED)
         finally:

@@ -6,8 +6,10 @@ from typing import Any
 
 import click
 
+from engine import SCENARIOS
 from engine.model.commands import Configure
 from engine.model.outcomes import Refused
+from engine.model.spelling import nearest, suggestion
 from engine.simulation import SEED_MAX
 from webapp.cli.console import fail
 from webapp.i18n.catalog import explain
@@ -24,6 +26,20 @@ _SETTING_OPTIONS = (
     click.option("--latency", metavar="PROFILE", help="The latency profile, such as LNKD-SSD."),
     click.option("--set", "pairs", metavar="NAME=VALUE", multiple=True, help="Change a setting. You can repeat this."),
 )
+
+
+class OneOf(click.Choice[str]):
+    """A choice in which case doesn't count, and hyphens are as good as underscores. Its error suggests one."""
+
+    def normalize_choice(self, choice: str, ctx: click.Context | None) -> str:
+        return choice.casefold().replace("-", "_")
+
+    def get_metavar(self, param: click.Parameter, ctx: click.Context) -> str:
+        return f"[{'|'.join(self.choices)}]"
+
+    def get_invalid_choice_message(self, value: Any, ctx: click.Context | None) -> str:
+        return f"{value!r} is unknown. {suggestion(value, self.choices)}"
+
 
 seed_option = click.option("--seed", type=click.IntRange(0, SEED_MAX), help="The random seed. [default: 1]")
 
@@ -59,6 +75,13 @@ def _settings_from(words: list[str]) -> Configure:
         return parse_settings(words)
     except Refused as refused:
         fail(refusal_of_option(refused))
+
+
+def neither_scenario_nor_file(name: str) -> str:
+    """Return the error for an argument that can be either."""
+    intended = nearest(name, SCENARIOS)
+    advice = f"Did you mean {intended}?" if intended else "`quorumscope scenarios` lists the scenarios."
+    return f"{name!r} is neither a scenario nor a file. {advice}"
 
 
 def refusal_of_option(refused: Refused) -> str:

@@ -55,7 +55,7 @@ from webapp.cli.console import (
     settings_or_fail,
     warn,
 )
-from webapp.cli.options import refusal_of_option, seed_option, takes_settings
+from webapp.cli.options import OneOf, neither_scenario_nor_file, refusal_of_option, seed_option, takes_settings
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
@@ -176,7 +176,7 @@ def _source(what: str, seed: int | None, nodes: int | None) -> tuple[RoomRow, li
             fail(f"--nodes: {explain(refused, with_field=False)}")
         return structs.replace(row, scenario=scenario), []
     if not Path(what).is_file():
-        fail(f"{what!r} is neither a scenario (`quorumscope scenarios` lists them) nor a file")
+        fail(neither_scenario_nor_file(what))
     if seed is not None or nodes:
         fail(f"--{'nodes' if nodes else 'seed'} only works with a scenario. A log has its own.")
     try:
@@ -204,10 +204,6 @@ def scenarios(as_json: bool) -> None:
 REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 
 
-def _levels(levels: object) -> click.Choice[str]:
-    return click.Choice(get_args(levels), case_sensitive=False)
-
-
 @click.command(
     epilog=status_help(
         ok="no run of this search violates the guarantee",
@@ -218,20 +214,20 @@ def _levels(levels: object) -> click.Choice[str]:
 )
 @takes_settings
 @click.option("--keyspace", type=click.File("rb"), help="A file with CQL and `nodetool status`. - is standard input.")
-@click.option("--preset", type=click.Choice(list(PRESETS)), help="Start with the settings of a well-known system.")
-@click.option("--write-level", type=_levels(WriteLevel), metavar="LEVEL", help="Such as ONE. [default: QUORUM]")
-@click.option("--read-level", type=_levels(ReadLevel), metavar="LEVEL", help="Such as LOCAL_QUORUM. [default: QUORUM]")
+@click.option("--preset", type=OneOf(list(PRESETS)), help="Start with the settings of a well-known system.")
+@click.option("--write-level", type=OneOf(get_args(WriteLevel)), metavar="LEVEL", help="Such as ONE. [default: QUORUM]")
+@click.option(
+    "--read-level", type=OneOf(get_args(ReadLevel)), metavar="LEVEL", help="Such as LOCAL_QUORUM. [default: QUORUM]"
+)
 @click.option("--zones", type=REAL_COUNT, help="The racks or zones in each data center. [default: unknown]")
 @click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
 @click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
-@click.option(
-    "--guarantee", type=click.Choice(get_args(CheckedGuarantee)), default="linearizability", show_default=True
-)
+@click.option("--guarantee", type=OneOf(get_args(CheckedGuarantee)), default="linearizability", show_default=True)
 @click.option("--operations", help='Such as "A writes apple, B reads". [default: a few short sequences]')
 @click.option(
     "--fault",
     "faults",
-    type=click.Choice(FAULT_KINDS),
+    type=OneOf(FAULT_KINDS),
     multiple=True,
     default=SearchSpace().faults,
     help="A kind of fault to try. You can use it several times. [default: all but wipe]",

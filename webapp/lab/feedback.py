@@ -10,6 +10,7 @@ from engine.lab.explain.chart import Row, RunChart
 from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
 from engine.lab.search.examine import CheckResult
 from engine.model.sentence import Sentence
+from engine.model.spelling import suggestion
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lab.exercises import Exercise, exercises, read_exercise
 
@@ -134,7 +135,7 @@ def exercise_named(name: str, folder: Path = Path()) -> Exercise:
     for number, exercise in enumerate(exercises().values(), 1):
         if name in (exercise.name, str(number)):
             return exercise
-    raise ValueError(f"there is no exercise {name!r}. Choose a .py file, or one of {', '.join(exercises())}")
+    raise ValueError(f"there is no exercise {name!r}. {suggestion(name, exercises())} Or name a .py file.")
 
 
 def report_on(

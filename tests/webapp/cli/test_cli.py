@@ -2,8 +2,10 @@ import json
 import os
 import shlex
 import subprocess
+import sys
 
 import pytest
+from click.testing import CliRunner
 
 from engine import SCENARIOS
 from tests.support.server import CONSOLE
@@ -108,7 +110,18 @@ def test_staleness_repeats_its_arguments() -> None:
         (["staleness", "--at", ""], "--at"),
         (["check"], "FILE"),
         (["check", "nothing.jsonl"], "nothing.jsonl"),
-        (["sing"], "sing"),
+        (["sing"], "Choose from serve, build-site"),
+        (["chek"], "Did you mean check?"),
+        (["help"], "Did you mean --help?"),
+        (["lab", "chek"], "Did you mean check? Choose from check, list"),
+        (["lab", "start", "majority"], "Did you mean majorities? Choose from one-node"),
+        (["run", "sleeping_node"], "Did you mean sleeping-node?"),
+        (["staleness", "--trails", "5"], "Did you mean --trials?"),
+        (["staleness", "--set", "sloppy=on"], "--set sloppy: The model only has"),
+        (["find", "-W", "1"], "Did you mean --w?"),
+        (["find", "w=1"], "Did you mean --set w=1?"),
+        (["find", "--read-repair", "off"], "Did you mean --set read_repair=VALUE?"),
+        (["find", "--preset", "casandra"], "Did you mean cassandra? Choose from"),
     ],
 )
 def test_invalid_input_is_a_one_line_error_with_exit_code_2(
@@ -129,6 +142,27 @@ def test_the_help_has_examples(command: str, capsys: pytest.CaptureFixture[str])
         quorumscope([command, "--help"])
     assert done.value.code == 0
     assert len(capsys.readouterr().out.split()) > 20
+
+
+@pytest.mark.parametrize(
+    "command", [["run", "sleeping-node"], ["find", "--max-faults", "0"], ["staleness", "--trials", "200"]]
+)
+def test_settings_are_spelled_the_same_in_every_command(command: list[str]) -> None:
+    def output(options: str) -> str:
+        done = CliRunner().invoke(quorumscope, [*command, *options.split()])
+        assert done.exit_code in (0, 1) and not done.stderr, done.output
+        return done.stdout
+
+    expected = output("--nodes 4 --n 4 --w 2 --r 1 --latency YMMR --seed 2")
+    assert output("--nodes 4 -n 4 -w 2 -r 1 --latency YMMR --seed 2") == expected
+    assert output("--set nodes=4 --set n=4 --set w=2 --set r=1 --set latency=YMMR --seed 2") == expected
+    assert output("--seed 2") != expected
+
+
+def test_the_list_of_commands_imports_none_of_them() -> None:
+    arguments = [sys.executable, "-X", "importtime", "-m", "quorumscope", "--help"]
+    done = subprocess.run(arguments, capture_output=True, text=True, timeout=60, check=True)
+    assert "staleness" in done.stdout and "click" in done.stderr and " engine" not in done.stderr
 
 
 def test_a_closed_pipe_is_not_an_error() -> None:
