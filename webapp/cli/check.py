@@ -29,7 +29,7 @@ STDIN = "-"
         cannot_run="your --protocol crashed",
     )
 )
-@click.argument("paths", metavar="FILE...", nargs=-1, required=True, type=click.Path(exists=True, allow_dash=True))
+@click.argument("paths", metavar="FILE...", nargs=-1, required=True, type=click.Path(readable=False, allow_dash=True))
 @click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
 @json_option
 @old_exit_code_option
@@ -73,6 +73,9 @@ def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
     statuses: set[Status] = set()
     files: list[str] = []
     for path in paths:
+        if path != STDIN and not Path(path).exists():
+            statuses.add(_complain(f"{path}: There's no such file."))
+            continue
         try:
             files += [path] if path == STDIN else history_files(path)
         except OSError as error:
@@ -86,6 +89,10 @@ def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
                         statuses.add(_complain(verdicts.error_sentence(file, line, history)))
                         continue
                     statuses.add(Status.of(_print_verdict(history, as_json)))
+            except BrokenPipeError:
+                raise
+            except OSError as error:
+                statuses.add(_complain(f"{file}: {error.strerror}."))
             except Refused as refused:
                 statuses.add(_complain(f"{file}: {explain(refused, with_field=False)}"))
     sys.exit(overall(statuses))

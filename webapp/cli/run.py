@@ -5,6 +5,7 @@ import re
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
+from string import ascii_uppercase
 from typing import IO, Any, get_args
 
 import click
@@ -44,6 +45,7 @@ from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.guarantees import CheckedGuarantee
 from engine.model.outcomes import Refused, validated
 from engine.model.settings import NODES_MAX, named
+from engine.model.spelling import nearest
 from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import PRESETS
 from webapp.cli.console import (
@@ -59,7 +61,7 @@ from webapp.cli.options import OneOf, neither_scenario_nor_file, refusal_of_opti
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
-from webapp.i18n.catalog import counted, explain, narrate, sentence
+from webapp.i18n.catalog import ENGLISH, counted, explain, narrate, sentence
 from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
@@ -223,7 +225,7 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
 @click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
 @click.option("--guarantee", type=OneOf(get_args(CheckedGuarantee)), default="linearizability", show_default=True)
-@click.option("--operations", help='Such as "A writes apple, B reads". [default: a few short sequences]')
+@click.option("--operations", help='Such as "Ada writes apple, Ben reads". [default: a few short sequences]')
 @click.option(
     "--fault",
     "faults",
@@ -393,12 +395,30 @@ def parse_operations(text: str) -> Program:
 
 
 def _operation(text: str) -> OperationCommand:
+    name, _, action = text.partition(" ")
+    client = _client_named(name)
     for phrase, kind in _PHRASES.items():
         # Each {field} becomes a group with that name.
         pattern = re.sub(r"{(\w+)}", r"(?P<\1>\\w+)", phrase)
-        if match := re.fullmatch(f"(?P<client>[A-Z]) {pattern}", text):
-            return kind(key="x", **match.groupdict())
-    return fail(f"--operations: {text!r} isn't an operation. After a client, such as A, write: {', '.join(_PHRASES)}.")
+        if match := re.fullmatch(pattern, action):
+            return kind(client=client, key="x", **match.groupdict())
+    verb = nearest(action.partition(" ")[0], [phrase.split()[0] for phrase in _PHRASES])
+    phrases = [phrase for phrase in _PHRASES if not verb or phrase.startswith(verb)]
+    forms = ", ".join(re.sub(r"{(\w+)}", lambda field: field[1].upper(), phrase) for phrase in phrases)
+    return fail(
+        f"--operations: {text!r} isn't an operation. After the client, write: {forms}. Use commas between them."
+    )
+
+
+def _client_named(name: str) -> str:
+    """Return a client's letter, for itself or for its name on the stage, such as Ada."""
+    letters = {
+        ENGLISH.words[f"name.{letter}"]: letter for letter in ascii_uppercase if f"name.{letter}" in ENGLISH.words
+    }
+    letter = letters.get(name.capitalize(), name.upper())
+    if not re.fullmatch("[A-Z]", letter):
+        fail(f"--operations: {name!r} isn't a client. Begin with a letter, or with {', '.join(letters)}.")
+    return letter
 
 
 def _phrase(operation: OperationCommand) -> str:

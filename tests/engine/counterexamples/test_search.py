@@ -215,6 +215,9 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
         ("--set datatype=counter --set merge=lww --guarantee changes_count_once", 1, "A increments, B increments"),
         ("--guarantee changes_count_once", 2, "applies to this datatype"),
         ("--set datatype=set --guarantee no_lost_writes", 2, "applies to this datatype"),
+        ("--operations 'Ada writes a, ben reads' --max-faults 0", 0, "A writes a, B reads"),
+        ("--operations 'A write a'", 2, "write: writes VALUE."),
+        ("--operations 'Alice reads'", 2, "Ada, Ben"),
         ("--operations 'A sings'", 2, "isn't an operation"),
     ],
 )
