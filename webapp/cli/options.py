@@ -31,8 +31,8 @@ _SETTING_OPTIONS = (
 class OneOf(click.Choice[str]):
     """A choice in which case doesn't count, and hyphens are as good as underscores. Its error suggests one."""
 
-    def normalize_choice(self, choice: str, ctx: click.Context | None) -> str:
-        return choice.casefold().replace("-", "_")
+    def normalize_choice(self, choice: object, ctx: click.Context | None) -> str:
+        return str(choice).casefold().replace("-", "_")
 
     def get_metavar(self, param: click.Parameter, ctx: click.Context) -> str:
         return f"[{'|'.join(self.choices)}]"

@@ -112,7 +112,7 @@ def test_our_own_crash_is_not_a_verdict(monkeypatch: pytest.MonkeyPatch, error: 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["run five-nodes --digest", "find"])
+@pytest.mark.parametrize("command", ["run sleeping-node --digest", "find"])
 def test_a_protocol_that_crashes_is_not_a_verdict(command: str) -> None:
     code = CHAIN.read_text(encoding="utf-8")
     Path("mine.py").write_text(code.replace(".out.send(", ".out.sned("), encoding="utf-8")
@@ -139,9 +139,10 @@ def test_a_file_that_takes_too_long_is_unknown() -> None:
 @pytest.mark.slow
 def test_ctrl_c_stops_the_processes_of_a_folder() -> None:
     arguments = [CONSOLE, "lab", "check", ".", "--exercise", "1"]
-    with subprocess.Popen(
-        arguments, stdout=subprocess.PIPE, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)
-    ) as process:
+    # A background job ignores SIGINT, and would pass that on.
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    with subprocess.Popen(arguments, stdout=subprocess.PIPE) as process:
+        signal.signal(signal.SIGINT, previous)
         assert process.stdout
         # Only the endless file is left after these.
         assert [process.stdout.readline().split(b":")[0] for _ in range(2)] == [b"broken.py", b"empty.py"]
