@@ -1,5 +1,7 @@
 """Random histories with repeated values, compare-and-set, and appends."""
 
+import random
+
 from hypothesis import strategies as st
 
 from engine.checks import Operation
@@ -40,4 +42,21 @@ def histories(draw: st.DrawFn, service: str, count_max: int = 6) -> list[Operati
         start_us = draw(st.integers(0, 12))
         end_us = draw(st.one_of(st.none(), *[st.integers(start_us, start_us + 6)] * 5))
         history.append(Operation(f"op{number}", "A", kind, "x", value, start_us, end_us, expected=expected))
+    return history
+
+
+def overlapping_appends(seed: int) -> list[Operation]:
+    """Return a short history of appends, writes, and reads, most with their own letter. Some reads are stale."""
+    lots = random.Random(seed)
+    texts = [""]
+    history: list[Operation] = []
+    for at_us, letter in enumerate("abcdefg"):
+        kind = lots.choice(("append", "append", "append", "write", "read", "read"))
+        if kind == "read":
+            value = lots.choice([texts[-1], *texts[-3:]]) or None
+        else:
+            value = lots.choice((letter, letter, letter, "a"))
+            texts.append(texts[-1] + value if kind == "append" else value)
+        end_us = at_us + lots.randrange(4) if lots.random() < 0.9 else None
+        history.append(Operation(letter, "A", kind, "x", value, at_us - lots.randrange(4), end_us))
     return history

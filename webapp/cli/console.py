@@ -7,13 +7,14 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
-from typing import NoReturn, TypeVar
+from typing import TYPE_CHECKING, NoReturn, TypeVar
 
 import click
 
 from webapp.cli.status import Status
-from webapp.server.logs import format_warnings
-from webapp.settings import ServerSettings, SettingError, read_settings
+
+if TYPE_CHECKING:
+    from webapp.settings import ServerSettings
 
 T = TypeVar("T")
 
@@ -47,11 +48,15 @@ old_exit_code_option = click.option(
 )
 
 
-def settings_or_fail(**options: str | int | None) -> ServerSettings:
+def settings_or_fail(**options: str | int | None) -> "ServerSettings":
     """Read the settings from their file and the environment. If one is invalid, exit with an error message.
 
     ``options`` replace variables with the same name, unless they're None.
     """
+    # Imported here, so that commands without a server start faster.
+    from webapp.server.logs import format_warnings
+    from webapp.settings import SettingError, read_settings
+
     format_warnings()
     try:
         return read_settings(os.environ | {name: str(value) for name, value in options.items() if value is not None})
@@ -85,7 +90,7 @@ def protocols_or_fail(files: Iterable[Path]) -> list[str]:
 loads_protocols = protocol_files(
     envvar="QUORUMSCOPE_PROTOCOLS",
     expose_value=False,
-    callback=lambda _context, _option, files: protocols_or_fail(files),
+    callback=lambda _context, _option, files: protocols_or_fail(files) if files else [],
 )
 
 

@@ -15,11 +15,18 @@ from engine.checks import HistoryError
 from engine.checks.history import DIGITS_MAX, clipped
 
 DEPTH_MAX = 100
+_NUMBER_LIMIT = 10**DIGITS_MAX
 
-# After white space and comments: #_ or #{, a string, an atom, a bracket or a lone quote, or the end.
+# Most events are *flat maps*, such as {:type :ok, :value "a"}, where commas only separate the fields, and no field can
+# be an error. Reading them field by field is faster than atom by atom.
+_FLAT_FIELD = r""":[a-z-]++ [ ] (?: [a-zA-Z0-9:-]++ | "[^"\\,]*+" )"""
+# Before Python 3.11.5, a possessive repeat would keep a part of a field that doesn't match (gh-106052).
+_FLAT_MAP = rf"\{{ {_FLAT_FIELD} (?: ,[ ] {_FLAT_FIELD} ){{0,20}} \}}"
+# After white space and comments: a flat map, #_ or #{, a string, an atom, a bracket or a lone quote, or the end.
 _TOKEN = re.compile(
-    r"""(?: [\s,]++ | ;[^\n]*+ )*+
-        ( \#[_{] | \#?"(?:[^"\\]++|\\.)*+" | (?:\\.|[^\s,;"()\[\]{}])[^\s,;"()\[\]{}]*+ | . | \Z )""",
+    rf"""(?: [\s,]++ | ;[^\n]*+ )*+
+        ( {_FLAT_MAP} | \#[_{{] | \#?"(?:[^"\\]++|\\.)*+"
+        | (?:\\.|[^\s,;"()\[\]{{}}])[^\s,;"()\[\]{{}}]*+ | . | \Z )""",
     re.DOTALL | re.VERBOSE,
 )
 _WHOLE_NUMBER = re.compile(rf"[-+]?(?:0|[1-9][0-9]{{0,{DIGITS_MAX - 1}}})N?")
@@ -54,6 +61,15 @@ class _OpenCollection(Struct):
     outer_items: list[Any]
 
 
+class _FlatFields(dict[str, tuple[str, object]]):
+    """The name and the value of each field of flat maps, by its text. Most fields occur many times."""
+
+    def __missing__(self, field: str) -> tuple[str, object]:
+        name, _, token = field[1:].partition(" ")
+        self[field] = name, None if token == "nil" else _atom(token, line=0)
+        return self[field]
+
+
 # The mark that discards the next form, and any tag, such as #inst.
 _DISCARD = Other("#_")
 _TAG = Other("#")
@@ -65,6 +81,7 @@ def read_forms(text: str) -> Iterator[tuple[int, Any]]:
     Vectors and lists become lists. Raises HistoryError, which has the line.
     """
     atoms: dict[str, Any] = {"nil": None, "#_": _DISCARD}
+    flat_fields = _FlatFields()
     stack: list[_OpenCollection] = []
     items: list[Any] = []
     line = 1
@@ -79,10 +96,10 @@ def read_forms(text: str) -> Iterator[tuple[int, Any]]:
             line += text.count("\n", counted_until, offset)
             counted_until = offset
             form_line = line
+            if len(stack) == DEPTH_MAX and token.startswith(tuple(_CLOSERS)):
+                raise HistoryError("too_deep", "").at(line)
             if token in _CLOSERS:
                 # It's an opening bracket.
-                if len(stack) == DEPTH_MAX:
-                    raise HistoryError("too_deep", "").at(line)
                 stack.append(_OpenCollection(token, line, items))
                 items = []
                 continue
@@ -93,6 +110,8 @@ def read_forms(text: str) -> Iterator[tuple[int, Any]]:
                 items = collection.outer_items
             elif not token:
                 break
+            elif token[0] == "{":
+                form = _map([flat_fields[field] for field in token[1:-1].split(", ")], line)
             elif token in (")", "]", "}", '"'):
                 raise HistoryError("not_edn", "", value=token).at(stack[-1].line if stack else line)
             else:
@@ -121,14 +140,21 @@ def _collection(bracket: str, items: list[Any], line: int) -> object:
         return items
     if len(items) % 2:
         raise HistoryError("odd_map", "").at(line)
-    fields = Map()
+    pairs = zip(items[::2], items[1::2], strict=True)
+    return _map([pair for pair in pairs if isinstance(pair[0], str)], line)
+
+
+def _map(pairs: list[tuple[str, Any]], line: int) -> Map:
+    """Return the map with these names and values. Raises HistoryError."""
+    fields = Map(pairs)
     fields.line = line
-    for name, value in zip(items[::2], items[1::2], strict=True):
-        if isinstance(name, str):
-            # Other maps may have both :a and "a". In an event, this happens if two lines have become one.
-            if name in fields and name in ("process", "type", "f", "value"):
+    if len(fields) < len(pairs):
+        # Other maps may have both :a and "a". In an event, this happens if two lines have become one.
+        seen: set[str] = set()
+        for name, _ in pairs:
+            if name in seen and name in ("process", "type", "f", "value"):
                 raise HistoryError("field_twice", f":{name}").at(line)
-            fields[name] = value
+            seen.add(name)
     return fields
 
 
@@ -137,6 +163,8 @@ def _atom(token: str, line: int) -> object:
     if token[0] == ":":
         return Keyword(token[1:])
     if token[0] == '"':
+        if token.isascii() and "\\" not in token:
+            return token[1:-1]
         try:
             # EDN has the escapes of JSON. Half of a surrogate pair can't be encoded, so it stays an escape.
             return _TEXT.decode(token).encode(errors="backslashreplace").decode()
@@ -149,7 +177,7 @@ def _atom(token: str, line: int) -> object:
 
 def is_number(form: object) -> TypeGuard[int]:
     """Return True for a whole number with at most DIGITS_MAX digits. JSON may have longer ones."""
-    return type(form) is int and abs(form) < 10**DIGITS_MAX
+    return type(form) is int and abs(form) < _NUMBER_LIMIT
 
 
 def written(form: object, depth: int = 3) -> str:

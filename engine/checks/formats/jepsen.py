@@ -14,7 +14,7 @@ from typing import Any, TypeAlias
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.formats.edn import Keyword, Map, is_number, read_forms, written
+from engine.checks.formats.edn import Keyword, Map, Other, is_number, read_forms, written
 from engine.checks.history import (
     COMPARES,
     ONLY_KEY,
@@ -108,7 +108,7 @@ class _HistoryBuilder:
         process = _name(event, "process")
         event_type = _name(event, "type")
         # A nemesis that's made of several has functions such as ["partition" :start].
-        f = "" if "nemesis" in str(process) and not isinstance(event.get("f"), str) else _name(event, "f")
+        f = "" if not isinstance(event.get("f"), str) and "nemesis" in str(process) else _name(event, "f")
         self._check_order(line, event)
         self._times.append((event.get("time"), event_type != "invoke"))
         if isinstance(process, str) and self._is_nemesis(process, event_type, f):
@@ -245,7 +245,7 @@ def _confirms_write(event: Event, write: _JepsenCall) -> bool:
     """Return True unless an ``:ok`` contradicts the write that it completes."""
     reply = event.get("value")
     last_part = reply[-1] if isinstance(reply, list) and reply else reply
-    if type(last_part) is not int and written(last_part) == "false":
+    if last_part is False or (isinstance(last_part, Other) and last_part == "false"):
         return False  # It says :ok, but its value says that it didn't happen.
 
     # Some clients put their database's reply here. But if it's a value, it has to be the one that was sent.
@@ -278,14 +278,15 @@ def _operation(call: _JepsenCall, times: Sequence[int], empty: str | None) -> Op
 
 def _name(event: Event, field: str) -> WriteId:
     """Return a field that names something: a number, or a keyword or text without its colon."""
-    if event.get(field) is None:
+    value = event.get(field)
+    if value is None:
         raise HistoryError("missing", f":{field}")
-    return _plain_name(event[field], field)
+    return _plain_name(value, field)
 
 
 def _plain_name(value: object, field: str) -> WriteId:
-    if type(value) in (Keyword, str):
-        return str(value).removeprefix(":")
+    if type(value) is Keyword or type(value) is str:
+        return value.removeprefix(":")
     if is_number(value):
         return value
     raise HistoryError("not_number_or_text", f":{field}")

@@ -6,6 +6,8 @@ the same: if no read returned 7 or 8, it doesn't matter which of them the key ha
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Hashable, Sequence
+from itertools import pairwise
+from operator import itemgetter
 from typing import Any, TypeAlias
 
 from engine.checks.history import COMPARES, READS, Operation, WriteId
@@ -16,9 +18,11 @@ Step: TypeAlias = Callable[[Any], State | None]
 
 _ASKING = READS | COMPARES
 # Stands for all values that no operation asks for.
-_OTHER = -1
+UNOBSERVED = -1
 # Copying or comparing this much text takes about as long as a step.
 _CHARACTERS_PER_STEP = 500
+# Searching this much text for a written value takes about as long as the rest of the work on its write.
+_SEARCHED_TEXT_MAX = 20_000
 # What an append needs to remember one state and the next.
 _APPEND_BYTES = 300
 
@@ -78,6 +82,20 @@ def effects(operations: Sequence[Operation]) -> list[int]:
     return numbers
 
 
+def visible_values(operations: Sequence[Operation]) -> set[WriteId | None]:
+    """Return the values that operations ask for. With appends, add each written value that may be a part of one."""
+    visible = set(observed(operations))
+    if not has_appends(operations):
+        return visible
+    written = {op.value for op in operations if op.writes}
+    texts = sorted({str(value) for value in visible})
+    # Most texts are the beginning of the next one, which has all their parts.
+    longest = " ".join(text for text, following in pairwise([*texts, ""]) if not following.startswith(text))
+    if len(longest) > _SEARCHED_TEXT_MAX:
+        return visible | written
+    return visible | {value for value in written if value is None or str(value) in longest}
+
+
 def observed(operations: Sequence[Operation]) -> list[WriteId | None]:
     """Return the values that operations ask for."""
     return [op.expected if op.kind in COMPARES else op.value for op in operations if op.kind in _ASKING]
@@ -121,7 +139,7 @@ class _RegisterStates:
         self._numbers = {value: number for number, value in enumerate(observed)}
 
     def state(self, value: WriteId | None) -> State:
-        return self._numbers.get(value, _OTHER)
+        return self._numbers.get(value, UNOBSERVED)
 
     def step(self, operation: Operation) -> Step:
         """Return an operation's step. A read needs the state of its value, and a write leads to it from any state."""
@@ -154,7 +172,7 @@ class _TextStates(_RegisterStates):
         if operation.kind != "append":
             return super().step(operation)
         text = str(operation.value)
-        next_states: dict[State, State] = {_OTHER: _OTHER}
+        next_states: dict[State, State] = {UNOBSERVED: UNOBSERVED}
 
         def append(state: Any) -> State:
             if state not in next_states:
@@ -167,14 +185,21 @@ class _TextStates(_RegisterStates):
 
     def _extended(self, state: Any, text: str, is_number: bool) -> State:
         """Return the state after appending text: the range narrows to the texts that continue with it."""
-        if state == _OTHER:
-            return _OTHER
+        if state == UNOBSERVED or not self._texts:
+            return UNOBSERVED
         low, high, length = state[:3]
         end = length + len(text)
         self._budget.spend(2 * (high - low).bit_length() * (1 + len(text) // _CHARACTERS_PER_STEP))
-        low = bisect_left(self._texts, text, low, high, key=lambda candidate: candidate[length:end])
-        high = bisect_right(self._texts, text, low, high, key=lambda candidate: candidate[length:end])
-        return (low, high, end, is_number) if low < high else _OTHER
+        # Usually, all of them continue in the same way.
+        first = self._texts[low][length:end]
+        last = self._texts[high - 1][length:end]
+        if not first <= text <= last:
+            return UNOBSERVED
+        if first != last:
+            continuation = itemgetter(slice(length, end))
+            low = bisect_left(self._texts, text, low, high, key=continuation)
+            high = bisect_right(self._texts, text, low, high, key=continuation)
+        return (low, high, end, is_number) if low < high else UNOBSERVED
 
 
 def _versioned(operation: Operation, step: Step) -> Step:

@@ -11,11 +11,15 @@ out nothing. States that no operation can tell apart count as one (see ``models`
 that ends first takes effect first. And of two configurations that differ only in writes that may never happen, the one
 that used fewer is enough.
 
+Appends need a fifth, or there would be a configuration for each set of them that no one saw. An append that leads to
+unobserved text waits until it ends. If a write replaces the text in the meantime, that write *hides* the append: it may
+have happened just before, so from then on it doesn't have to happen.
+
 An operation's *place* is its index in the list of operations. While it's pending, it also has a *bit*, so that a set of
 pending operations is a number. An *optional* write may never happen. Here, anything that doesn't write is a *read*.
 """
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Sequence
 from dataclasses import dataclass
 from operator import attrgetter, itemgetter
@@ -25,6 +29,7 @@ import msgspec
 
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
 from engine.checks.linearizability.models import (
+    UNOBSERVED,
     Budget,
     OverBudget,
     State,
@@ -33,7 +38,7 @@ from engine.checks.linearizability.models import (
     has_appends,
     has_versions,
     model,
-    observed,
+    visible_values,
 )
 from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
@@ -53,14 +58,18 @@ _STEPS_TO_STORE = 8
 _BITS_PER_BYTE = 7
 # Calculating with this many bits counts as one more step.
 _BITS_PER_STEP = 500
+# A proof is often among this many latest operations. Trying them first saves the long sweeps.
+_LIKELY_PROOF = 2
 
 # The writes that led to a configuration, as a linked list: the latest one's place, when it took effect, and the rest.
 _Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
 # A configuration is a state, and the pending operations that took effect, as bits: those that must happen, and those
-# that may. The first two lead to all choices of the third.
+# that may. The first two lead to all choices of the third. An append that can be hidden is in both sets once it took
+# effect, and only in the first while it's hidden.
 _Configurations: TypeAlias = dict[tuple[State, int], dict[int, _Trail]]
-# A pending write: its bit, those of the writes that come first, its step, whether it may never happen, and its place.
-_PendingWrite: TypeAlias = tuple[int, int, Step, bool, int]
+# A pending write: its bit, those of the writes that come first, its step, the bits that it adds to each of the two
+# sets, whether it may never happen, and its place.
+_PendingWrite: TypeAlias = tuple[int, int, Step, int, int, bool, int]
 
 
 def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
@@ -96,16 +105,24 @@ def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | 
     start = next((operation.value for operation in history if operation.id == INITIAL), None)
     informative = (op for op in history if op.writes or op.end_us is not None)
     operations = [op for op in informative if op.siblings == 1 and op.id != INITIAL]
-    if has_versions(operations) or has_appends(operations):
+    if has_appends(operations):
         return operations, start
     return _without_useless_writes(operations), start
 
 
-def _without_useless_writes(operations: list[Operation]) -> list[Operation]:
-    """A write that may never happen only helps if something asks for its value, or for its expiry."""
-    observed_values = set(observed(operations))
+def _without_useless_writes(operations: list[Operation], optional: frozenset[str] = frozenset()) -> list[Operation]:
+    """A write that may never happen only helps if something asks for its value, its version, or its expiry."""
+    if has_versions(operations):
+        return operations
+    visible = visible_values(operations)
     writes_with_ttl = {op.expires for op in operations}
-    return [op for op in operations if op.end_us is not None or op.value in observed_values or op.id in writes_with_ttl]
+    useful = [
+        op
+        for op in operations
+        if (op.end_us is not None and op.id not in optional) or op.value in visible or op.id in writes_with_ttl
+    ]
+    # Without its appends, a key would be a register, where empty text isn't the same as no value.
+    return useful if has_appends(useful) or not has_appends(operations) else operations
 
 
 @dataclass
@@ -126,15 +143,32 @@ class _Sweep:
         self._steps, self._initial_state = model(self.operations, self.start, self.budget)
         self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
         self._effects = effects(self.operations)
+        self._hideable = self._hideable_appends()
         self._configurations: _Configurations = {(self._initial_state, 0): {0: None}}
         # By place: the bit and the step of each pending read, and the bit of each pending write.
         self._reads: dict[int, tuple[int, Step]] = {}
         self._writes: dict[int, int] = {}
         self._used_bits = 0
+        self._hideable_bits = 0
         # During a response: how many configurations are in memory, and the steps and bytes that each one costs.
         self._stored_count = 0
         self._step_weight = 1
         self._bytes_each = 0
+
+    def _hideable_appends(self) -> set[int]:
+        """Return the places of the appends that a write can hide.
+
+        Equal appends already take turns, and an optional one needn't be hidden. A version would give it away.
+        """
+        appends = [place for place, op in enumerate(self.operations) if op.kind == "append"]
+        if not appends or has_versions(self.operations):
+            return set()
+        count_of = Counter(self._effects)
+        return {place for place in appends if count_of[self._effects[place]] == 1 and not self._is_optional(place)}
+
+    def _is_optional(self, place: int) -> bool:
+        operation = self.operations[place]
+        return operation.end_us is None or operation.id in self.optional
 
     def offending(self) -> Operation | None:
         """Return the first operation whose response no order explains, or None."""
@@ -155,9 +189,14 @@ class _Sweep:
         """Return an order that explains the operations, after ``offending`` has found none."""
         trail: Any = next(trail for choices in self._configurations.values() for trail in choices.values())
         writes: list[tuple[Us, int]] = []
+        placed_appends: set[int] = set()
         while trail:
             place, at_us, trail = trail
-            writes.append((at_us, place))
+            # An append that was hidden may have taken effect later after all.
+            if place not in placed_appends:
+                writes.append((at_us, place))
+            if place in self._hideable:
+                placed_appends.add(place)
         reads = [(op.start_us, place) for place, op in enumerate(self.operations) if not op.writes]
         # Replay the writes. As in the search, each read takes effect as soon as the state is right.
         state = self._initial_state
@@ -185,6 +224,8 @@ class _Sweep:
         self.budget.spend(len(self._configurations) * self._weight())
         if self.operations[place].writes:
             self._writes[place] = bit
+            if place in self._hideable:
+                self._hideable_bits |= bit
             return
         step = self._steps[place]
         self._reads[place] = bit, step
@@ -208,10 +249,14 @@ class _Sweep:
             effect = self._effects[place]
             # An expiry can't happen twice anyway, so configurations needn't remember it.
             bit = 0 if operation.expires else self._writes[place]
-            is_optional = operation.end_us is None or operation.id in self.optional
+            is_optional = self._is_optional(place)
             required_bits, all_bits = earlier.get(effect, (0, 0))
             predecessors = all_bits if is_optional else required_bits
-            writes.append((bit, predecessors, self._steps[place], is_optional, place))
+            must_bits = 0 if is_optional else bit
+            may_bit = bit if is_optional else bit & self._hideable_bits
+            if self._hideable_bits and _replaces_any_value(operation):
+                must_bits |= self._hideable_bits
+            writes.append((bit, predecessors, self._steps[place], must_bits, may_bit, is_optional, place))
             if not is_optional:
                 required_bits |= bit
             earlier[effect] = (required_bits, all_bits | bit)
@@ -229,6 +274,7 @@ class _Sweep:
         self._step_weight = self._weight()
         self._bytes_each = _CONFIGURATION_BYTES + self._used_bits.bit_length() // 2
 
+        unhideable = ~self._hideable_bits
         explained: _Configurations = {}
         unexplained: _Configurations = {}
         for (state, must), choices in self._configurations.items():
@@ -236,7 +282,7 @@ class _Sweep:
                 self._stored_count += 1
                 if is_optional or must & bit:
                     self._store(explained, state, must & ~bit, may & ~bit, trail)
-                if not (must | may) & bit:
+                if not (must & unhideable | may) & bit:
                     unexplained.setdefault((state, must), {})[may] = trail
         if unexplained:
             self._try_writes(unexplained, explained, bit, at_us)
@@ -248,6 +294,7 @@ class _Sweep:
         else:
             del self._reads[place]
         self._used_bits &= ~bit
+        self._hideable_bits &= ~bit
         self.budget.bytes_retained -= bit.bit_length() // _BITS_PER_BYTE
 
     def _try_writes(self, unexplained: _Configurations, explained: _Configurations, bit: int, at_us: Us) -> None:
@@ -262,32 +309,48 @@ class _Sweep:
             for may, trail in choices.items():
                 queue.append((state, must, may, trail))
         reads_by_state: dict[State, int] = {}
+        hideable = self._hideable_bits
 
         while queue:
             self.budget.spend(len(writes) * self._step_weight)
             state, must, may, trail = queue.popleft()
-            done = must | may
-            for write_bit, predecessors, step, is_optional, place in writes:
+            done = must & ~hideable | may
+            # The operation that has ended, unless it's hidden.
+            due = bit & ~must
+            can_wait = hideable & ~due
+            for write_bit, predecessors, step, must_bits, may_bit, is_optional, place in writes:
                 if done & write_bit or predecessors & ~done:
                     continue
                 new_state = step(state)
-                if new_state is None or (is_optional and new_state == state):
+                if new_state is None:
+                    continue
+                if new_state == UNOBSERVED and (is_optional or write_bit & can_wait):
+                    continue
+                if is_optional and new_state == state and not must_bits & ~must:
                     continue
 
                 if new_state not in reads_by_state:
                     reads_by_state[new_state] = self._reads_explained_by(new_state)
-                new_must = must | reads_by_state[new_state]
-                new_may = may
-                if is_optional:
-                    new_may |= write_bit
-                else:
-                    new_must |= write_bit
-                new_trail = (place, at_us, trail) if self.keeps_trails else None
+                new_must = must | must_bits | reads_by_state[new_state]
+                new_may = may | may_bit
+                new_trail = self._continued(trail, place, new_must & ~must, at_us) if self.keeps_trails else None
 
-                if (new_must | new_may) & bit:
+                took_effect = (new_must & ~hideable | new_may) & bit
+                # If the operation has only been hidden, that explains it, but it may also take effect after this write.
+                if took_effect or new_must & due:
                     self._store(explained, new_state, new_must & ~bit, new_may & ~bit, new_trail)
-                elif self._store(unexplained, new_state, new_must, new_may, new_trail):
+                if not took_effect and self._store(unexplained, new_state, new_must, new_may, new_trail):
                     queue.append((new_state, new_must, new_may, new_trail))
+
+    def _continued(self, trail: _Trail, place: int, new_bits: int, at_us: Us) -> _Trail:
+        """Return a trail with one more write, after the appends among ``new_bits`` that it hides."""
+        earlier: Any = trail
+        if hidden_bits := new_bits & self._hideable_bits:
+            for append, bit in self._writes.items():
+                if bit & hidden_bits and append != place:
+                    self.budget.bytes_retained += _TRAIL_BYTES
+                    earlier = (append, at_us, earlier)
+        return place, at_us, earlier
 
     def _reads_explained_by(self, state: State) -> int:
         """Return the bits of the pending reads that can take effect in a state."""
@@ -323,6 +386,10 @@ class _Sweep:
         return True
 
 
+def _replaces_any_value(write: Operation) -> bool:
+    return write.kind != "append" and not write.compares and not write.expires
+
+
 def _witness(
     operations: Sequence[Operation], start: WriteId | None, offending: Operation, budget: Budget
 ) -> list[Operation]:
@@ -341,7 +408,10 @@ def _witness(
         reduced_history = [op for op in prefix if op.id in needed_ids or op.writes]
         optional = frozenset(op.id for op in reduced_history if op.id not in needed_ids and op.end_us is not None)
         try:
-            return _Sweep(reduced_history, start, budget, optional).offending() is not None
+            return (
+                _Sweep(_without_useless_writes(reduced_history, optional), start, budget, optional).offending()
+                is not None
+            )
         except OverBudget:
             return False
 
@@ -351,7 +421,7 @@ def _witness(
             return []
         if len(candidates) < 2 or budget.steps < 0:
             return candidates
-        middle = len(candidates) // 2
+        middle = len(candidates) // 2 if given else min(len(candidates) // 2, _LIKELY_PROOF)
         late = candidates[:middle]
         early = candidates[middle:]
         from_early = fewest(given + late, early, has_grown=True)

@@ -24,6 +24,28 @@ def test_a_form_is_read_and_written_again(text: str, again: str) -> None:
     assert written(form) == again
 
 
+@pytest.mark.parametrize(
+    "fields",
+    [
+        ':process 12, :type :ok, :f :get, :key "0", :value nil',
+        ':a "x, :b y", :c "{é}", :d "\\n", :e -1N, :f false',
+        ':a "x :b\ny", :c "", :d :, :e 007, :a 2',
+        ":a 1, :b ",
+        ":value 1, :f 2, :f 3, :value 4",
+    ],
+)
+@pytest.mark.parametrize("before", ["\n", "#_", "[" * (DEPTH_MAX - 1), "[" * DEPTH_MAX])
+def test_a_flat_map_is_read_like_any_other(before: str, fields: str) -> None:
+    def outcome(first_space: str) -> object:
+        text = f"{before}{{{first_space}{fields}}}{']' * before.count('[')} 1"
+        try:
+            return [(line, written(form, DEPTH_MAX)) for line, form in read_forms(text)]
+        except HistoryError as error:
+            return error.line, error.code, error.facts
+
+    assert outcome("") == outcome(" ")
+
+
 def test_each_form_and_each_map_has_its_first_line() -> None:
     forms = dict(read_forms("\n1\n1\n[1\n1\n{:a\n1}]\n2"))
     assert list(forms) == [2, 3, 4, 8]

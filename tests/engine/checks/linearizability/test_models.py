@@ -3,7 +3,7 @@
 import pytest
 
 from engine.checks import Operation
-from engine.checks.linearizability.models import Budget, OverBudget, effects, model
+from engine.checks.linearizability.models import Budget, OverBudget, effects, model, visible_values
 from engine.checks.linearizability.search import search
 from engine.checks.linearizability.zones import LINEARIZABLE
 from tests.support.short_histories import story
@@ -20,6 +20,9 @@ STORIES = {
     "concurrent appends have any order": ("append(a) 0-1, append(b) 0-3, r({}) 4-5", "ba", "b"),
     "an append without an answer happens at most once": ("w(a) 0-1, append(b) 2-?, r({}) 4-5", "ab", "abb"),
     "a write replaces the appends": ("append(a) 0-1, w(b) 2-3, r({}) 4-5", "b", "ab"),
+    "a compare-and-set hides no append": ("w(a) 0-1, append(b) 2-9, cas(a>c) 3-4, r({}) 10-11", "cb", "c"),
+    "nor does an expiry": ("w(a) 0-1, append(b) 2-3, expiry(1) 2-?, r({}) 4-5", "b", ""),
+    "an append that was replaced has its version": ("append(a) 0-3, w(b) 1-2, r({}>b) 4-5", "2", "1"),
     "versions begin at 0": ("put({}>a) 0-1", "0", "1"),
     "a put increases the version, and a read doesn't": ("put(0>a) 0-1, r(1>a) 2-3, put({}>b) 4-5", "1", "2"),
     "a read needs the right version": ("put(0>a) 0-1, r({}>a) 2-3", "1", "0"),
@@ -59,6 +62,12 @@ def test_a_number_becomes_text_when_something_is_appended() -> None:
 
 def test_writes_whose_values_no_one_reads_have_the_same_effect() -> None:
     assert effects(story("w(a) 0-1, w(b) 0-1, w(c) 0-1, w(a) 0-1, r(a) 0-1")) == [0, 1, 1, 0, 2]
+
+
+def test_a_written_value_is_visible_if_it_is_a_part_of_a_text_that_was_read() -> None:
+    writes = "append(a) 0-1, append(b) 0-1, w(c) 0-1, append(d) 0-1"
+    assert visible_values(story(f"{writes}, r(c) 2-3, r(cb) 2-3, r(xa) 2-3")) == {"a", "b", "c", "cb", "xa"}
+    assert "d" in visible_values(story(f"{writes}, r({'x' * 20_001}) 2-3")), "it's too long to search"
 
 
 def test_a_budget_can_be_used_up_but_not_exceeded() -> None:

@@ -10,7 +10,7 @@ from engine.checks.linearizability.search import search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE
 from tests.support.brute_force import explained, is_linearization, prefix
 from tests.support.check_codes import REASONS
-from tests.support.random_histories import SERVICES, histories
+from tests.support.random_histories import SERVICES, histories, overlapping_appends
 from tests.support.short_histories import shifted, story, unknown, violated
 from webapp.i18n.catalog import sentence
 
@@ -29,6 +29,26 @@ def test_the_search_agrees_with_brute_force(service: str) -> None:
         assert verdict.word == "violated" if order is None else is_linearization(order, history)
 
     agrees()
+
+
+def test_appends_that_a_write_may_hide_agree_with_brute_force() -> None:
+    for history in map(overlapping_appends, range(600)):
+        verdict = search(history)
+        order = search_order(history)
+        if explained(history):
+            assert verdict == LINEARIZABLE
+            assert order is not None
+            assert is_linearization(order, history)
+        else:
+            assert order is None
+            proves(history, verdict.witness)
+
+
+def test_appends_that_no_one_saw_are_not_tried_in_every_order() -> None:
+    appends = [f"append(a{number}) 0-{10 + number}" for number in range(30)]
+    history = story(", ".join([*appends, "w(b) 1-2", "r(ba7) 3-4", "r(ba7) 50-51"]))
+    assert search(history, budget=20_000) == LINEARIZABLE
+    assert is_linearization(search_order(history, budget=20_000) or [], history)
 
 
 def proves(history: list[Operation], witness: tuple[str, ...]) -> None:
@@ -194,6 +214,9 @@ def test_a_verdict_has_its_facts_and_its_witness(name: str) -> None:
 
 
 ORDERS = {
+    "a hidden append comes just before the write": ("append(a) 0-9, w(b) 1-2, r(b) 10-11", "1 2 3"),
+    "unless a read sees it later": ("append(a) 0-9, w(b) 1-2, r(ba) 10-11", "2 1 3"),
+    "a write of the same text can hide it": ("w(b) 0-1, append(a) 2-3, w(b) 2-?, r(b) 4-5", "1 2 3 4"),
     "a read waits for its write": ("r(b) 0-9, w(a) 1-2, r(a) 3-4, w(b) 5-6", "2 3 4 1"),
     "a write without an answer only happens if it's needed": (
         "w(a) 0-?, w(a) 0-?, w(b) 0-?, r(a) 3-4, r(b) 5-?",
