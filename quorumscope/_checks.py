@@ -12,8 +12,9 @@ from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
 from engine.cluster import has_siblings
+from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
-from quorumscope._text import Table, as_html, as_text, explained
+from quorumscope._text import Table, as_text, explained
 from webapp.histories.files import history_files, read_file
 from webapp.histories.verdicts import (
     NO_ANSWERS,
@@ -26,6 +27,7 @@ from webapp.histories.verdicts import (
     witness_of,
 )
 from webapp.i18n.catalog import sentence
+from webapp.rooms.standalone import ShownVerdict, shown_verdict
 
 Condition: TypeAlias = Literal[
     "linearizability",
@@ -37,7 +39,7 @@ Condition: TypeAlias = Literal[
 ]
 
 
-class Verdict(checks.Verdict, frozen=True, kw_only=True):
+class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
     """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:
@@ -54,6 +56,8 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
     history: History
     notes: tuple[str, ...] = ()
     in_progress: int = 0
+    # The run as it was checked. Its simulation may have continued since.
+    _log: RunLog | None = None
 
     @property
     def operations(self) -> int:
@@ -70,7 +74,13 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
         return as_text(*self._description())
 
     def _repr_html_(self) -> str:
-        return as_html(*self._description())
+        return self._output() if self.word == "violated" else self._table()
+
+    def _run_log(self) -> RunLog | None:
+        return self._log
+
+    def _shown_verdict(self) -> ShownVerdict:
+        return shown_verdict(self, self.history.operations, self._required_log().until_us)
 
     def _summary(self) -> str:
         waiting = f", {self.in_progress} still in progress" if self.in_progress else ""
@@ -147,6 +157,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         history=history,
         notes=tuple(map(note_sentence, notes)),
         in_progress=in_progress,
+        _log=subject._run_log() if isinstance(subject, Simulation) else None,
     )
 
 

@@ -8,12 +8,14 @@ from msgspec import structs
 from engine import Refused, counterexamples
 from engine.counterexamples import FAULTS_DEFAULT, RUNS_DEFAULT, SearchSpace
 from quorumscope._checks import Verdict, history_of
+from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
-from quorumscope._text import explained
+from quorumscope._text import Table, explained
 from webapp.histories.verdicts import violation_sentence
+from webapp.rooms.standalone import ShownVerdict
 
 
-class Counterexample(counterexamples.Counterexample, frozen=True):
+class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
 
     As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
@@ -29,8 +31,17 @@ class Counterexample(counterexamples.Counterexample, frozen=True):
         faults = ", ".join(f"{fault.kind} {fault.target}" for fault in self.faults) or "no fault"
         return f"<Counterexample with {faults}: {self.verdict.sentence}>"
 
+    def _run_log(self) -> RunLog | None:
+        return self.verdict._run_log()
 
-class SearchResult(counterexamples.SearchResult, frozen=True):
+    def _shown_verdict(self) -> ShownVerdict:
+        return self.verdict._shown_verdict()
+
+    def _description(self) -> list[str | Table]:
+        return [repr(self)[1:-1], *self.replay()._description()]
+
+
+class SearchResult(counterexamples.SearchResult, ShowsRun, frozen=True):
     """How far a search has come. The ``status`` is searching, found, none, or out_of_runs.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
@@ -38,6 +49,15 @@ class SearchResult(counterexamples.SearchResult, frozen=True):
     """
 
     counterexample: Counterexample | None = None
+
+    def _run_log(self) -> RunLog | None:
+        return self.counterexample._run_log() if self.counterexample else None
+
+    def _shown_verdict(self) -> ShownVerdict | None:
+        return self.counterexample._shown_verdict() if self.counterexample else None
+
+    def _description(self) -> list[str | Table]:
+        return self.counterexample._description() if self.counterexample else [repr(self)]
 
 
 def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT) -> SearchResult:
@@ -86,7 +106,9 @@ def search(
 def _with_sentence(run: counterexamples.Counterexample) -> Counterexample:
     """Return the engine's counterexample with a verdict that can describe itself."""
     sentence = violation_sentence(run.verdict)
-    verdict = Verdict(*structs.astuple(run.verdict), sentence=sentence, history=history_of(_replay(run)))
+    replayed = _replay(run)
+    history = history_of(replayed)
+    verdict = Verdict(*structs.astuple(run.verdict), sentence=sentence, history=history, _log=replayed._run_log())
     return Counterexample(run.scenario, run.seed, run.faults, verdict)
 
 

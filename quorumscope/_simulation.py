@@ -30,7 +30,8 @@ from engine.model.commands import Command, OperationCommand, combined
 from engine.model.inspection import Inspection
 from engine.model.units import MS, Us
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
-from quorumscope._text import Table, as_html, as_text, explained
+from quorumscope._showing import RunLog, ShowsRun
+from quorumscope._text import Table, as_text, explained
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
 
@@ -44,11 +45,11 @@ _SLICE = 10_000
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
-class Simulation(engine.Simulation):
+class Simulation(ShowsRun, engine.Simulation):
     """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run`` or ``run_until``.
 
     The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
-    print it, or show it in a notebook.
+    print it. In a notebook, it appears on the stage.
 
     Args:
         scenario: A ``Scenario``, or the name of one in ``SCENARIOS``. By default, there are five empty nodes (n1 to n5)
@@ -97,6 +98,7 @@ class Simulation(engine.Simulation):
         self._log: list[Scripted] = []
         # If this is a copy: the length of the log, and the time, when it was made.
         self._copied_at: tuple[int, Us] | None = None
+        self._is_rerolled = False
         self._begin(scenario, seed, has_details=False)
 
     def _begin(self, scenario: Scenario, seed: int, *, has_details: bool) -> None:
@@ -238,6 +240,7 @@ class Simulation(engine.Simulation):
         """Continue with other random numbers. No log can repeat such a run."""
         self._add_details()
         super().reroll(streams)
+        self._is_rerolled = True
 
     def fork(self) -> "Simulation":
         """Return an independent copy that continues from here. It has the same operations."""
@@ -322,8 +325,8 @@ class Simulation(engine.Simulation):
     def __str__(self) -> str:
         return as_text(*self._description())
 
-    def _repr_html_(self) -> str:
-        return as_html(*self._description())
+    def _run_log(self) -> RunLog | None:
+        return None if self._is_rerolled else RunLog(self.scenario, self.seed, tuple(self._log), self.now_us)
 
     def _summary(self) -> str:
         settings = self.settings

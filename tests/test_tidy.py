@@ -331,4 +331,4 @@ def test_the_announcer_is_the_only_live_region() -> None:
     sources = {"templates": "*.html", "static/js": "*.js", "webapp/lessons": "*.py", "webapp/content": "*.html"}
     paths = [path for folder, pattern in sources.items() for path in (ROOT / folder).rglob(pattern)]
     found = [(path.name, match[0]) for path in paths for match in live.finditer(path.read_text(encoding="utf-8"))]
-    assert found == [("base.html", "aria-live")]
+    assert found == [("announcer.html", "aria-live")]

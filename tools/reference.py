@@ -96,6 +96,8 @@ def _struct_parameters(struct: type[msgspec.Struct]) -> list[inspect.Parameter]:
     fields = {field.name: field for field in msgspec.structs.fields(struct)}
     result = []
     for name, parameter in inspect.signature(struct).parameters.items():
+        if name.startswith("_"):
+            continue
         field = fields[name]
         default = parameter.default if field.default_factory is msgspec.NODEFAULT else field.default_factory()
         result.append(parameter.replace(annotation=field.type, default=default))
@@ -123,9 +125,11 @@ def signature(name: str, api_object: Any) -> str:
 
 
 def _classes(cls: type) -> list[type]:
-    """Return a class, and its bases that the reference doesn't list."""
+    """Return a class, and its bases that the reference doesn't list. It lists those of ``Simulation`` there."""
     public = [api_object for names in topics().values() for api_object in names.values() if inspect.isclass(api_object)]
     listed = [base for base in cls.__mro__[1:] if base in public]
+    if cls is not quorumscope.Simulation:
+        listed += quorumscope.Simulation.__bases__
     own = [base for base in cls.__mro__ if base.__module__.startswith(_PACKAGES)]
     return [base for base in own if not any(issubclass(other, base) for other in listed)]
 

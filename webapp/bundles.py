@@ -26,7 +26,12 @@ LIGHTNING_CSS = BUNDLES.with_name(f"lightningcss{_EXE}")
 OLDEST_BROWSERS: dict[str, str] = json.loads(BROWSERS.read_bytes())
 
 # Scripts that run on their own, besides those of the pages.
-_OTHERS = ("js/local/worker.js", "js/search/results.js", "js/static_site/serverless.js")
+_OTHERS = (
+    "js/local/worker.js",
+    "js/rooms/standalone_loader.js",
+    "js/search/results.js",
+    "js/static_site/serverless.js",
+)
 _POLYFILLS = "js/compatibility/polyfills.js"
 # It tells a browser that it's too old, so it must run in all of them.
 _DETECTION = "js/compatibility/detect.js"
@@ -44,6 +49,8 @@ _OPTIONS = (
 )
 _BROWSERSLIST = ", ".join(f"{name} >= {version}" for name, version in OLDEST_BROWSERS.items())
 
+# Matches as much of a text's code as a script spells out: all of "share.copy", and the start of `note.${code}`.
+PREFIX_OF_CODE = re.compile(r"""["`](\w+\.[\w.]*)""")
 # Imports in comments don't match, because they don't start a line.
 _IMPORT = re.compile(r'^import(?:[\s\w*{},$]+from)?\s*"(\.[^"]+)"', re.M)
 # Types don't match: ``import("./app.js").Boot``.

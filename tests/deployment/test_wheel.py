@@ -151,6 +151,15 @@ def test_the_example_in_the_readme_prints_what_the_readme_says(installed: Path, 
 
 
 @pytest.mark.slow
+def test_the_installed_command_saves_a_page_that_plays(installed: Path, browser: Browser, tmp_path: Path) -> None:
+    run(installed / "quorumscope", "run", "leader-dies", "--html", "run.html", cwd=tmp_path)
+    with browser.new_context(offline=True) as context:
+        page = context.new_page()
+        page.goto((tmp_path / "run.html").as_uri())
+        expect(page.locator("g.node")).to_have_count(3)
+
+
+@pytest.mark.slow
 def test_the_installed_application_finds_its_pages(installed: Path, tmp_path: Path) -> None:
     code = "import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, DOCS.parent, sep='\\n')"
     folders = [Path(line) for line in run(installed / "python", "-c", code, cwd=tmp_path).splitlines()]

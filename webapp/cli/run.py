@@ -4,6 +4,7 @@ import math
 import re
 import sys
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 from string import ascii_uppercase
 from typing import IO, Any, get_args
@@ -70,8 +71,16 @@ from webapp.rooms import replay
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
+from webapp.rooms.standalone import Playable, ShownVerdict, shown_verdict, standalone_page
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
+
+# Without scripts, a saved page has a table of this many operations.
+_ROWS_SAVED = 20
+
+html_option = click.option(
+    "--html", type=click.Path(dir_okay=False, path_type=Path), help="Also save the run as a page that plays offline."
+)
 
 
 @click.command(
@@ -85,6 +94,7 @@ from webapp.store.log_store import Entry, RoomRow
 @click.option("--json", "as_json", is_flag=True, help="Print all changes as JSON lines.")
 @click.option("--edn", "export", flag_value="edn", help="Print the history of operations for Jepsen.")
 @click.option("--shiviz", "export", flag_value="shiviz", help="Print all messages for ShiViz.")
+@html_option
 @loads_protocols
 def run(
     what: str,
@@ -95,6 +105,7 @@ def run(
     digest: bool,
     as_json: bool,
     export: str | None,
+    html: Path | None,
 ) -> None:
     """Run a scenario or a room's log.
 
@@ -109,6 +120,7 @@ def run(
     \b
       quorumscope run sleeping-node
       quorumscope run sleeping-node --w 1 --r 1 --set read_repair=off --seed 7
+      quorumscope run sleeping-node --html slide.html
       quorumscope export ROOM > room.jsonl; quorumscope run room.jsonl --json
       quorumscope run sleeping-node --edn | quorumscope check -
     """
@@ -131,6 +143,8 @@ def run(
                 _print_changes(changes)
             else:
                 print_run(changes)
+        if html:
+            _save_page(html, Playable(row, entries, played.now_us, partial(Run, row, settings)))
         for note in played.notes:
             warn(f"{what}: {note_sentence(note)}")
         played.raise_if_protocol_failed()
@@ -238,6 +252,7 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @click.option("--max-runs", type=click.IntRange(1), default=RUNS_DEFAULT, show_default=True)
 @seed_option
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
+@html_option
 @json_option
 @old_exit_code_option
 @loads_protocols
@@ -252,6 +267,7 @@ def find(
     max_runs: int,
     seed: int | None,
     log: Path | None,
+    html: Path | None,
     as_json: bool,
     **options: Any,
 ) -> None:
@@ -316,6 +332,8 @@ def find(
     _print_result(space, result, site, assessment, as_json)
     if result.counterexample and log:
         _save_log(result.counterexample, log)
+    if result.counterexample and html:
+        _save_counterexample_page(result.counterexample, html)
     sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
@@ -361,6 +379,21 @@ def _save_log(counterexample: Counterexample, path: Path) -> None:
         path.write_bytes(b"".join(write_log(row, entries)))
     except OSError as error:
         fail(f"Couldn't save the log: {error}")
+
+
+def _save_counterexample_page(counterexample: Counterexample, path: Path) -> None:
+    row, entries = log_of(counterexample.scenario, counterexample.seed)
+    verdict = shown_verdict(counterexample.verdict, from_changes(replay.stream(row, entries)), row.clock_us)
+    _save_page(path, Playable(row, entries, row.clock_us, partial(Run, row)), verdict)
+
+
+def _save_page(path: Path, playable: Playable, verdict: ShownVerdict | None = None) -> None:
+    operations = list(operations_in(playable.record_with(verdict).changes).values())
+    page = standalone_page(playable, verdict, run_rows(operations[:_ROWS_SAVED]))
+    try:
+        path.write_text(page, encoding="utf-8", newline="\n")
+    except OSError as error:
+        fail(f"Couldn't save the page: {error}")
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:

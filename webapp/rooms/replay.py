@@ -353,6 +353,15 @@ def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tupl
     return structs.replace(room, scenario=scenario), entries
 
 
+def link_to(site: str, room: RoomRow, entries: Iterable[Entry]) -> str:
+    """Return a link that opens a log in a site's sandbox. Raises Refused (too_long or too_many_keys) if it wouldn't."""
+    packed = pack(room, entries)
+    if packed is None or len(packed) > PACKED_MAX:
+        raise Refused("too_long", max=WORK_MAX)
+    replay_strictly(*unpack(packed)).check_keys()
+    return f"{site.rstrip('/')}/run#{packed}"
+
+
 def _plain(text: str, decoder: msgspec.json.Decoder[Any]) -> str:
     """Return JSON in our own format, without hidden characters. Leave invalid JSON to the replay."""
     try:

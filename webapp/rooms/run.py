@@ -37,7 +37,7 @@ from webapp.rooms.commands import (
     Step,
     Stop,
 )
-from webapp.rooms.scenarios import is_from_other_engine, setup_of, with_settings
+from webapp.rooms.scenarios import LogSetup, is_from_other_engine, setup_of, with_settings
 from webapp.server.jobs.plugins import SOURCES, where
 from webapp.store.log_store import Entry, RoomRow
 
@@ -196,13 +196,15 @@ class Run:
     ``stops`` are those that the clock still has to make (see SetStops).
     """
 
-    def __init__(self, room: RoomRow, settings: Configure | None = None) -> None:
+    def __init__(self, room: RoomRow, settings: Configure | None = None, scenario: Scenario | None = None) -> None:
         """Create the run of a room before its first command. ``settings`` replace those of the scenario.
+
+        A ``scenario`` replaces the room's. It's trusted, so it may be beyond the limits of a room.
 
         Raises:
             Refused: unknown_scenario, or a problem with the scenario or the settings.
         """
-        setup = setup_of(room)
+        setup = LogSetup(scenario) if scenario else setup_of(room)
         self.cutoff_us = setup.cutoff_us
         self.notes = [Note("other_engine")] if is_from_other_engine(room) else []
         if setup.left_out:

@@ -15,23 +15,23 @@ const EVENTS = ["focusin", "focusout", "change", "input", "hashchange"];
 
 /** By the argument of their `:has()`. @type {Map<string, HasCondition>} */
 const conditions = new Map();
-/** @type {Map<HTMLLinkElement, CSSStyleSheet>} */
+/** @type {Map<Element, CSSStyleSheet>} */
 const copies = new Map();
 const watchedAttributes = new Set(["class", "id", "disabled"]);
 const observer = new MutationObserver(markAll);
 
-const links = () => /** @type {HTMLLinkElement[]} */ ([...document.querySelectorAll("link[rel=stylesheet]")]);
+const sheets = () => [...document.querySelectorAll("link[rel=stylesheet], style")];
 
-/** @param {HTMLLinkElement} link */
-async function copySheet(link) {
-  if (copies.has(link)) return;
+/** @param {Element} original */
+async function copySheet(original) {
+  if (copies.has(original)) return;
   const copy = new CSSStyleSheet();
-  copies.set(link, copy);
-  const text = await (await fetch(link.href)).text();
+  copies.set(original, copy);
+  const text = original instanceof HTMLLinkElement ? await (await fetch(original.href)).text() : original.textContent;
   // The original has the fonts, and their URLs are relative to it.
   copy.replaceSync(withAttributes(text.replace(/@font-face{.*?}/g, "")));
 
-  const ordered = links().flatMap((each) => copies.get(each) ?? []);
+  const ordered = sheets().flatMap((each) => copies.get(each) ?? []);
   document.adoptedStyleSheets = [
     ...document.adoptedStyleSheets.filter((sheet) => !ordered.includes(sheet)),
     ...ordered,
@@ -126,6 +126,6 @@ function elementsBefore(elements, combinator) {
 
 export function polyfillHas() {
   for (const event of EVENTS) addEventListener(event, markAll, true);
-  document.addEventListener("load", () => links().forEach(copySheet), true);
-  links().forEach(copySheet);
+  document.addEventListener("load", () => sheets().forEach(copySheet), true);
+  sheets().forEach(copySheet);
 }

@@ -6,6 +6,8 @@
  * @returns {Promise<unknown>}
  */
 export function loadStyles(name) {
+  // A standalone page comes with all of them.
+  if (document.getElementById("all-styles")) return Promise.resolve();
   const link = document.createElement("link");
   link.rel = "stylesheet";
   link.href = new URL(`../../css/${name}.css`, import.meta.url).href;

@@ -4,14 +4,23 @@
  * @import { App } from "../app.js"
  * @import { Handlers } from "../draw/stage_types.js"
  * @import { Timeline } from "../model/timeline.js"
+ * @import { ClusterState } from "../wire.js"
  * @import { Travel } from "./time/time.js"
  */
-import { t } from "../lib/words.js";
+import { quorumsOf, readQuorumOf } from "../lib/protocols.js";
+import { t, textOr } from "../lib/words.js";
 import { PlaybackCaption } from "./analysis/caption.js";
 import { Frame } from "./frame.js";
 import { Playback } from "./playback.js";
 import { TimeControl } from "./time/time.js";
 import { Views } from "./views.js";
+
+/** Return a title such as "n = 3, w = 1, r = 1". Without quorums, name the protocol. @param {ClusterState} cluster */
+export function quorumsTitle(cluster) {
+  const sizes = { ...cluster, r: readQuorumOf(cluster) };
+  const quorums = quorumsOf(cluster).map((name) => `${name} = ${sizes[name]}`);
+  return quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy);
+}
 
 export class FramedPlayback extends Playback {
   /**

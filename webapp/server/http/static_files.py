@@ -17,11 +17,9 @@ from flask import Flask, Response, abort, send_file
 from flask_compress import Compress
 from markupsafe import Markup
 
-from webapp.bundles import OLDEST_BROWSERS, CannotBundle, bundles_of
+from webapp.bundles import OLDEST_BROWSERS, PREFIX_OF_CODE, CannotBundle, bundles_of
 from webapp.paths import BUNDLES, STATIC
 
-# Matches as much of a text's code as a script spells out: all of "share.copy", and the start of `note.${code}`.
-_PREFIX_OF_CODE = re.compile(r"""["`](\w+\.[\w.]*)""")
 # Matches what a bundle imports at its start, and also what it loads on demand.
 _IMPORT = re.compile(r'\b(?:from|import)"(\.[^"]+)"')
 _ANY_IMPORT = re.compile(r'\b(?:from|import\(?)"(\.[^"]+)"')
@@ -101,7 +99,7 @@ class Assets:
         names = self.modules(entry, _ANY_IMPORT)
         if entry not in self._code_prefixes:
             texts = (self._files[name].read_text(encoding="utf-8") for name in names)
-            self._code_prefixes[entry] = frozenset(_PREFIX_OF_CODE.findall(" ".join(texts)))
+            self._code_prefixes[entry] = frozenset(PREFIX_OF_CODE.findall(" ".join(texts)))
         return self._code_prefixes[entry]
 
     def _refresh(self) -> None:

@@ -15,12 +15,12 @@
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
-import { quorumsOf, readQuorumOf } from "../../lib/protocols.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { urlOf } from "../../lib/urls.js";
 import { joinSentences, t, textOr } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
+import { quorumsTitle } from "../framed_playback.js";
 import { changeSettings } from "../settings/more_settings.js";
 import { StepPlayer } from "../step_player.js";
 import { titlesOf } from "./comparison_titles.js";
@@ -107,9 +107,7 @@ export class CounterexampleDialog {
   /** @param {Texts} texts @param {readonly Sentence[]} sentences @param {unknown} ending a template */
   showText({ title, cluster, explanation }, sentences, ending) {
     const { frame } = this.player;
-    const sizes = { ...cluster, r: readQuorumOf(cluster) };
-    const quorums = quorumsOf(cluster).map((name) => `${name} = ${sizes[name]}`);
-    frame.showTitle(quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy));
+    frame.showTitle(quorumsTitle(cluster));
     setText(byId("counterexample-title"), title);
     show(
       html`<p>${joinSentences(sentences.map(sentenceText))}</p>

@@ -81,10 +81,11 @@ export class OperationCards {
     };
     const holders = scene.records.filter((record) => holds(record, id, state)).length;
     const isStale = outcome !== state.outcome;
-    const staleNotice = isStale
-      ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="button small danger why-button" type="button"
-          @click=${explain}>${t("why.title")}</button></p>`
+    // Only a room has an inspector for the explanation.
+    const whyButton = this.app.canAct
+      ? html`<button class="button small danger why-button" type="button" @click=${explain}>${t("why.title")}</button>`
       : "";
+    const staleNotice = isStale ? html`<p class="missed">${staleText(timeline, id, at_us)} ${whyButton}</p>` : "";
     const siblingChips =
       siblings.length > 1
         ? siblings.map((sibling) => html`<li>${valueChip(toValue(sibling.value, sibling.version, true))}</li>`)

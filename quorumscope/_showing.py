@@ -1,0 +1,134 @@
+"""Show a run: in a notebook, in a file, or in the sandbox. The picture comes from a replay, when it's asked for."""
+
+import os
+import sys
+import tempfile
+import webbrowser
+from functools import partial
+from html import escape
+from pathlib import Path
+
+from msgspec import Struct, structs
+
+from engine import ENGINE_VERSION, Refused, Scenario, Scripted
+from engine.model.units import Us
+from quorumscope._text import Table, as_html, as_text
+from webapp.i18n.catalog import explain
+from webapp.rooms.replay import link_to
+from webapp.rooms.run import Run
+from webapp.rooms.scenarios import entries_of, text_of
+from webapp.rooms.standalone import Playable, ShownVerdict, standalone_page
+from webapp.settings import read_settings
+from webapp.store.log_store import RoomRow
+
+# A notebook that doesn't trust an output removes its iframe, and then the table shows. A narrow player is upright.
+_OUTPUT = """\
+<div class="quorumscope-run tex2jax_ignore mathjax_ignore">
+<style>
+.quorumscope-run {{ container-type: inline-size; width: 100% }}
+.quorumscope-run > iframe {{ display: block; box-sizing: border-box; border: 1px solid #8886 }}
+.quorumscope-run > iframe + div {{ display: none }}
+@container (width < 680px) {{ .quorumscope-run > iframe {{ height: 700px }} }}
+</style>
+<iframe title="A run of Quorumscope" width="100%" height="480" srcdoc="{page}"></iframe>
+<div>{table}</div>
+</div>"""
+
+
+class RunLog(Struct, frozen=True):
+    """Everything that determines a run up to a moment."""
+
+    scenario: Scenario
+    seed: int
+    commands: tuple[Scripted, ...]
+    until_us: Us
+
+    def playable(self) -> Playable:
+        """Return it for a page. Unlike a room, that takes any scenario."""
+        row = RoomRow("python", ENGINE_VERSION, "", self.seed, self.until_us)
+        return Playable(row, entries_of(self.commands), self.until_us, partial(Run, row, scenario=self.scenario))
+
+
+class ShowsRun:
+    """The ways to look at the run of a simulation, a verdict, or a counterexample."""
+
+    __slots__ = ()
+
+    def show(self) -> None:
+        """Play the run in a notebook, or else in your browser. Verdicts and counterexamples can, too.
+
+        Of a long run, you see a few hundred operations. Without a run or a browser, this prints a table.
+        """
+        ipython = sys.modules.get("IPython")
+        if ipython and hasattr(ipython.get_ipython(), "kernel"):
+            ipython.display.display({"text/html": self._output(), "text/plain": repr(self)}, raw=True)
+        elif not self._open_in_browser():
+            print(as_text(*self._description()))
+
+    def save_html(self, path: str | os.PathLike[str]) -> None:
+        """Save that player as one file, which works offline.
+
+        This replaces the file.
+
+        Raises:
+            ValueError: There is no run, as in the verdict of a history file.
+            OSError: The file can't be written.
+        """
+        Path(path).write_text(self._page(self._required_log()), encoding="utf-8", newline="\n")
+
+    def link(self, site: str | None = None) -> str:
+        """Return a link that contains the run, and opens it in the sandbox.
+
+        Args:
+            site: The address of a Quorumscope site. By default, it's that of ``quorumscope serve`` on this computer.
+
+        Raises:
+            ValueError: There is no run, or it's too long or too large for a link.
+        """
+        log = self._required_log()
+        playable = log.playable()
+        try:
+            row = structs.replace(playable.row, scenario=text_of(log.scenario))
+            return link_to(site or read_settings(os.environ).address, row, playable.entries)
+        except Refused as refused:
+            reason = "It's too long." if refused.code == "too_long" else explain(refused)
+            raise ValueError(f"This run doesn't fit into a link. {reason} Use save_html(path) instead.") from None
+
+    def _repr_html_(self) -> str:
+        return self._output()
+
+    def _run_log(self) -> RunLog | None:
+        raise NotImplementedError
+
+    def _description(self) -> list[str | Table]:
+        """Return what to show in place of the stage."""
+        raise NotImplementedError
+
+    def _shown_verdict(self) -> ShownVerdict | None:
+        return None
+
+    def _required_log(self) -> RunLog:
+        log = self._run_log()
+        if log is None:
+            raise ValueError(f"This {type(self).__name__} has no run that can be replayed. You can print it instead.")
+        return log
+
+    def _table(self) -> str:
+        return as_html(*self._description())
+
+    def _page(self, log: RunLog) -> str:
+        rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
+        return standalone_page(log.playable(), self._shown_verdict(), rows)
+
+    def _output(self) -> str:
+        """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs."""
+        log = self._run_log()
+        return _OUTPUT.format(page=escape(self._page(log)), table=self._table()) if log else self._table()
+
+    def _open_in_browser(self) -> bool:
+        if self._run_log() is None:
+            return False
+        # The browser may read it after Python has ended, so it stays.
+        path = Path(tempfile.mkdtemp(prefix="quorumscope-"), "run.html")
+        self.save_html(path)
+        return webbrowser.open(path.as_uri())

@@ -1,0 +1,119 @@
+"""What a run shows of itself. tests/browser/test_notebook.py plays these pages."""
+
+import base64
+import gzip
+import json
+import pickle
+from pathlib import Path
+
+import msgspec
+import pytest
+from click.testing import CliRunner
+from lxml import html
+
+import quorumscope as qs
+from tests.support.shown_runs import stale_read
+from webapp.cli.run import find, run
+from webapp.rooms.replay import replay_strictly, unpack
+from webapp.rooms.standalone import CHANGES_MAX
+
+
+def unpacked(page: str) -> dict:
+    return json.loads(gzip.decompress(base64.b64decode(html.fromstring(page).get_element_by_id("packed").text)))
+
+
+def content_of(shown: object) -> dict:
+    """Return what's packed into a notebook's output."""
+    return unpacked(html.fromstring(shown._repr_html_()).find("iframe").get("srcdoc"))
+
+
+def part_of(shown: object) -> dict:
+    return content_of(shown)["boot"]["part"]
+
+
+def messages_in(changes: list[dict]) -> list[dict]:
+    return [change for change in changes if change["kind"] == "message"]
+
+
+def test_the_page_has_the_messages_of_the_run_also_for_a_fork_and_a_scenario_too_large_for_a_room() -> None:
+    script = tuple(qs.Scripted(at_us, qs.Crash("n1")) for at_us in range(600))
+    sim = qs.Simulation(qs.Scenario(name="mine", title="", claim="", script=script), seed=5)
+    sim.apply(qs.Write("A", "x", "fig"))
+    copy = sim.fork()
+    for either in sim, copy:
+        either.run()
+    expected = messages_in(json.loads(msgspec.json.encode(sim.take_changes())))
+    assert messages_in(part_of(copy)["changes"]) == expected != []
+    with pytest.raises(ValueError, match="doesn't fit into a link"):
+        sim.link()
+
+
+def test_a_verdict_shows_the_run_as_it_was_checked() -> None:
+    sim = stale_read()
+    verdict = qs.check(sim)
+    output = verdict._repr_html_()
+    sim.apply(qs.Heal())
+    sim.run_until(qs.SECOND)
+    assert verdict._repr_html_() == pickle.loads(pickle.dumps(verdict))._repr_html_() == output
+    shown = content_of(verdict)["boot"]["verdict"]
+    assert (shown["operation"], shown["at_us"]) == ("op2", sim.operations["op2"].responded_us)
+    assert len(output) < 275_000
+
+
+def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
+    of_history = qs.check(qs.check(stale_read()).history)
+    nothing_found = qs.find(qs.SearchSpace(), faults_max=0)
+    for shown in of_history, nothing_found, qs.check(qs.Simulation(), "convergence"):
+        assert "<iframe" not in shown._repr_html_()
+    with pytest.raises(ValueError, match="no run"):
+        of_history.save_html(tmp_path / "run.html")
+
+
+def test_a_search_result_shows_its_counterexample() -> None:
+    result = qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1)))
+    assert result._repr_html_() == result.counterexample._repr_html_()
+    assert content_of(result)["boot"]["verdict"]["operation"] == result.counterexample.verdict.witness[0]
+    assert result.counterexample.verdict.sentence in html.fromstring(result._repr_html_()).text_content()
+
+
+@pytest.mark.slow
+def test_a_long_run_shows_a_part_and_says_so() -> None:
+    sim = qs.Simulation(nodes=3, w=3, r=1, latency="EVEN")
+    sim.apply(qs.Workload(rate=1000, read_share=0, keys=20))
+    sim.run_until(qs.SECOND)
+    for command in (qs.Configure(w=1), qs.Link("A", "n3", cut=True), qs.Write("A", "y", "fig")):
+        sim.apply(command)
+    sim.run()
+    for command in (qs.Link("B", "n1", cut=True), qs.Link("B", "n2", cut=True), qs.Read("B", "y")):
+        sim.apply(command)
+    sim.run()
+    verdict = qs.check(sim)
+    first, later = part_of(sim), part_of(verdict)
+    assert CHANGES_MAX <= len(first["changes"]) < 1.1 * CHANGES_MAX
+    assert "This shows only 0 ms to" in content_of(sim)["body"]
+    assert first["to_us"] < later["from_us"] < sim.operations[verdict.witness[0]].responded_us <= later["to_us"]
+
+    sim.run_until(12 * qs.SECOND)
+    with pytest.raises(ValueError, match="too long"):
+        sim.link()
+
+
+def test_a_link_has_the_same_run() -> None:
+    sim = stale_read()
+    site, _, packed = sim.link("https://school.example/quorums/").partition("#")
+    assert site == "https://school.example/quorums/run"
+    assert replay_strictly(*unpack(packed)).digest() == sim.digest()
+
+
+def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
+    path = tmp_path / "run.html"
+    CliRunner().invoke(run, ["leader-dies", "--w", "2", "--until", "20", "--html", str(path)])
+    sim = qs.Simulation("leader-dies", w=2)
+    sim.run_until(20 * qs.MS)
+    page = path.read_text(encoding="utf-8")
+    assert unpacked(page) == content_of(sim)
+    assert "write x = apple" in html.fromstring(page).find(".//noscript").text_content()
+
+    CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])
+    result = qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1)))
+    assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"] == content_of(result)["boot"]["verdict"]

@@ -1,0 +1,195 @@
+"""A finished run as a standalone page: one file that plays without a server or a network.
+
+Notebooks show this page, and `--html` saves it. Like Python and the command line, it's only in English.
+"""
+
+import base64
+import gzip
+import hashlib
+import re
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
+from pathlib import Path
+
+import jinja2
+import msgspec
+from markupsafe import Markup
+from msgspec import Struct
+
+from engine import Refused
+from engine.checks import Operation, Verdict
+from engine.model.changes import Change
+from engine.model.sentence import Sentence
+from engine.model.units import MS, Us
+from webapp.bundles import PREFIX_OF_CODE, bundles_of
+from webapp.i18n.catalog import ENGLISH, all_words
+from webapp.paths import STATIC, TEMPLATES
+from webapp.rooms.replay import replay, stream
+from webapp.rooms.run import WORK_MAX, Run
+from webapp.server.jobs.plugins import described_protocols
+from webapp.store.log_store import Entry, RoomRow
+
+# A page has about this many changes at most, since a notebook saves every output. That's a few hundred operations.
+CHANGES_MAX = 10_000
+
+_FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
+# Other alphabets use the system's font.
+_LATIN_FONT = "inter-latin-wght-normal.woff2"
+
+
+class ShownVerdict(Struct, frozen=True):
+    """What a check has found. The page opens at its moment.
+
+    Attributes:
+        operation: The operation that commits the violation, if there is one.
+        starts_us: Where the page may start if the run is too long for it, the best one first.
+    """
+
+    sentence: Sentence
+    at_us: Us
+    operation: str | None = None
+    starts_us: tuple[Us, ...] = ()
+
+
+def shown_verdict(verdict: Verdict, operations: Iterable[Operation], checked_us: Us) -> ShownVerdict:
+    """Return where to look for a verdict's reason. Without a witness, that's the moment of the check."""
+    sentence = Sentence(f"check.{verdict.code}", verdict.facts)
+    witness = {operation.id: operation for operation in operations if operation.id in verdict.witness}
+    if not witness:
+        return ShownVerdict(sentence, checked_us, starts_us=(checked_us,))
+    offender = witness[verdict.witness[0]]
+    first_us = min(operation.start_us for operation in witness.values())
+    at_us = checked_us if offender.end_us is None else offender.end_us
+    return ShownVerdict(sentence, at_us, offender.id, (first_us, offender.start_us))
+
+
+class RunPart(Struct, frozen=True):
+    """A part of a run. ``keyframe`` has the state at ``from_us``, unless that's the start. The ``changes`` follow."""
+
+    keyframe: list[Change]
+    changes: list[Change]
+    from_us: Us
+    to_us: Us
+
+
+class Playable(Struct, frozen=True):
+    """A log, and how far to play it. ``new_run`` returns its run before the first command."""
+
+    row: RoomRow
+    entries: Sequence[Entry]
+    until_us: Us
+    new_run: Callable[[], Run]
+
+    def record(self, from_us: Us = 0) -> RunPart:
+        """Replay as much as a page holds. Raises Refused("too_long") if it takes too long to get to ``from_us``."""
+        run = self.new_run()
+        keyframe: list[Change] = []
+        if from_us:
+            replay(self.row, self.entries, from_us, work_max=WORK_MAX, run=run)
+            keyframe, _ = run.present()
+        changes: list[Change] = []
+        for change in stream(self.row, self.entries[run.seq :], self.until_us, run):
+            # The last moment has to be complete.
+            if len(changes) >= CHANGES_MAX and change.at_us > changes[-1].at_us:
+                return RunPart(keyframe, changes, from_us, changes[-1].at_us)
+            changes.append(change)
+        return RunPart(keyframe, changes, from_us, run.now_us)
+
+    def record_with(self, verdict: ShownVerdict | None) -> RunPart:
+        """Return a part that has the verdict. If none can be reached in time, return the first part."""
+        first_part = self.record()
+        if verdict is None or verdict.at_us <= first_part.to_us:
+            return first_part
+        for start_us in verdict.starts_us:
+            try:
+                part = self.record(max(0, start_us - 1))
+            except Refused:
+                break
+            if verdict.at_us <= part.to_us:
+                return part
+        return first_part
+
+
+def standalone_page(playable: Playable, verdict: ShownVerdict | None, table: Iterable[Sequence[str]]) -> str:
+    """Return the HTML of a page that plays a run. Raises Refused if the log can't be replayed.
+
+    Args:
+        table: The rows to show where scripts can't run.
+    """
+    part = playable.record_with(verdict)
+    files = _files()
+    boot = {
+        "part": part,
+        "verdict": verdict,
+        "protocols": described_protocols(),
+        "words": {code: text for code, text in all_words(ENGLISH).items() if code.startswith(files.code_prefixes)},
+    }
+    body = _render("parts/standalone_player", note=_note(part, playable.until_us, verdict))
+    content = {"body": body, "styles": files.styles, "script": files.script, "boot": boot}
+    packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
+    return _render(
+        "standalone",
+        packed=base64.b64encode(packed).decode(),
+        loader=Markup(files.loader),
+        script_hashes=[_hash(files.loader), _hash(files.script)],
+        table=table,
+    )
+
+
+def _note(part: RunPart, until_us: Us, verdict: ShownVerdict | None) -> str:
+    """Say which part of a long run the page has."""
+    if (part.from_us, part.to_us) == (0, until_us):
+        return ""
+    note = f"This shows only {_ms(part.from_us)} to {_ms(part.to_us)} of a run of {_ms(until_us)}."
+    if verdict and verdict.at_us > part.to_us:
+        note += f" The verdict is about a later moment, at {_ms(verdict.at_us)}."
+    return note
+
+
+def _ms(at_us: Us) -> str:
+    return f"{at_us / MS:,.0f} ms"
+
+
+class _Files(Struct, frozen=True):
+    """What every page has. ``code_prefixes`` select the texts that the script needs."""
+
+    loader: str
+    script: str
+    styles: str
+    code_prefixes: tuple[str, ...]
+
+
+@cache
+def _files() -> _Files:
+    bundles = bundles_of(STATIC)
+    script = _source(bundles / "js/rooms/standalone_page.js")
+
+    def inlined(font_face: re.Match[str]) -> str:
+        url = font_face[1]
+        if not url.endswith(_LATIN_FONT):
+            return ""
+        font = base64.b64encode((bundles / "vendor" / _LATIN_FONT).read_bytes()).decode()
+        return font_face[0].replace(url, f"data:font/woff2;base64,{font}")
+
+    return _Files(
+        loader=_source(bundles / "js/rooms/standalone_loader.js"),
+        script=script,
+        styles=_FONT_FACE.sub(inlined, _source(bundles / "css/standalone.css")),
+        code_prefixes=tuple(set(PREFIX_OF_CODE.findall(script))),
+    )
+
+
+def _source(bundle: Path) -> str:
+    """Return a bundle without its last line, which links to the source map."""
+    return bundle.read_text(encoding="utf-8").rstrip().rpartition("\n")[0]
+
+
+def _hash(script: str) -> str:
+    return base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
+
+
+_TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(TEMPLATES), autoescape=True)
+
+
+def _render(name: str, **values: object) -> str:
+    return _TEMPLATES.get_template(f"rooms/{name}.html").render(words=ENGLISH.words, **values)
