@@ -7,8 +7,8 @@ only the tail, so they never see a write that some node lacks. The paper's maste
 chain, is left out: writes wait until the node is back. Wipe the tail's disk to see what else the master is for.
 """
 
-from quorumscope import (
-    MS,
+from quorumscope import MS
+from quorumscope.protocol import (
     ClientReply,
     ClientRequest,
     ClientRPC,

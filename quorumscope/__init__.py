@@ -1,6 +1,6 @@
 """Run a replicated database, break it, and see why.
 
-Everything that Quorumscope offers to Python programs is in this module. docs/guides/python.md has examples.
+docs/guides/python.md has examples. To write a protocol, see the modules ``lab`` and ``protocol``.
 
 Attributes:
     MS: A millisecond, in microseconds. The engine counts time in whole microseconds, so write ``20 * MS``.
@@ -12,11 +12,15 @@ Attributes:
     __version__: The version of Quorumscope, as text.
 """
 
+import importlib
+import sys
 from typing import TYPE_CHECKING
 
 from quorumscope import _installation
 
 _installation.check()
+
+_MODULES = ("lab", "protocol")
 
 if TYPE_CHECKING:
     from quorumscope._api import *  # noqa: F403
@@ -24,14 +28,17 @@ else:
     # The names load on first use. The command also starts here, and `serve` has to patch the standard library before
     # anything else imports it.
     def __getattr__(name: str) -> object:
-        if not name.startswith("_") or name in ("__all__", "__version__"):
-            # The search path may have changed since the import.
-            _installation.check()
-            from quorumscope import _api
+        if name.startswith("_") and name not in ("__all__", "__version__"):
+            raise AttributeError(f"module 'quorumscope' has no attribute {name!r}")
+        # The search path may have changed since the import.
+        _installation.check()
+        if name in _MODULES:
+            return importlib.import_module(f"quorumscope.{name}")
+        from quorumscope._names import look_up
 
-            if name == "__all__" or name in _api.__all__:
-                return globals().setdefault(name, getattr(_api, name))
-        raise AttributeError(f"module 'quorumscope' has no attribute {name!r}")
+        return look_up(name, globals(), is_import=sys._getframe(1).f_code.co_name == "_handle_fromlist")
 
     def __dir__() -> list[str]:
-        return __getattr__("__all__")
+        from quorumscope._names import PUBLIC
+
+        return PUBLIC

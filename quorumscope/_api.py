@@ -1,25 +1,8 @@
 """The public names."""
 
-from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted, pbs
+from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted
 from engine.checks import History, HistoryError, Operation
-from engine.cluster import (
-    Client,
-    ClientReply,
-    ClientRequest,
-    ClientRPC,
-    GossipTimer,
-    Message,
-    Node,
-    Outbox,
-    Protocol,
-    Role,
-    Storage,
-    Timer,
-    handles,
-    handles_refusal,
-    register_protocol,
-)
-from engine.counterexamples import InjectedFault, SearchSpace
+from engine.counterexamples import InjectedFault
 from engine.model.changes import Change
 from engine.model.commands import (
     AddClient,
@@ -59,22 +42,15 @@ from engine.model.commands import (
     Workload,
     Write,
 )
-from engine.model.settings import Setting
 from engine.model.units import MS, SECOND
-from engine.model.values import Record, Version
-from engine.pbs import Staleness
 from quorumscope._checks import Verdict, check, read_histories, write_history
 from quorumscope._mycluster import assess
 from quorumscope._operations import LiveOperation
 from quorumscope._search import Counterexample, SearchResult, find, search
 from quorumscope._simulation import Simulation
-from quorumscope._text import explained
+from quorumscope._staleness import Staleness, staleness
 from webapp import __version__
 from webapp.mycluster.assessment import Assessment
-
-staleness = explained()(pbs.staleness)
-# Process pools find a function by its module and name.
-staleness.__module__ = __name__
 
 __all__ = [  # noqa: RUF022 (sorted by topic)
     # Simulations
@@ -136,31 +112,11 @@ __all__ = [  # noqa: RUF022 (sorted by topic)
     "Counterexample",
     "InjectedFault",
     "SearchResult",
-    "SearchSpace",
     "find",
     "search",
     # Your own cluster
     "Assessment",
     "assess",
-    # Your own protocol
-    "Client",
-    "ClientRPC",
-    "ClientReply",
-    "ClientRequest",
-    "GossipTimer",
-    "Message",
-    "Node",
-    "Outbox",
-    "Protocol",
-    "Record",
-    "Role",
-    "Setting",
-    "Storage",
-    "Timer",
-    "Version",
-    "handles",
-    "handles_refusal",
-    "register_protocol",
     # Staleness
     "Staleness",
     "staleness",

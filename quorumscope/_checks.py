@@ -12,9 +12,13 @@ from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
 from engine.cluster import has_siblings
+from engine.model.spelling import ExplainsAttributes, suggestion
+from quorumscope import _advice
+from quorumscope._errors import explained
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
-from quorumscope._text import Table, as_text, explained
+from quorumscope._text import Table, as_text
+from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
 from webapp.histories.verdicts import (
     NO_ANSWERS,
@@ -29,7 +33,7 @@ from webapp.histories.verdicts import (
 from webapp.i18n.catalog import sentence
 from webapp.rooms.standalone import ShownVerdict, shown_verdict
 
-Condition: TypeAlias = Literal[
+Guarantee: TypeAlias = Literal[
     "linearizability",
     "read_your_writes",
     "monotonic_reads",
@@ -39,7 +43,7 @@ Condition: TypeAlias = Literal[
 ]
 
 
-class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
+class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only=True):
     """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:
@@ -58,6 +62,8 @@ class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
     in_progress: int = 0
     # The run as it was checked. Its simulation may have continued since.
     _log: RunLog | None = None
+
+    _advice = _advice.VERDICT
 
     @property
     def operations(self) -> int:
@@ -92,14 +98,15 @@ class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
         return [self._summary(), Table(("Time", "Client", "Operation"), rows)]
 
 
-def check(subject: Simulation | History | Iterable[Operation], condition: Condition = "linearizability") -> Verdict:
+@explained('check(sim), or check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
+def check(subject: Simulation | History | Iterable[Operation], guarantee: Guarantee = "linearizability") -> Verdict:
     """Check a simulation as it is now, or a history.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
     effect at any later time, or never. If no operation got an answer, the verdict is unknown.
 
     Args:
-        condition: The condition to check. A history can only be checked for linearizability.
+        guarantee: The guarantee to check. A history can only be checked for linearizability.
 
             - linearizability: a single copy of the data could have given all answers (Herlihy and Wing, 1990).
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
@@ -108,7 +115,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
 
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
-        ValueError: The condition is unknown, or it can't be checked on this subject.
+        ValueError: The guarantee is unknown, or it can't be checked on this subject.
 
     Example:
         B reads from a follower that was down during A's write.
@@ -118,7 +125,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         >>> sim.apply(qs.Crash("n3"))
         >>> write = sim.apply(qs.Write("A", "x", "apple"))
         >>> sim.run()
-        >>> sim.apply(qs.Partition((("n1", "n2"), ("n3",))))
+        >>> sim.apply(qs.Partition([["n1", "n2"], ["n3"]]))
         >>> sim.apply(qs.Restart("n3"))
         >>> read = sim.apply(qs.Read("B", "x", via="n3"))
         >>> sim.run()
@@ -128,27 +135,24 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         >>> qs.check(sim, "read_your_writes").word
         'ok'
     """
-    if condition not in get_args(Condition):
-        raise ValueError(
-            f"Unknown condition {condition!r}. Choose from {', '.join(get_args(Condition))}. To find a lost write, read"
-            " its key, and check linearizability."
-        )
+    if guarantee not in get_args(Guarantee):
+        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, get_args(Guarantee))}")
     history = history_of(subject)
     notes = history.notes
-    if condition == "linearizability":
+    if guarantee == "linearizability":
         judgment = judge(history)
         verdict = judgment.verdict
         notes = judgment.notes
     elif not isinstance(subject, Simulation):
-        raise ValueError(f"Only a simulation can be checked for {condition}, because that needs the nodes' versions.")
-    elif condition == "convergence":
+        raise ValueError(f"Only a simulation can be checked for {guarantee}, because that needs the nodes' versions.")
+    elif guarantee == "convergence":
         verdict = checks.converged(subject._entities(), subject.replicas_of)
     elif has_siblings(subject.settings):
-        raise ValueError(f"With version vectors, {condition} can't be checked, because versions have no single order.")
+        raise ValueError(f"With version vectors, {guarantee} can't be checked, because versions have no single order.")
     elif coverage_of(history).has_no_answers:
         verdict = NO_ANSWERS
     else:
-        verdict = checks.sessions(history.operations)[condition]
+        verdict = checks.sessions(history.operations)[guarantee]
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""
     return Verdict(
@@ -193,6 +197,7 @@ def read_histories(path: str | os.PathLike[str], *, initial: WriteId | None = No
         Refused: The file is a room's log that can't be replayed.
         OSError: The file can't be opened, or the folder has no run.
     """
+    initial = plain(initial)
     if initial is not None and type(initial) not in (int, str):
         raise TypeError(f"The initial value must be a whole number or text, got {type(initial).__name__}.")
     histories = []
@@ -206,6 +211,7 @@ def read_histories(path: str | os.PathLike[str], *, initial: WriteId | None = No
     return histories
 
 
+@explained('write_history(sim, "history.edn")')
 def write_history(simulation: Simulation, path: str | os.PathLike[str]) -> None:
     """Save what the clients saw: as .json, or as .edn for Jepsen. This replaces the file.
 

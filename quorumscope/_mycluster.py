@@ -1,15 +1,17 @@
 """Assess a preset or a keyspace."""
 
-from typing import Any
+from typing import Any, get_args, get_type_hints
 
-from engine.model.outcomes import Refused, validated
-from quorumscope._text import explained
+from engine.model.outcomes import Refused
+from engine.model.spelling import nearest
+from quorumscope._errors import explained
+from webapp.arguments import check_names, checked, checked_fields
 from webapp.mycluster import assessment
 from webapp.mycluster.assessment import Assessment
 from webapp.mycluster.cluster import Choices, set_up
 
 
-@explained()
+@explained('assess(preset="cassandra", write_level="ONE")')
 def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
     """Return a cluster's guarantees, the failures that it survives, and what its operations cost.
 
@@ -35,6 +37,9 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
         >>> failure.kind, failure.reads, failure.writes
         ('node', 'no', 'no')
     """
-    if not isinstance(keyspace, str | None):
-        raise Refused("invalid", "keyspace", reason="Expected `str`")
-    return assessment.assess(set_up(validated(choices, Choices), keyspace))
+    keyspace = checked("keyspace", keyspace, str | None)
+    is_one_word = keyspace is not None and keyspace.isalpha()
+    if is_one_word and (preset := nearest(keyspace, get_args(get_type_hints(Choices)["preset"]))):
+        raise Refused("invalid", "keyspace", reason=f'Expected CQL. For the preset, write assess(preset="{preset}")')
+    check_names(choices, Choices.__struct_fields__, "argument")
+    return assessment.assess(set_up(checked_fields(Choices(**choices)), keyspace))

@@ -2,12 +2,14 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
+from engine.model.spelling import ExplainsAttributes
 from engine.model.units import MS, Us
+from quorumscope import _advice
 from webapp.histories.verdicts import run_rows
 
 if TYPE_CHECKING:
@@ -15,11 +17,12 @@ if TYPE_CHECKING:
 
 # The fields that each answer changes.
 _DETAILS = {"answers", "have", "needed", "effect"}
+_OPERATIONS_SHOWN = 3
 
 
 # It's a dataclass so that pandas makes a column of each field.
 @dataclass(init=False, repr=False, eq=False)
-class LiveOperation:
+class LiveOperation(ExplainsAttributes):
     """An operation of a simulation. Its fields, such as ``outcome`` and ``value``, change as the simulation runs.
 
     It also has the other fields of its ``state``, such as ``version`` and ``answers``.
@@ -47,6 +50,8 @@ class LiveOperation:
     latency_ms: float | None
     is_stale: bool | None
 
+    _advice = _advice.OPERATION
+
     def __init__(self, simulation: "Simulation", operation_id: str) -> None:
         self._simulation = simulation
         self.id = operation_id
@@ -58,9 +63,8 @@ class LiveOperation:
         return self._simulation._operation_states()[self.id]
 
     def __getattr__(self, name: str) -> Any:
-        # Unpickling looks for special methods before there is a simulation.
-        if name.startswith("_"):
-            raise AttributeError(name)
+        if name not in _FIELDS:
+            raise self._unknown(name)
         if name == "is_stale":
             return self._simulation._is_stale(self.id)
         state = self.state if name in _DETAILS else self._simulation._operation_states()[self.id]
@@ -69,7 +73,7 @@ class LiveOperation:
         return getattr(state, name)
 
     def __dir__(self) -> list[str]:
-        return [*dict.fromkeys((*COLUMNS, *OperationState.__struct_fields__)), "state"]
+        return [*_FIELDS, "state"]
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, LiveOperation) and (self.id, self.state) == (other.id, other.state)
@@ -86,23 +90,46 @@ class LiveOperation:
 
 
 COLUMNS = tuple(column.name for column in fields(LiveOperation))
+_FIELDS = {*COLUMNS, *OperationState.__struct_fields__, *_DETAILS, "kind"}
 
 
-class Operations(Mapping[str, LiveOperation]):
+class _OperationId(str):
+    """The ID of an operation. A loop over ``sim.operations`` gives these, and it's easy to take them for operations."""
+
+    __slots__ = ()
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise AttributeError(f"An ID has no attribute {name}. Write: for op in sim.operations.values()")
+
+
+class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
     """The operations that a simulation has started so far, by ID."""
+
+    _advice = _advice.OPERATIONS
 
     def __init__(self, simulation: "Simulation") -> None:
         self._simulation = simulation
         self._count = len(simulation._operation_states())
 
     def __getitem__(self, operation_id: str) -> LiveOperation:
+        if not isinstance(operation_id, str):
+            raise KeyError('Expected an ID, such as "op1". By position, write list(sim.operations.values())[0].')
         is_known = operation_id in self._simulation._operation_states()
         if not is_known or int(operation_id.removeprefix("op")) > self._count:
             raise KeyError(operation_id)
-        return LiveOperation(self._simulation, operation_id)
+        return LiveOperation(self._simulation, str(operation_id))
 
     def __iter__(self) -> Iterator[str]:
-        return (f"op{number}" for number in range(1, self._count + 1))
+        return (_OperationId(f"op{number}") for number in range(1, self._count + 1))
 
     def __len__(self) -> int:
         return self._count
+
+    def __array__(self, *_: object, **__: object) -> NoReturn:
+        # Otherwise, pandas would silently make a table of the IDs.
+        raise TypeError(_advice.ROWS)
+
+    def __repr__(self) -> str:
+        shown = [repr(self[f"op{number}"]) for number in range(1, min(self._count, _OPERATIONS_SHOWN) + 1)]
+        more = [f"and {self._count - len(shown):,} more"] if self._count > len(shown) else []
+        return f"<Operations: {', '.join(shown + more) or 'none'}>"

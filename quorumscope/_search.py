@@ -1,21 +1,31 @@
 """Search for counterexamples, and return them with a sentence and a simulation."""
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from typing import Annotated, Any, get_args
 
-from msgspec import structs
+from msgspec import Meta, structs
 
-from engine import Refused, counterexamples
+from engine import Refused, Scenario, counterexamples
+from engine.cluster.protocol import declared_settings
 from engine.counterexamples import FAULTS_DEFAULT, RUNS_DEFAULT, SearchSpace
+from engine.counterexamples.space import FaultKind
+from engine.model.commands import Configure, OperationCommand, combined
+from engine.model.guarantees import CheckedGuarantee
+from engine.model.settings import named
+from engine.model.spelling import ExplainsAttributes
+from quorumscope import _advice
 from quorumscope._checks import Verdict, history_of
+from quorumscope._errors import explain_refusal, explained
 from quorumscope._showing import RunLog, ShowsRun
-from quorumscope._simulation import Simulation
-from quorumscope._text import Table, explained
+from quorumscope._simulation import Simulation, settings_from
+from quorumscope._text import Table
+from webapp.arguments import checked, checked_fields
 from webapp.histories.verdicts import violation_sentence
 from webapp.rooms.standalone import ShownVerdict
 
 
-class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
+class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttributes, frozen=True):
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
 
     As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
@@ -41,14 +51,16 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
         return [repr(self)[1:-1], *self.replay()._description()]
 
 
-class SearchResult(counterexamples.SearchResult, ShowsRun, frozen=True):
-    """How far a search has come. The ``status`` is searching, found, none, or out_of_runs.
+class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, frozen=True):
+    """How far a search has come. The ``status`` is searching, found, none, or out_of_runs. Only found is truthy.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
     until that is true of the runs without faults.
     """
 
     counterexample: Counterexample | None = None
+
+    _advice = _advice.SEARCH_RESULT
 
     def _run_log(self) -> RunLog | None:
         return self.counterexample._run_log() if self.counterexample else None
@@ -59,48 +71,106 @@ class SearchResult(counterexamples.SearchResult, ShowsRun, frozen=True):
     def _description(self) -> list[str | Table]:
         return self.counterexample._description() if self.counterexample else [repr(self)]
 
+    def __bool__(self) -> bool:
+        return self.counterexample is not None
 
-def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT) -> SearchResult:
+
+@explained("find(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
+def find(
+    scenario: Simulation | Scenario | str | None = None,
+    faults_max: int = FAULTS_DEFAULT,
+    runs_max: int = RUNS_DEFAULT,
+    *,
+    guarantee: CheckedGuarantee | None = None,
+    nodes: int | None = None,
+    operations: Iterable[OperationCommand] | None = None,
+    faults: Iterable[FaultKind] | None = None,
+    old_value: str | None = None,
+    seed: int | None = None,
+    **settings: Any,
+) -> SearchResult:
     """Look for the run with the fewest faults that violates a guarantee. Finding none isn't a proof.
 
     Args:
+        scenario: A simulation, a scenario, or its name. Only its nodes and settings count. By default, there are three
+            nodes.
         faults_max: The most faults in one run.
         runs_max: Give up after this many runs, with the status out_of_runs.
+        guarantee: By default, linearizability. docs/reference/guarantees.md has the others.
+        operations: They take turns, and must share one key. By default, the search tries a few short sequences.
+        faults: The kinds of ``InjectedFault`` to try. By default, that's all but wipe.
+        old_value: The first client writes this before any fault. Otherwise, a stale read may find nothing.
+        seed: Decides what the cluster picks at random, such as coordinators. The search doesn't vary it.
+        settings: As for a ``Simulation``, like ``nodes``. But messages take 1 ms, unless you choose a ``latency``.
 
     Raises:
-        Refused: The search space or a limit is invalid, or a single run takes too long ("invalid"). Conflicting
+        Refused: An argument is invalid, or a single run takes too long ("invalid"). Conflicting
             settings and impossible operations have the codes of their commands.
 
     Example:
         If w + r isn't more than n, one fault is enough for a stale read.
 
         >>> import quorumscope as qs
-        >>> result = qs.find(qs.SearchSpace(nodes=3, settings=qs.Configure(w=1, r=1)))
+        >>> result = qs.find(nodes=3, w=1, r=1)
         >>> result.status, len(result.counterexample.faults)
         ('found', 1)
         >>> qs.check(result.counterexample.replay()).word
         'violated'
     """
-    return deque(search(space, faults_max, runs_max), maxlen=1)[0]
+    options = {"guarantee": guarantee, "nodes": nodes, "operations": operations, "faults": faults}
+    options |= {"old_value": old_value, "seed": seed}
+    return deque(search(scenario, faults_max, runs_max, **options, **settings), maxlen=1)[0]
 
 
+@explained("search(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
 def search(
-    space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT
+    scenario: Simulation | Scenario | str | None = None,
+    faults_max: int = FAULTS_DEFAULT,
+    runs_max: int = RUNS_DEFAULT,
+    **options: Any,
 ) -> Iterator[SearchResult]:
-    """Search like ``find``, but yield the progress after each run, and then the result.
+    """Search like ``find``, with the same arguments, but yield the progress after each run, and then the result.
 
     Raises:
-        Refused: As in ``find``, but only once you iterate.
+        Refused: As in ``find``, but possibly only once you iterate.
     """
-    with explained():
-        if not isinstance(space, SearchSpace):
-            raise Refused("invalid", "space", reason=f"Expected a SearchSpace, got `{type(space).__name__}`")
-        for field, value, least in (("faults_max", faults_max, 0), ("runs_max", runs_max, 1)):
-            if type(value) is not int or value < least:
-                raise Refused("invalid", field, reason=f"Expected `int` >= {least}")
+    for argument in (scenario, faults_max):
+        if isinstance(argument, str) and argument in get_args(CheckedGuarantee):
+            raise Refused("invalid", "guarantee", reason=f'Expected a keyword. Write guarantee="{argument}"')
+    faults_max = checked("faults_max", faults_max, Annotated[int, Meta(ge=0)])
+    runs_max = checked("runs_max", runs_max, Annotated[int, Meta(ge=1)])
+    return _results(_space_of(scenario, options), faults_max, runs_max)
+
+
+def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywords: dict[str, Any]) -> SearchSpace:
+    """Return what the arguments of ``find`` ask for."""
+    if scenario is None:
+        space = SearchSpace()
+    elif isinstance(scenario, SearchSpace):
+        space = checked_fields(scenario)
+    else:
+        cluster = (scenario if isinstance(scenario, Simulation) else Simulation(scenario)).settings
+        defaults = named(Simulation(nodes=cluster.nodes).settings)
+        changed = {name: value for name, value in named(cluster).items() if value != defaults.get(name)}
+        quorums = {"n": cluster.n, "w": cluster.w, "r": cluster.r}
+        settings = {name: value for name, value in (changed | quorums).items() if name in declared_settings()}
+        space = SearchSpace(nodes=cluster.nodes, settings=combined(Configure(), settings))
+
+    fields = [name for name in SearchSpace.__struct_fields__ if name != "settings"]
+    options = {name: value for name, value in keywords.items() if name in fields and value is not None}
+    others = {name: value for name, value in keywords.items() if name not in fields}
+    settings = settings_from(others, ("faults_max", "runs_max", *fields))
+    return checked_fields(structs.replace(space, **options, settings=combined(space.settings, settings)))
+
+
+def _results(space: SearchSpace, faults_max: int, runs_max: int) -> Iterator[SearchResult]:
+    try:
         for result in counterexamples.search(space, faults_max, runs_max):
             counterexample = _with_sentence(result.counterexample) if result.counterexample else None
             yield SearchResult(result.status, result.runs, result.depth, counterexample)
+    except Refused as refused:
+        explain_refusal(refused, named(space.settings))
+        raise
 
 
 def _with_sentence(run: counterexamples.Counterexample) -> Counterexample:

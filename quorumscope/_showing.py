@@ -12,6 +12,7 @@ from msgspec import Struct, structs
 
 from engine import ENGINE_VERSION, Refused, Scenario, Scripted
 from engine.model.units import Us
+from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
 from webapp.i18n.catalog import explain
 from webapp.rooms.replay import link_to
@@ -54,6 +55,7 @@ class ShowsRun:
 
     __slots__ = ()
 
+    @explained()
     def show(self) -> None:
         """Play the run in a notebook, or else in your browser. Verdicts and counterexamples can, too.
 
@@ -65,6 +67,7 @@ class ShowsRun:
         elif not self._open_in_browser():
             print(as_text(*self._description()))
 
+    @explained('save_html("run.html")')
     def save_html(self, path: str | os.PathLike[str]) -> None:
         """Save that player as one file, which works offline.
 
@@ -76,6 +79,7 @@ class ShowsRun:
         """
         Path(path).write_text(self._page(self._required_log()), encoding="utf-8", newline="\n")
 
+    @explained()
     def link(self, site: str | None = None) -> str:
         """Return a link that contains the run, and opens it in the sandbox.
 

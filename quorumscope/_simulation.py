@@ -4,18 +4,23 @@ It runs without *details*, which are the messages, the answers, and most notes.
 If someone asks for them, it replays its commands.
 """
 
-from typing import Any, cast, overload
+import warnings
+from collections.abc import Mapping
+from itertools import takewhile
+from string import ascii_uppercase
+from typing import Annotated, Any, cast, overload
 
-from msgspec import structs
+from msgspec import Meta, structs
 
 import engine
 from engine import SCENARIOS, Refused, Scenario, Scripted
 from engine.checks import Operation
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
-from engine.cluster import check_declared
+from engine.cluster.protocol import declared_settings, protocol_of
 from engine.kernel.rng import Streams
 from engine.model.changes import (
+    STATES,
     AnswerState,
     Change,
     ClusterState,
@@ -26,12 +31,18 @@ from engine.model.changes import (
     RecordState,
     State,
 )
-from engine.model.commands import Command, OperationCommand, combined
-from engine.model.inspection import Inspection
+from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, combined
+from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
+from engine.model.spelling import ExplainsAttributes, advice_on, example_call
 from engine.model.units import MS, Us
+from engine.model.values import NodeId
+from quorumscope import _advice
+from quorumscope._errors import check_advice, deprecated, explained
+from quorumscope._inspection import Inspection, with_values
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._showing import RunLog, ShowsRun
-from quorumscope._text import Table, as_text, explained
+from quorumscope._text import Table, as_text
+from webapp.arguments import check_names, checked, checked_fields, checked_settings
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
 
@@ -42,10 +53,14 @@ KEYS_SHOWN = 5
 # The number of events or changes after which a long run is interrupted.
 _SLICE = 10_000
 
+_KINDS = [state.kind for state in STATES]
+
+_APPLY = 'sim.apply(qs.Write("A", "x", "apple"))'
+
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
-class Simulation(ShowsRun, engine.Simulation):
+class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
     """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run`` or ``run_until``.
 
     The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
@@ -56,6 +71,7 @@ class Simulation(ShowsRun, engine.Simulation):
             and two clients (A and B).
         seed: Decides every random choice, such as latencies.
         nodes: Replaces the scenario's number of nodes.
+        clients: Replaces the scenario's clients with this many: A, B, C, and so on.
         settings: Replace the scenario's settings. These are the fields of ``Configure``, such as ``w=1``,
             and a protocol's own settings.
             docs/reference/python.md has the defaults.
@@ -79,27 +95,40 @@ class Simulation(ShowsRun, engine.Simulation):
         ('ok', 'apple')
     """
 
-    @explained()
+    @explained("Simulation(nodes=3, w=2, r=2)")
     def __init__(
-        self, scenario: Scenario | str = _EMPTY, seed: int = 1, *, nodes: int | None = None, **settings: Any
+        self,
+        scenario: Scenario | str = _EMPTY,
+        seed: int = 1,
+        *,
+        nodes: int | None = None,
+        clients: int | None = None,
+        **settings: Any,
     ) -> None:
-        if isinstance(scenario, str):
-            if scenario not in SCENARIOS:
-                raise Refused("unknown_scenario", "scenario")
-            scenario = SCENARIOS[scenario]
-        if not isinstance(scenario, Scenario):
-            raise Refused("invalid", "scenario", reason="Expected a scenario or its name. For a size, write nodes=3")
-        check_declared(settings)
+        scenario = scenario_of(scenario)
         if nodes is not None:
-            scenario = structs.replace(scenario, nodes=nodes)
+            scenario = structs.replace(scenario, nodes=checked("nodes", nodes, Count))
+        if clients is not None:
+            count = checked("clients", clients, Annotated[int, Meta(ge=1, le=CLIENTS_MAX)])
+            scenario = structs.replace(scenario, clients=tuple(ascii_uppercase[:count]))
         if settings:
+            settings = settings_from(settings, ("scenario", "seed", "nodes", "clients"))
             scenario = structs.replace(scenario, settings=combined(scenario.settings, settings))
         # The accepted commands. With the scenario and the seed, they determine the run.
         self._log: list[Scripted] = []
         # If this is a copy: the length of the log, and the time, when it was made.
         self._copied_at: tuple[int, Us] | None = None
         self._is_rerolled = False
-        self._begin(scenario, seed, has_details=False)
+        self._begin(scenario, checked("seed", seed, int), has_details=False)
+        self._warn_of_ignored_quorums(settings)
+
+    def _warn_of_ignored_quorums(self, settings: Mapping[str, object]) -> None:
+        """A strategy takes its quorums either from w and r, or from levels, and it ignores the others."""
+        has_levels = "write_level" in protocol_of(self.settings).settings
+        for name in ("w", "r") if has_levels else ("write_level", "read_level"):
+            if settings.get(name) is not None:
+                instead = "write_level and read_level" if has_levels else 'w and r, or strategy="cassandra"'
+                warnings.warn(f"The strategy {self.settings.strategy} ignores {name}. Use {instead}.", stacklevel=4)
 
     def _begin(self, scenario: Scenario, seed: int, *, has_details: bool) -> None:
         super().__init__(scenario, seed, has_details=has_details)
@@ -125,6 +154,7 @@ class Simulation(ShowsRun, engine.Simulation):
         """Every operation so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
         return Operations(self)
 
+    @explained()
     def rows(self) -> list[dict[str, Any]]:
         """Return a plain dict for each operation, with the fields of a ``LiveOperation``, for ``pandas.DataFrame``."""
         return [{name: getattr(operation, name) for name in COLUMNS} for operation in self.operations.values()]
@@ -139,6 +169,7 @@ class Simulation(ShowsRun, engine.Simulation):
     def apply(self, command: OperationCommand) -> LiveOperation: ...  # type: ignore[override]
     @overload
     def apply(self, command: Command) -> LiveOperation | None: ...
+    @explained(_APPLY)
     def apply(self, command: Command) -> LiveOperation | None:
         """Run a command now, without advancing the clock. If it starts an operation, return that.
 
@@ -148,49 +179,73 @@ class Simulation(ShowsRun, engine.Simulation):
         """
         # As in a room, a command comes after whatever is due at its time, such as the start of a script.
         super().run_until(self.now_us)
-        super().apply(command)
+        command = self._accepted(command)
+        self._execute(command)
         self._log.append(Scripted(self.now_us, command))
         return LiveOperation(self, f"op{self._cluster.operations}") if isinstance(command, OperationCommand) else None
 
-    def check(self, command: Command) -> None:
-        """Raise Refused if ``apply`` would. Change nothing. To check consistency, use ``quorumscope.check``."""
-        try:
-            if isinstance(command, type):
-                reason = f"Expected a command, such as {command.__name__}() with its parentheses"
-                raise Refused("invalid", reason=reason)
-            super().check(command)
-        except Refused:
-            # This runs for every command, and entering a context manager takes longer than the check.
-            with explained():
-                raise
+    @explained()
+    def validate(self, command: Command) -> None:
+        """Raise Refused if ``apply`` would. Change nothing."""
+        self._accepted(command)
 
+    @explained("qs.check(sim)")
+    def check(self, command: Command) -> None:
+        """The old name of ``validate``. To check consistency, use ``quorumscope.check``."""
+        if isinstance(command, str):
+            raise Refused("invalid", "command", reason=_advice.CHECK)
+        deprecated("Simulation.check", "Simulation.validate", calls=2)
+        self._accepted(command)
+
+    def _accepted(self, command: Command) -> Command:
+        """Return a command with the engine's types. Raises Refused unless it can run now."""
+        if isinstance(command, OperationCommand):
+            # Converting takes longer than checking, and most operations don't need it.
+            try:
+                super().check(command)
+            except (Refused, TypeError):
+                pass
+            else:
+                return command
+        command = _command_from(command)
+        super().check(command)
+        return command
+
+    @explained("sim.run(), or sim.run_until(20 * qs.MS) to run until a time")
     def run(self) -> None:
         """Play the scenario to its end, and wait until the operations in progress have an outcome.
 
         The clock then stops at the next full millisecond. So the next operation starts after these have ended, and a
         check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
+        A workload never ends, so use ``run_until`` for it.
         """
         script_times_us = [step.at_us for step in self.scenario.script]
         super().run_until(max(self.now_us, self.scenario.ends_us, *script_times_us))
         awaited = self.in_progress
+        if not awaited and self._has_just_started_workload():
+            warnings.warn(_advice.ENDLESS_WORKLOAD, stacklevel=3)
         while not self._pending.keys().isdisjoint(awaited) and (next_us := self.next_event_us) is not None:
             super().run_until(_next_full_ms(next_us) - 1)
             self._collect()
         super().run_until(_next_full_ms(self.now_us))
 
-    @explained()
+    def _has_just_started_workload(self) -> bool:
+        latest = takewhile(lambda entry: entry.at_us == self.now_us, reversed(self._log))
+        return any(isinstance(entry.command, Workload) and entry.command.rate for entry in latest)
+
+    @explained("sim.run_until(20 * qs.MS)")
     def run_until(self, at_us: float) -> None:
         """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
 
         Raises:
-            Refused: The time has passed ("time_runs_forward"), or isn't a whole number ("invalid").
+            Refused: The time has passed ("time_runs_forward"), or isn't a number of microseconds ("invalid").
         """
-        # 1.5 * SECOND is a float.
-        is_whole = isinstance(at_us, float) and at_us.is_integer()
-        until_us = int(at_us) if is_whole else cast(Us, at_us)
-        if type(until_us) is not int:
-            raise Refused("invalid", "at_us", reason="Expected `int`")
-        self._advance(until_us)
+        self._advance(at_us if type(at_us) is int else checked("at_us", at_us, int))
+
+    @explained("sim.step(), or sim.run_until(20 * qs.MS) to run until a time")
+    def step(self) -> bool:
+        """Advance to the next moment with an event. Return False if there is none."""
+        return super().step()
 
     def _advance(self, until_us: Us) -> None:
         """Run in slices, so that the changes that no one needs are dropped along the way."""
@@ -199,12 +254,14 @@ class Simulation(ShowsRun, engine.Simulation):
 
     @explained()
     def inspect(self, node: str) -> Inspection:
-        """Return a node's internal state: its clock, its Merkle tree, and what it believes about the leader.
+        """Return a node's ``values``, its clock, its Merkle tree, and what it believes about the leader.
 
         Raises:
             Refused: There is no such node ("unknown_node").
         """
-        return super().inspect(node)
+        inspection = super().inspect(checked("node", node, NodeId))
+        records = [change.fields for change in self._entities() if isinstance(change.fields, RecordState)]
+        return with_values(inspection, [record for record in records if record.node == node])
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call, in order. Checks still see the whole run afterward."""
@@ -219,8 +276,12 @@ class Simulation(ShowsRun, engine.Simulation):
         self._add_details()
         return super().snapshot()
 
+    @explained(f'sim.get("node", "n1"). {_advice.READ}')
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
+        if kind not in _KINDS:
+            reason = f"Expected one of {', '.join(_KINDS)}. {_advice.READ}"
+            raise Refused("invalid", "kind", reason=reason)
         if kind == "message":
             self._add_details()
         return super().get(kind, entity)
@@ -230,11 +291,12 @@ class Simulation(ShowsRun, engine.Simulation):
         self._add_details()
         return super().digest()
 
+    @explained()
     def run_slice(self, at_us: Us, work_max: int) -> bool:
         """Run the events that are due by ``at_us``, but at most ``work_max``. Return True if that was all of them."""
         # A replay couldn't stop in the middle of a moment.
         self._add_details()
-        return super().run_slice(at_us, work_max)
+        return super().run_slice(checked("at_us", at_us, int), checked("work_max", work_max, int))
 
     def reroll(self, streams: Streams) -> None:
         """Continue with other random numbers. No log can repeat such a run."""
@@ -242,6 +304,7 @@ class Simulation(ShowsRun, engine.Simulation):
         super().reroll(streams)
         self._is_rerolled = True
 
+    @explained()
     def fork(self) -> "Simulation":
         """Return an independent copy that continues from here. It has the same operations."""
         return cast(Simulation, super().fork())
@@ -319,6 +382,24 @@ class Simulation(ShowsRun, engine.Simulation):
         self._collect()
         return vars(self) | {"_untaken": [], "_copied_at": (len(self._log), self.now_us)}
 
+    def __setattr__(self, name: str, value: object) -> None:
+        if name in SETTINGS:
+            raise AttributeError(f"To change a setting, write sim.apply(qs.Configure({name}={value!r})).")
+        super().__setattr__(name, value)
+
+    def _instead_of(self, name: str) -> str:
+        if name in declared_settings():
+            return f"Write sim.settings.{name}."
+        commands = {
+            f"{command.__name__.casefold()} {command.__struct_config__.tag}": (
+                f"Write sim.apply(qs.{example_call(command)})."
+            )
+            for command in COMMANDS
+        }
+        # A name such as crash_node or get_latencies is known by one of its words.
+        found = (advice_on(word, commands | _advice.SIMULATION) for word in (name, *name.split("_")))
+        return next(filter(None, found), None) or super()._instead_of(name)
+
     def __repr__(self) -> str:
         return f"<Simulation {self._summary()}>"
 
@@ -366,6 +447,39 @@ class Simulation(ShowsRun, engine.Simulation):
             status = ", ".join(filter(None, (nodes[name].status, nodes[name].role)))
             rows.append((name, status, ", ".join(stored) or "nothing"))
         return rows
+
+
+def scenario_of(scenario: object) -> Scenario:
+    """Return a scenario whose fields have the engine's types, or the built-in one with a name. Raises Refused."""
+    if isinstance(scenario, Scenario):
+        return checked_fields(scenario)
+    if not isinstance(scenario, str):
+        reason = "Expected a scenario or its name. For a size and settings, write keywords, as in nodes=3, w=2"
+        raise Refused("invalid", "scenario", reason=reason)
+    if scenario not in SCENARIOS:
+        raise Refused("unknown_scenario", "scenario")
+    return SCENARIOS[scenario]
+
+
+def settings_from(keywords: Mapping[str, object], other_arguments: tuple[str, ...]) -> dict[str, Any]:
+    """Convert keywords to settings. An unknown one may be a typo of the function's other arguments. Raises Refused."""
+    declared = declared_settings()
+    check_advice(keywords.keys() - declared.keys(), _advice.SETTINGS)
+    check_names(keywords, (*other_arguments, *declared), "setting")
+    return checked_settings(keywords)
+
+
+def _command_from(command: object) -> Command:
+    """Return a command whose fields have the engine's types. Raises Refused("invalid")."""
+    if isinstance(command, COMMANDS):
+        return checked_fields(command)
+    if isinstance(command, type) and command in COMMANDS:
+        reason = f"Expected a command, such as {example_call(cast(type, command))} with its parentheses"
+    elif isinstance(command, list | tuple):
+        reason = "Expected one command. For several, write: for command in commands: sim.apply(command)"
+    else:
+        reason = f"Expected a command, got {type(command).__name__}. For example, write {_APPLY}"
+    raise Refused("invalid", "command", reason=reason)
 
 
 def _next_full_ms(at_us: Us) -> Us:

@@ -1,24 +1,11 @@
-"""Turn the engine's codes into sentences, and rows into tables for terminals and notebooks."""
+"""Turn rows into tables for terminals and notebooks."""
 
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from html import escape
 
 from msgspec import Struct
 
-from engine import Refused
 from webapp.histories.verdicts import aligned
-from webapp.i18n.catalog import explain
-
-
-@contextmanager
-def explained() -> Iterator[None]:
-    """Give a ``Refused`` its sentence as the message. This also works as a decorator."""
-    try:
-        yield
-    except Refused as refused:
-        refused.args = (explain(refused),)
-        raise
 
 
 class Table(Struct, frozen=True):

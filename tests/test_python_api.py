@@ -16,7 +16,6 @@ import engine
 import quorumscope as qs
 from engine.checks import from_changes
 from engine.model.commands import COMMANDS
-from quorumscope import lab
 from tests.support import ROOT
 from tests.support.server import CONSOLE
 from tools import reference
@@ -43,14 +42,17 @@ def cells(shown: qs.Simulation | qs.Verdict) -> list[list[str]]:
 
 
 def test_every_command_is_public_and_every_public_name_exists() -> None:
-    assert {command.__name__ for command in COMMANDS} <= set(qs.__all__)
-    assert all(hasattr(qs, name) and name in dir(qs) for name in qs.__all__)
+    assert {command.__name__ for command in COMMANDS} <= set(dir(qs))
+    assert all(hasattr(qs, name) and name in qs.__all__ for name in set(dir(qs)) - {"lab", "protocol"})
     assert not hasattr(qs, "explained")
 
 
 def test_every_public_name_has_its_own_docstring_and_is_in_the_reference() -> None:
     headings = set(re.findall(r"^#+ `(.+)`$", (ROOT / "docs" / "reference" / "python.md").read_text(), re.M))
-    public = {name: getattr(qs, name) for name in qs.__all__} | {f"lab.{n}": getattr(lab, n) for n in lab.__all__}
+    public = {name: getattr(qs, name) for name in dir(qs)}
+    for module in ("lab", "protocol"):
+        public |= {f"{module}.{name}": getattr(public[module], name) for name in public[module].__all__}
+        del public[module]
     assert [name for name, thing in public.items() if not reference.docstring(name, thing)] == []
     assert public.keys() - headings == set()
     for name, thing in public.items():
@@ -200,17 +202,17 @@ def test_a_check_refuses_what_it_cannot_judge() -> None:
 @pytest.mark.parametrize(
     ("act", "message"),
     [
-        (lambda: qs.Simulation(nodes=3, w=4), r"^w: 4 is out of range \(1 to 3\)\.$"),
-        (lambda: qs.Simulation(W=1), "^W: .* Expected one of the settings strategy, n, w, r"),
-        (lambda: qs.Simulation(w="1"), "^settings.w: .*Expected `int"),
+        (lambda: qs.Simulation(nodes=3, w=4), r"^w: 4 is out of range \(1 to 3\)\. .* at most n\.$"),
+        (lambda: qs.Simulation(W=1), r"^W: Unknown setting. Did you mean w\?$"),
+        (lambda: qs.Simulation(w="1"), "^w: Expected a whole number from 1 to 50, got '1'"),
         (lambda: qs.Simulation("nothing"), "^scenario: Unknown scenario"),
         (lambda: qs.Simulation().apply(qs.Crash("n9")), "^node: Unknown node. Choose from n1"),
         (lambda: qs.Simulation().inspect("n9"), "^node: Unknown node"),
-        (lambda: qs.Simulation().run_until(0.5), "^at_us: .*Expected `int`"),
-        (lambda: qs.find(qs.SearchSpace(guarantee="speed")), "^guarantee: Invalid"),
-        (lambda: qs.find(qs.SearchSpace(), faults_max=-1), "^faults_max: .* >= 0"),
-        (lambda: qs.find(qs.Simulation()), "^space: .*Expected a SearchSpace"),
-        (lambda: qs.Simulation(3), "write nodes=3"),
+        (lambda: qs.Simulation().run_until(0.5), "^at_us: Expected a whole number, got 0.5. Times are in microseconds"),
+        (lambda: qs.find(guarantee="speed"), "^guarantee: Expected one of .*'convergence'"),
+        (lambda: qs.find(faults_max=-1), "^faults_max: .* at least 0"),
+        (lambda: qs.find(3), "^scenario: Expected a scenario"),
+        (lambda: qs.Simulation(3), "as in nodes=3"),
         (lambda: qs.Simulation().apply(qs.Heal), r"Heal\(\)"),
         (lambda: qs.staleness("LNKD-DISK", n=3, r=4), "^r: 4 is out of range"),
     ],
@@ -242,8 +244,7 @@ def test_one_bad_history_makes_the_file_an_error(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("guarantee", ["linearizability", "monotonic_reads", "no_lost_writes", "convergence"])
 def test_a_counterexample_explains_itself(guarantee: str) -> None:
-    space = qs.SearchSpace(settings=qs.Configure(w=1, r=1), guarantee=guarantee, faults=("crash", "wipe"))
-    found = qs.find(space).counterexample
+    found = qs.find(w=1, r=1, guarantee=guarantee, faults=("crash", "wipe")).counterexample
     assert found.verdict.word == "violated" and found.verdict.sentence in repr(found)
     assert set(found.verdict.witness) <= set(found.replay().operations)
     assert len(cells(found.verdict)) == 1 + len(found.verdict.witness)

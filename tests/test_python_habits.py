@@ -1,6 +1,23 @@
 """What people try in Python without the docs either works, or the error says what to write instead."""
 
+import pickle
+import traceback
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
 import quorumscope as qs
+from quorumscope import protocol
+
+
+def evaluated(expression: str) -> Any:
+    """Run a line as in a notebook, where ``op`` has written x = apple in ``sim``."""
+    sim = qs.Simulation(nodes=3, w=1, r=1, latency="EVEN")
+    op = sim.apply(qs.Write("A", "x", "apple"))
+    sim.run()
+    return eval(expression, {"qs": qs, "np": np, "pd": pd, "protocol": protocol, "sim": sim, "op": op})
 
 
 def test_rows_have_the_latency_and_say_which_reads_were_stale() -> None:
@@ -17,3 +34,158 @@ def test_rows_have_the_latency_and_say_which_reads_were_stale() -> None:
     result = {"value": None, "outcome": "ok", "code": "quorum_reached", "is_stale": True}
     assert sim.rows()[2] == {"id": "op3", "client": "B", "type": "read", "key": "x", **result, **times}
     assert not sim._journal.has_details
+    assert pd.DataFrame(sim.operations.values()).equals(pd.DataFrame(sim.rows()))
+    assert pickle.loads(pickle.dumps(stale)).is_stale
+
+
+def test_numpy_and_lists_give_the_same_run_as_plain_numbers_and_tuples() -> None:
+    plain = qs.Simulation(seed=7, nodes=3, clients=3, w=1, sloppy=True, latency="WAN", timeout_us=4_100_000)
+    plain.apply(qs.Partition((("A", "n1"), ("n2", "n3"))))
+    plain.apply(qs.Link("A", "n1", loss=0.5))
+    plain.apply(qs.Write("C", "x", "apple", w=2))
+    plain.run_until(4_100_000)
+
+    one, two, three = np.arange(1, 4)
+    settings = {"w": one, "sloppy": np.True_, "latency": np.str_("WAN"), "timeout_us": 4.1 * qs.SECOND}
+    sim = qs.Simulation(seed=np.int32(7), nodes=np.float64(3), clients=three, **settings)
+    sim.apply(qs.Partition([np.array(["A", "n1"]), {"n3", "n2"}]))
+    sim.apply(qs.Link("A", "n1", loss=np.linspace(0, 1, 3)[1]))
+    sim.apply(qs.Write(*np.array(["C", "x", "apple"]), w=two))
+    sim.run_until(np.int64(50_000))
+    sim.run_until(4.1 * qs.SECOND)
+    assert repr(sim._log) == repr(plain._log) and (sim.now_us, sim.digest()) == (plain.now_us, plain.digest())
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        "list(qs.staleness(n=np.int8(3), at_ms=np.linspace(0, 5, 3), trials=1e2).consistent_at) == [0, 2.5, 5]",
+        "qs.staleness(w=2, r=2, trials=100).consistent_at[10] == 1",
+        "qs.find(w=np.int64(1), r=1, faults=np.array(['crash']), faults_max=np.int64(1))",
+        "qs.find(sim) and not qs.find(sim, w=3, r=3, faults_max=0)",
+        "qs.find('leader-dies', follower_reads=True).counterexample.replay().settings.strategy == 'leader'",
+        "sim.inspect('n1').values == {'x': 'apple'}",
+        "repr(qs.Configure(w=1)) == 'Configure(w=1)'",
+        "not hasattr(sim, 'write') and 'latency_ms' in dir(op)",
+    ],
+)
+def test_a_first_guess_works(claim: str) -> None:
+    assert evaluated(claim)
+
+
+@pytest.mark.parametrize(
+    ("guess", "advice"),
+    [
+        ("qs.Cluster", "qs.Simulation(nodes=3"),
+        ("qs.write", "Did you mean Write?"),
+        ("qs.Simulation(3, 2, 2)", "Simulation(nodes=3, w=2, r=2)"),
+        ("qs.Simulation(N=3)", "N: Unknown setting. Did you mean n?"),
+        ("qs.Simulation(num_nodes=3)", "Did you mean nodes?"),
+        ("qs.Simulation(timeout=3)", "Did you mean timeout_us?"),
+        ("qs.Simulation(loss=0.1)", "qs.Link("),
+        ("qs.Simulation(read_repair=True)", "read_repair: Expected one of 'async', 'blocking', 'off', got True."),
+        ("qs.Simulation(latency=5)", "latency: Expected one of 'LNKD-DISK'"),
+        ("qs.Simulation(latency='wan')", "Did you mean WAN"),
+        ("qs.Simulation('leader_dies')", "Did you mean leader-dies?"),
+        ("qs.Write('x', 'apple')", 'Write(client="A", key="x", value="apple")'),
+        ("qs.Write(key='x', val='apple')", "There's no argument val. Did you mean value?"),
+        ("qs.Crash('n1', at=5)", "run_until("),
+        ("qs.Configure(W=1)", "Did you mean w?"),
+        ("qs.Partition(['n1'], ['n2'])", 'groups=[["A", "n1"], '),
+        ("sim.apply(qs.Partition(['n1', 'n2']))", "groups: Expected a list of lists"),
+        ("sim.apply(qs.Write('A', 'x', 1))", "value: Expected text of 1 to 64 characters, got 1. Write '1'."),
+        ("sim.apply(qs.Write('Ada', 'x', 'pear'))", "Did you mean A instead of Ada?"),
+        ("sim.apply(qs.Crash(1))", "node: Expected a node, such as 'n1', got 1."),
+        ("sim.apply([qs.Heal()])", "for command in commands"),
+        ("sim.run(until=5)", "sim.run_until("),
+        ("sim.run_untill", "Did you mean run_until?"),
+        ("sim.crash_node", 'sim.apply(qs.Crash(node="n1"))'),
+        ("sim.add_node", "sim.apply(qs.AddNode())"),
+        ("sim.get('A', 'x')", "qs.Read("),
+        ("sim.to_dataframe", "sim.rows()"),
+        ("sim.get_latencies", "sim.rows()"),
+        ("sim.check()", "qs.check(sim)"),
+        ("sim.check_linearizability", "qs.check(sim)"),
+        ("setattr(sim, 'w', 2)", "qs.Configure(w=2)"),
+        ("sim.operations[0]", '"op1"'),
+        ("[op.outcome for op in sim.operations]", "sim.operations.values()"),
+        ("pd.DataFrame(sim.operations)", "sim.rows()"),
+        ("op.latency", "Did you mean latency_ms?"),
+        ("qs.check(sim).ok", "verdict.word"),
+        ("qs.check(sim, 'linearizable')", "Did you mean linearizability?"),
+        ("qs.find(sim, 'convergence')", 'guarantee="convergence"'),
+        ("qs.find(max_faults=1)", "Did you mean faults_max?"),
+        ("qs.find(faults=['crashes'])", "Did you mean 'crash'?"),
+        ("qs.staleness('disk')", "Did you mean LNKD-DISK"),
+        ("qs.assess('riak')", 'preset="riak"'),
+        ("qs.lab.check(qs.lab.Node)", "%%writefile"),
+    ],
+)
+def test_an_error_says_what_to_write_and_has_a_short_traceback(guess: str, advice: str) -> None:
+    with pytest.raises((qs.Refused, AttributeError, KeyError, TypeError, ValueError)) as raised:
+        evaluated(guess)
+    assert advice in str(raised.value)
+    frames = traceback.extract_tb(raised.tb)
+    assert len([frame for frame in frames if frame.filename not in (__file__, "<string>")]) <= 2
+    assert raised.value.__context__ is None or raised.value.__suppress_context__
+
+
+def test_a_wrong_import_says_what_to_write() -> None:
+    with pytest.raises(ImportError, match="Simulation"):
+        exec("from quorumscope import Cluster", {})
+
+
+def test_an_error_in_the_users_own_code_keeps_its_traceback() -> None:
+    with pytest.raises(TypeError) as raised:
+        qs.staleness(trials=1_000, progress=lambda trials: len(trials))
+    assert raised.traceback[-1].name == "<lambda>"
+
+
+@pytest.mark.parametrize(
+    ("guess", "advice"),
+    [
+        ("sim.apply(qs.Workload(rate=100)), sim.run()", "run_until"),
+        ("qs.Simulation(write_level='ONE')", 'strategy="cassandra"'),
+        ("qs.Simulation(strategy='cassandra', w=1)", "write_level"),
+    ],
+)
+def test_a_call_without_an_effect_warns(guess: str, advice: str) -> None:
+    with pytest.warns(UserWarning, match=advice) as warned:
+        evaluated(guess)
+    assert [warning.filename for warning in warned] == ["<string>"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("qs.Node is protocol.Node", "quorumscope.protocol.Node"),
+        ("exec('from quorumscope import handles') is None", "quorumscope.protocol.handles"),
+        ("qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1))).status == 'found'", "keywords of find"),
+        ("qs.find(space=sim)", "scenario="),
+        ("next(qs.search(space=sim)).runs", "scenario="),
+        ("qs.check(sim, condition='convergence').code == 'converged'", "guarantee="),
+        ("sim.check(qs.Heal()) is None", "Simulation.validate"),
+        ("qs.staleness(profile='EVEN', trials=10).read_ms == 2", "latency="),
+        ("qs.staleness('EVEN', trials=10).consistent_at['10'] == 1", "Write 10"),
+    ],
+)
+def test_an_old_spelling_works_and_names_the_new_one_at_the_callers_line(old: str, new: str) -> None:
+    with pytest.warns(DeprecationWarning, match=new) as warned:
+        assert evaluated(old)
+    assert [warning.filename for warning in warned] == ["<string>"]
+
+
+def test_a_star_import_has_the_old_names_without_a_warning() -> None:
+    names: dict[str, object] = {}
+    exec("from quorumscope import *", names)
+    assert {"Simulation", "SearchSpace", "Role"} <= names.keys() and "Role" not in dir(qs)
+
+
+def test_each_repr_is_short() -> None:
+    sim = qs.Simulation("leader-dies")
+    sim.apply(qs.Workload(rate=1_000, keys=50))
+    sim.run_until(100 * qs.MS)
+    things = [sim, sim.settings, sim.operations, sim.inspect("n1"), qs.check(sim).history, *sim.take_changes()]
+    things += [qs.staleness(trials=10, at_ms=None), *qs.SCENARIOS.values()]
+    things += [entry.command for scenario in qs.SCENARIOS.values() for entry in scenario.script]
+    assert [repr(thing) for thing in things if len(repr(thing)) > 240] == []

@@ -62,7 +62,7 @@ def test_a_verdict_shows_the_run_as_it_was_checked() -> None:
 
 def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
     of_history = qs.check(qs.check(stale_read()).history)
-    nothing_found = qs.find(qs.SearchSpace(), faults_max=0)
+    nothing_found = qs.find(faults_max=0)
     for shown in of_history, nothing_found, qs.check(qs.Simulation(), "convergence"):
         assert "<iframe" not in shown._repr_html_()
     with pytest.raises(ValueError, match="no run"):
@@ -70,7 +70,7 @@ def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
 
 
 def test_a_search_result_shows_its_counterexample() -> None:
-    result = qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1)))
+    result = qs.find(w=1, r=1)
     assert result._repr_html_() == result.counterexample._repr_html_()
     assert content_of(result)["boot"]["verdict"]["operation"] == result.counterexample.verdict.witness[0]
     assert result.counterexample.verdict.sentence in html.fromstring(result._repr_html_()).text_content()
@@ -115,5 +115,5 @@ def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     assert "write x = apple" in html.fromstring(page).find(".//noscript").text_content()
 
     CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])
-    result = qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1)))
+    result = qs.find(w=1, r=1)
     assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"] == content_of(result)["boot"]["verdict"]

@@ -11,20 +11,20 @@ from typing import Any
 import msgspec
 
 import quorumscope
-from quorumscope import lab
+from quorumscope import lab, protocol
 from tools import ROOT
 
 _PACKAGES = ("engine", "quorumscope", "webapp")
 _EMPTY = inspect.Parameter.empty
-# Only other modules of Quorumscope call these methods.
+# Only other modules of Quorumscope call these methods, or they're deprecated.
 _INTERNAL = {
+    "Simulation": "check",
     "_Operation": "asks_one options own_quorum",
     "Findings": "record",
     "HistoryError": "within at",
     "Increment": "value",
     "InjectedFault": "is_of_message",
     "Report": "conclusion recording",
-    "SearchSpace": "programs checks_disks rivals scenario actor_faults message_faults",
     "Verdict": "kind",
 }
 
@@ -43,7 +43,10 @@ def topics() -> dict[str, dict[str, Any]]:
         topic: {name: getattr(quorumscope, name) for name in re.findall(r'"(\w+)"', names)}
         for topic, names in re.findall(r'^ {4}# (.+)\n((?: {4}"\w+",\n)+)', source, re.M)
     }
-    return by_topic | {"The lab": {f"lab.{name}": getattr(lab, name) for name in lab.__all__}}
+    for topic, module in (("Your own protocol", protocol), ("The lab", lab)):
+        prefix = module.__name__.removeprefix("quorumscope.")
+        by_topic[topic] = {f"{prefix}.{name}": getattr(module, name) for name in module.__all__}
+    return by_topic
 
 
 def _markdown(text: str) -> str:

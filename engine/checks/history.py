@@ -89,7 +89,7 @@ class Note(Struct, frozen=True):
     facts: dict[str, Fact] = {}
 
 
-class Operation(Struct, frozen=True, gc=False):
+class Operation(Struct, frozen=True, gc=False, repr_omit_defaults=True):
     """One operation on one key: the closed interval from ``start_us`` to ``end_us``, in microseconds.
 
     ``value`` is what it wrote, appended, or read. None means no value, as before the first write. ``end_us`` is None if
@@ -198,6 +198,9 @@ class History(Struct, frozen=True):
     failed: list[Operation] = []
     unit: Literal["us", "ns"] | None = None
     notes: list[Note] = []
+
+    def __repr__(self) -> str:
+        return f"<History {self.id}: operations={len(self.operations)}, failed={len(self.failed)}>"
 
 
 def beginning_with(value: WriteId | None, operations: list[Operation]) -> list[Operation]:

@@ -83,7 +83,7 @@ class InjectedFault(Struct, frozen=True, gc=False):
         return self.kind in ("loss", "delay", *LASTING_DELAYS)
 
 
-class SearchSpace(Struct, frozen=True, kw_only=True):
+class SearchSpace(Struct, frozen=True, kw_only=True, repr_omit_defaults=True):
     """What to search. ``operations`` must share one key. Without any, the search tries a few short ones.
 
     Messages take 1 ms, unless the settings name a latency profile. ``seed`` decides everything that the cluster picks

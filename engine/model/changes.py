@@ -15,7 +15,7 @@ from msgspec import UNSET, Struct, UnsetType, structs
 from engine.model.datatypes import Part
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
-from engine.model.settings import OwnSettings, Settings
+from engine.model.settings import OwnSettings, Settings, named
 from engine.model.units import Us
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
 
@@ -70,6 +70,14 @@ class ClusterState(Settings, frozen=True, kw_only=True, tag_field="kind", tag="c
     earlier_operations: int = 0
     own: OwnSettings | UnsetType = UNSET
     thresholds: Thresholds = Thresholds()
+
+    def __repr__(self) -> str:
+        """Name only the settings that differ from their defaults."""
+        changed = [f"{name}={value!r}" for name, value in named(self).items() if _DEFAULTS.get(name) != value]
+        return f"ClusterState({', '.join(changed)}, ...)"
+
+
+_DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}
 
 
 class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node"):
@@ -596,6 +604,10 @@ class Change(Struct, frozen=True, gc=False):
     kind: str
     id: str
     fields: State | None
+
+    def __repr__(self) -> str:
+        fields = "None" if self.fields is None else f"{type(self.fields).__name__}(...)"
+        return f"Change(at_us={self.at_us}, kind={self.kind!r}, id={self.id!r}, fields={fields})"
 
 
 def with_full_states(

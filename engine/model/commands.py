@@ -10,12 +10,13 @@ from collections.abc import Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import Meta, Struct, defstruct
+from msgspec import Meta, Struct
 
 from engine.model.datacenters import DatacenterName
 from engine.model.datatypes import Draft
 from engine.model.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.model.settings import SETTINGS, Count, OwnSettings, named
+from engine.model.spelling import ExplainsCalls
 from engine.model.units import DAY, SECOND, Us
 from engine.model.values import (
     ActorId,
@@ -41,7 +42,15 @@ Item: TypeAlias = Annotated[
 Misbehavior: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 
-class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
+class _Command(
+    Struct,
+    metaclass=ExplainsCalls,
+    frozen=True,
+    tag_field="type",
+    forbid_unknown_fields=True,
+    omit_defaults=True,
+    repr_omit_defaults=True,
+):
     pass
 
 
@@ -520,11 +529,12 @@ class RemoveNode(_Command, frozen=True, tag="remove_node"):
     node: NodeId
 
 
-_OPTIONAL = [(name, kind | None, None) for name, kind in (SETTINGS | {"own": OwnSettings}).items()]
+_OPTIONAL = {name: kind | None for name, kind in (SETTINGS | {"own": OwnSettings}).items()}
 if TYPE_CHECKING:
     _OptionalSettings = _Command
 else:
-    _OptionalSettings = defstruct("_OptionalSettings", _OPTIONAL, bases=(_Command,), module=__name__, kw_only=True)
+    _namespace = {"__annotations__": _OPTIONAL, "__module__": __name__, **dict.fromkeys(_OPTIONAL)}
+    _OptionalSettings = ExplainsCalls("_OptionalSettings", (_Command,), _namespace, kw_only=True)
 
 
 class Configure(_OptionalSettings, frozen=True, tag="configure"):

@@ -7,6 +7,7 @@ from msgspec import Meta, Struct
 from engine.model.commands import Command, Configure
 from engine.model.goals import GOALS_MAX, Goal, Measure
 from engine.model.settings import CLIENTS_MAX, Count
+from engine.model.spelling import ExplainsCalls
 from engine.model.units import MS, Us
 from engine.model.values import ClientId
 
@@ -14,7 +15,7 @@ from engine.model.values import ClientId
 _Time: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 
 
-class Scripted(Struct, frozen=True, forbid_unknown_fields=True):
+class Scripted(Struct, metaclass=ExplainsCalls, frozen=True, forbid_unknown_fields=True):
     """A command that the scenario runs at a given time. It is skipped if the cluster refuses it."""
 
     at_us: _Time
@@ -26,7 +27,9 @@ def timed(*steps: tuple[float, Command]) -> tuple[Scripted, ...]:
     return tuple(Scripted(round(at_ms * MS), command) for at_ms, command in steps)
 
 
-class Scenario(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
+class Scenario(
+    Struct, metaclass=ExplainsCalls, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True
+):
     """A cluster and what happens to it.
 
     ``settings`` has the settings that differ from the defaults. By default, every node stores every key, and w and r
@@ -46,3 +49,6 @@ class Scenario(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, om
     ends_us: _Time = 0
     goals: Annotated[tuple[Goal, ...], Meta(max_length=GOALS_MAX)] = ()
     measures: Annotated[tuple[Measure, ...], Meta(max_length=GOALS_MAX)] = ()
+
+    def __repr__(self) -> str:
+        return f"<Scenario {self.name}: {self.title}, nodes={self.nodes}, script of {len(self.script)}>"

@@ -1,17 +1,91 @@
-"""Help with a name that isn't one of the choices, in Python and on the command line."""
+"""Say what was probably meant by an unknown name or a wrong call, in Python and on the command line."""
 
-from collections.abc import Iterable
+import inspect
+from collections.abc import Callable, Iterable, Mapping
 from difflib import get_close_matches
+from typing import TYPE_CHECKING, Any, ClassVar
 
-# More choices than this don't fit into an error, so they're only listed if there's nothing to suggest.
+from msgspec import StructMeta
+
+# More choices than this are only listed if there's nothing to suggest.
 _CHOICES_LISTED = 12
 _SIMILARITY_MIN = 0.7
+_TYPO_SIMILARITY = 0.85
+
+# What other databases and libraries call our arguments.
+_SYNONYMS = {
+    "n": (
+        "nodes",
+        "replicas",
+        "replication",
+        "replication factor",
+        "rf",
+        "n val",
+        "copies",
+        "num replicas",
+        "n replicas",
+    ),
+    "w": ("write quorum", "acks", "quorum"),
+    "r": ("read quorum",),
+    "nodes": ("n nodes", "size", "servers"),
+    "seed": ("random state", "rng"),
+    "level": ("consistency", "consistency level", "cl"),
+    "write_level": ("consistency", "consistency level", "cl", "write consistency", "write cl"),
+    "read_level": ("read consistency", "read cl"),
+    "strategy": ("protocol", "mode", "leader", "algorithm"),
+    "sloppy": ("hinted handoff", "hints"),
+    "gossip_every_us": ("gossip", "anti entropy", "gossip interval"),
+    "latency": ("delay", "latency ms", "profile"),
+    "guarantee": ("model", "consistency", "property"),
+    "faults_max": ("max faults",),
+    "runs_max": ("max runs", "runs"),
+    "via": ("node", "coordinator"),
+    "loss": ("drop", "drop rate", "p", "probability"),
+    "read_share": ("reads", "read ratio", "read fraction"),
+}
+
+# Arguments that people expect of commands, for ``advice_on``.
+_ARGUMENT_ADVICE = {
+    "at at_us time after": "A command runs when you apply it. To get to that time, first call run_until(20 * MS).",
+    "duration until": "To let time pass, call run_until(20 * MS).",
+}
+
+# Values for the examples in error messages.
+EXAMPLES = {
+    "client": '"A"',
+    "key": '"x"',
+    "value": '"apple"',
+    "node": '"n1"',
+    "actor": '"n1"',
+    "source": '"A"',
+    "target": '"n1"',
+    "message": '"m1"',
+    "groups": '[["A", "n1"], ["B", "n2", "n3"]]',
+    "datacenters": '[{"name": "us", "n": 3, "racks": [["n1", "n2", "n3"]]}]',
+    "operations": '[Write("A", "x", "apple"), Read("B", "x")]',
+    "faults": '["crash", "loss"]',
+    "script": '[Scripted(20 * MS, Crash("n1"))]',
+    "at_ms": "[0, 10]",
+    "rate": "100",
+    "factor": "10",
+    "at_us": "20 * MS",
+    "skew_us": "20 * MS",
+    "duration_us": "3600 * SECOND",
+}
 
 
 def nearest(name: object, choices: Iterable[str]) -> str | None:
     """Return the choice that was probably meant, or None. Case, hyphens, and underscores don't count."""
+    choices = list(choices)
     by_words = {_words(choice): choice for choice in choices}
     words = _words(str(name))
+    if typo_of := get_close_matches(words, by_words, 1, _TYPO_SIMILARITY):
+        return by_words[typo_of[0]]
+    for choice in choices:
+        # The stage calls client A Ada.
+        is_initial = choice.isupper() and choice == str(name)[:1]
+        if is_initial or words in _SYNONYMS.get(choice, ()):
+            return choice
     # A name may lack its unit, as timeout does, or have another word, as get_rows does.
     related = [other for other in by_words if _contains(other, words) or _contains(words, other)]
     matches = get_close_matches(words, related, 1, 0) or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
@@ -27,6 +101,80 @@ def suggestion(name: object, choices: Iterable[str]) -> str:
         return listed
     question = f"Did you mean {intended}?"
     return f"{question} {listed}" if 1 < len(choices) <= _CHOICES_LISTED else question
+
+
+def advice_on(name: str, advice: Mapping[str, str]) -> str | None:
+    """Look a name up in a table whose keys each list several names, with spaces between them."""
+    return next((text for names, text in advice.items() if name.casefold() in names.split()), None)
+
+
+def example_call(function: Callable[..., object]) -> str:
+    """Return a call with the required arguments, such as ``Crash(node="n1")``."""
+    required = [parameter.name for parameter in _parameters(function) if parameter.default is parameter.empty]
+    arguments = ", ".join(f"{name}={EXAMPLES.get(name, '...')}" for name in required)
+    return f"{function.__name__}({arguments})"
+
+
+def wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs: Mapping[str, object]) -> str:
+    """Say why arguments don't fit a function's signature. Return "" if they do."""
+    signature = inspect.signature(function)
+    names = [parameter.name for parameter in _parameters(function)]
+    takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in signature.parameters.values())
+    for name in kwargs:
+        if name not in names and not takes_any:
+            instead = advice_on(name, _ARGUMENT_ADVICE) or (suggestion(name, names) if names else "")
+            return f"There's no argument {name}. {instead}".rstrip()
+    try:
+        signature.bind(*args, **kwargs)
+    except TypeError as error:
+        return f"{str(error).capitalize()}."
+    return ""
+
+
+class ExplainsCalls(StructMeta):
+    """The metaclass of structs that users create. If the arguments don't fit, the TypeError says what to write."""
+
+    if not TYPE_CHECKING:
+
+        def __call__(cls, *args: Any, **kwargs: Any) -> Any:  # noqa: N805 (it's a metaclass)
+            try:
+                return StructMeta.__call__(cls, *args, **kwargs)
+            except TypeError as error:
+                problem = wrong_call(cls, args, kwargs) or f"{error}."
+                has_example = not example_call(cls).endswith("()") or not cls.__struct_fields__
+                example = f" For example, write {example_call(cls)}." if has_example else ""
+                error.args = (f"{cls.__name__}: {problem}{example}",)
+                # A notebook then only shows the caller's line.
+                error.__traceback__ = None
+                raise
+
+
+class ExplainsAttributes:
+    """A base for objects that users explore. For an unknown attribute, the error says what to write instead."""
+
+    __slots__ = ()
+    # For ``advice_on``.
+    _advice: ClassVar[Mapping[str, str]] = {}
+
+    def _instead_of(self, name: str) -> str:
+        public = [other for other in dir(self) if not other.startswith("_")]
+        return advice_on(name, self._advice) or suggestion(name, public)
+
+    # Otherwise, type checkers would accept any name.
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> Any:
+            raise self._unknown(name)
+
+    def _unknown(self, name: str) -> AttributeError:
+        # Pickle and notebooks probe for many private names.
+        instead = "" if name.startswith("_") else f" {self._instead_of(name)}"
+        return AttributeError(f"{type(self).__name__} has no attribute {name}.{instead}")
+
+
+def _parameters(function: Callable[..., object]) -> list[inspect.Parameter]:
+    parameters = inspect.signature(function).parameters.values()
+    return [each for each in parameters if each.name != "self" and each.kind is not each.VAR_KEYWORD]
 
 
 def _words(name: str) -> str:

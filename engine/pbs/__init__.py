@@ -110,14 +110,6 @@ def staleness(
 
     Raises:
         Refused: An argument is invalid ("unknown_latency" or "out_of_range").
-
-    Example:
-        How likely is a read to see a write right after its commit, and 10 ms later?
-
-        >>> import quorumscope as qs
-        >>> estimate = qs.staleness("LNKD-DISK", n=3, r=1, w=1, trials=5_000)
-        >>> {at_ms: round(chance, 1) for at_ms, chance in estimate.consistent_at.items()}
-        {'0': 0.4, '10': 0.9}
     """
     model = checked(profile, n, r, w, trials, seed, at_ms or ())
     samples = _sample(model, n, [r], [w], trials, seed, progress)

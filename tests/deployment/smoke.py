@@ -48,7 +48,7 @@ CONNECTIONS_PER_BROWSER = 6
 # A search with this protocol stays inside one call into C, so only another process can stop it.
 ENDLESS_PROTOCOL = """
 import itertools, os, pathlib
-from quorumscope import ClientRPC, Protocol, register_protocol
+from quorumscope.protocol import ClientRPC, Protocol, register_protocol
 
 @register_protocol
 class Endless(Protocol):

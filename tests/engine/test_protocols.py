@@ -14,6 +14,7 @@ from engine.checks.linearizability.monitor import LiveVerdict
 from engine.cluster import PROTOCOLS
 from engine.model.commands import Command
 from engine.model.outcomes import ProtocolError
+from quorumscope import protocol
 from tests.support import ROOT
 from tests.support.engine import story_of
 from tests.support.protocols import chain_replication
@@ -25,10 +26,10 @@ def chain() -> Iterator[None]:
         yield
 
 
-def test_the_example_is_short_and_imports_only_the_public_module() -> None:
+def test_the_example_is_short_and_imports_only_public_modules() -> None:
     text = (ROOT / "examples" / "chain_replication.py").read_text()
     imports = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Import | ast.ImportFrom)]
-    assert [getattr(node, "module", None) for node in imports] == ["quorumscope"]
+    assert [getattr(node, "module", None) for node in imports] == ["quorumscope", "quorumscope.protocol"]
     assert len(text.splitlines()) <= 150
 
 
@@ -78,9 +79,17 @@ def test_a_wrong_value_for_its_own_setting_is_refused(settings: dict[str, object
     assert (raised.value.code, [raised.value.field], sim.digest()) == ("invalid", [*settings], before)
 
 
-@pytest.mark.parametrize("settings", [{"resend": 1}, {"slopy": None}, {"datacenter": ()}, {"own": 3}])
-def test_a_misspelled_setting_is_named(settings: dict[str, Any]) -> None:
-    with pytest.raises(qs.Refused, match=f"^{next(iter(settings))}: .*Expected one of the settings .*resend_us"):
+@pytest.mark.parametrize(
+    ("settings", "advice"),
+    [
+        ({"resend": 1}, "Did you mean resend_us"),
+        ({"slopy": None}, "Did you mean sloppy"),
+        ({"datacenter": ()}, "Did you mean datacenters"),
+        ({"own": 3}, "Choose from .*resend_us"),
+    ],
+)
+def test_a_misspelled_setting_is_named(settings: dict[str, Any], advice: str) -> None:
+    with pytest.raises(qs.Refused, match=f"^{next(iter(settings))}: Unknown setting. {advice}"):
         qs.Simulation(strategy="chain", **settings)
 
 
@@ -137,19 +146,20 @@ def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down
 
 
 def test_the_search_finds_what_breaks_the_chain() -> None:
-    space = qs.SearchSpace(settings=qs.Configure(strategy="chain"), faults=("reroute", "crash"))
-    assert qs.find(space, faults_max=1).status == "none"
-    assert qs.find(qs.SearchSpace(settings=space.settings, faults=("reroute", "wipe")), faults_max=1).counterexample
+    assert qs.find(strategy="chain", faults=("reroute", "crash"), faults_max=1).status == "none"
+    assert qs.find(strategy="chain", faults=("reroute", "wipe"), faults_max=1).counterexample
 
 
 @pytest.mark.parametrize("operation", [qs.Write("A", "x", "apple"), qs.Delete("A", "x")])
 def test_another_value_under_the_id_of_a_write_is_a_violation(operation: Command) -> None:
-    class Forger(qs.Role):
-        @qs.handles(qs.ClientRequest)
-        def on_request(self, client: str, request: qs.ClientRequest) -> None:
-            self.out.send(client, request.reply((qs.Record("forged", qs.Version(1, "n1"), "op1"),)))
+    class Forger(protocol.Role):
+        @protocol.handles(protocol.ClientRequest)
+        def on_request(self, client: str, request: protocol.ClientRequest) -> None:
+            self.out.send(client, request.reply((protocol.Record("forged", protocol.Version(1, "n1"), "op1"),)))
 
-    qs.register_protocol(type("Forging", (qs.Protocol,), {"name": "forging", "node_roles": lambda _, n: (Forger(n),)}))
+    protocol.register_protocol(
+        type("Forging", (protocol.Protocol,), {"name": "forging", "node_roles": lambda _, n: (Forger(n),)})
+    )
     sim = qs.Simulation(nodes=1, strategy="forging")
     for command in (operation, qs.Read("B", "x")):
         sim.apply(command)
@@ -159,11 +169,11 @@ def test_another_value_under_the_id_of_a_write_is_a_violation(operation: Command
     assert qs.check(sim).code == live.verdict.code == "value_from_nowhere"
 
 
-class Hello(qs.Message, frozen=True):
+class Hello(protocol.Message, frozen=True):
     pass
 
 
-class Later(qs.Timer, frozen=True):
+class Later(protocol.Timer, frozen=True):
     pass
 
 
@@ -177,7 +187,7 @@ class Later(qs.Timer, frozen=True):
         (lambda out, request: out.send("A", request.reply(())), "lacks the record"),
         (lambda out, request: request.reply(None), "tuple of records"),
         (
-            lambda out, request: out.send("A", qs.ClientReply(operation="op1", key="x", records=["x"])),
+            lambda out, request: out.send("A", protocol.ClientReply(operation="op1", key="x", records=["x"])),
             "tuple of records",
         ),
         (lambda out, request: request.record(1), "needs a Version"),
@@ -185,16 +195,16 @@ class Later(qs.Timer, frozen=True):
     ],
 )
 def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, error: str) -> None:
-    class Careless(qs.Role):
-        @qs.handles(qs.ClientRequest)
-        def on_request(self, client: str, request: qs.ClientRequest) -> None:
+    class Careless(protocol.Role):
+        @protocol.handles(protocol.ClientRequest)
+        def on_request(self, client: str, request: protocol.ClientRequest) -> None:
             mistake(self.out, request)  # type: ignore[operator]
 
-    @qs.register_protocol
-    class Mistaken(qs.Protocol):
+    @protocol.register_protocol
+    class Mistaken(protocol.Protocol):
         name = "mistaken"
 
-        def node_roles(self, node: qs.Node) -> tuple[qs.Role, ...]:
+        def node_roles(self, node: protocol.Node) -> tuple[protocol.Role, ...]:
             return (Careless(node),)
 
     with pytest.raises(ProtocolError, match=error):
@@ -210,14 +220,14 @@ def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, erro
         ({"name": "mine", "settings": "w"}, "must be a tuple"),
         ({"name": "mine", "has_leader": True}, "needs the method promote"),
         ({"name": "mine", "settings": ("w", "colour")}, "don't exist: colour"),
-        ({"name": "mine", "own_settings": qs.Setting("fanout", 2)}, "must be a tuple"),
-        ({"name": "mine", "own_settings": (qs.Setting("Fan out", 2),)}, "a setting needs a name"),
-        ({"name": "mine", "own_settings": (qs.Setting("w", 2),)}, "w is already taken"),
-        ({"name": "mine", "own_settings": (qs.Setting("resend_us", 2),)}, "resend_us is already taken"),
+        ({"name": "mine", "own_settings": protocol.Setting("fanout", 2)}, "must be a tuple"),
+        ({"name": "mine", "own_settings": (protocol.Setting("Fan out", 2),)}, "a setting needs a name"),
+        ({"name": "mine", "own_settings": (protocol.Setting("w", 2),)}, "w is already taken"),
+        ({"name": "mine", "own_settings": (protocol.Setting("resend_us", 2),)}, "resend_us is already taken"),
     ],
 )
 def test_an_invalid_protocol_is_not_registered(attributes: dict[str, object], error: str) -> None:
     before = dict(PROTOCOLS)
     with pytest.raises(ValueError, match=error):
-        qs.register_protocol(type("Mine", (qs.Protocol,), attributes))
+        protocol.register_protocol(type("Mine", (protocol.Protocol,), attributes))
     assert before == PROTOCOLS

@@ -45,16 +45,31 @@ def arguments(call: str) -> tuple[list[str], set[str]]:
     return re.findall(pattern, positional), set(re.findall(pattern, named))
 
 
+# By function: the new name of an argument. tests/test_python_habits.py calls them with the old one.
+RENAMED = {
+    "check": ("condition", "guarantee"),
+    "find": ("space", "scenario"),
+    "search": ("space", "scenario"),
+    "staleness": ("profile", "latency"),
+}
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_every_call_of_the_python_api_still_works() -> None:
-    for old in lines("api.txt"):
-        name = old.partition("(")[0]
+    for line in lines("api.txt"):
+        name = line.partition("(")[0]
         thing = attrgetter(name)(quorumscope)
+        old = line.replace(*RENAMED[name]) if name in RENAMED else line
         if "(" in old:
             new = reference.signature(name, thing)
             (old_positional, old_named), (positional, named) = arguments(old), arguments(new)
+            # An argument that was required may have got a default.
+            names = [each.partition("=")[0] for each in positional]
+            positional = [key if key in old_positional else each for key, each in zip(names, positional, strict=True)]
             added = {*positional, *named} - {*old_positional, *old_named}
             assert positional[: len(old_positional)] == old_positional, (old, new)
-            assert old_named <= {*positional, *named} and all("=" in parameter for parameter in added), (old, new)
+            assert old_named <= {*positional, *named}, (old, new)
+            assert all("=" in parameter or f"**{parameter.lstrip('*')}" in new for parameter in added), (old, new)
 
 
 def test_built_in_things_keep_their_names() -> None:

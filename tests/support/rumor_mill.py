@@ -3,42 +3,43 @@
 import sys
 
 import quorumscope as qs
+from quorumscope import protocol
 
 
-class SpreadRumor(qs.Message, frozen=True):
+class SpreadRumor(protocol.Message, frozen=True):
     pass
 
 
-class NeverHandled(qs.Message, frozen=True):
+class NeverHandled(protocol.Message, frozen=True):
     pass
 
 
-class Alarm(qs.Timer, frozen=True):
+class Alarm(protocol.Timer, frozen=True):
     pass
 
 
-class Peer(qs.Role):
+class Peer(protocol.Role):
     def describe(self):
         return {"role": "eager_peer"}
 
     def expects(self, timer):
         raise NotImplementedError
 
-    @qs.handles(qs.ClientRequest)
+    @protocol.handles(protocol.ClientRequest)
     def on_request(self, client, request):
         records = self.host.storage.records.get(request.key, ())
         if request.writes:
             self.go_wrong(request.value)
-            records = (request.record(qs.Version(self.out.now_us + 1, self.host.id)),)
+            records = (request.record(protocol.Version(self.out.now_us + 1, self.host.id)),)
             self.host.store(request.key, records)
             self.out.note("rumor_starts", node=self.host.id, key=request.key, after_us=1500)
             for node in self.host.members:
                 self.out.send(node, SpreadRumor(operation=request.operation, key=request.key, records=records))
         elif request.key == "invented":
-            records = (qs.Record("ghost", qs.Version(7, "no one"), "no write"),)
+            records = (protocol.Record("ghost", protocol.Version(7, "no one"), "no write"),)
         self.out.send(client, request.reply(records))
 
-    @qs.handles(SpreadRumor)
+    @protocol.handles(SpreadRumor)
     def on_rumor(self, _source, rumor):
         self.host.store(rumor.key, rumor.records)
 
@@ -57,20 +58,20 @@ class Peer(qs.Role):
             case "timer":
                 self.out.wake_after(qs.MS, Alarm())
 
-    @qs.handles(Alarm)
+    @protocol.handles(Alarm)
     def on_alarm(self, timer):
         pass
 
 
-class Asker(qs.ClientRPC):
+class Asker(protocol.ClientRPC):
     def nodes_for(self, request):
         if request.value == "client":
             raise KeyError("a secret")
         return self.host.members
 
 
-@qs.register_protocol
-class RumorMill(qs.Protocol):
+@protocol.register_protocol
+class RumorMill(protocol.Protocol):
     name = "rumor_mill"
 
     def node_roles(self, node):

@@ -12,6 +12,7 @@ from engine.model.changes import ClusterState, Fact, OperationState, operations_
 from engine.model.commands import OperationCommand, Read, Write
 from engine.model.guarantees import Guarantee
 from engine.model.sentence import Sentence
+from engine.model.spelling import ExplainsAttributes
 from engine.model.units import MS, SECOND
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.mycluster.card import advice, claim_of, real_rows
@@ -70,7 +71,7 @@ _SHORT_NAMES: dict[Guarantee, str] = {
 }
 
 
-class Assessment(Struct, frozen=True):
+class Assessment(Struct, ExplainsAttributes, frozen=True):
     """What can go wrong in a cluster. To read it, print it.
 
     Attributes:
@@ -97,6 +98,10 @@ class Assessment(Struct, frozen=True):
     report: dict[str, Section]
     database: Database | None = None
     datacenters: list[str] = []
+
+    def __repr__(self) -> str:
+        n, w, r = self.settings.quorums
+        return f"<Assessment of {self.scenario.title}: n={n}, w={w}, r={r}. To read it, print it.>"
 
     def __str__(self) -> str:
         parts = [self.report["summary"].text(self.scenario.title), _card_text(self.promises)]

@@ -1,0 +1,118 @@
+"""Estimate staleness with a model, and return the estimates by number."""
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from msgspec import Struct
+
+from engine import Refused, pbs
+from engine.kernel.latency import PROFILES, Profile
+from engine.model.spelling import ExplainsAttributes
+from quorumscope._errors import deprecated, explained
+from quorumscope._simulation import Simulation
+from webapp.arguments import checked
+
+
+class _ByNumber(dict[float, float]):
+    """A dict whose keys are numbers. It also accepts them as text, which they were in version 2.0."""
+
+    def __missing__(self, key: object) -> float:
+        if isinstance(key, str) and key in self:
+            deprecated(f"The key {key!r}", key, calls=1)
+            return self[float(key)]
+        raise KeyError(f"There's no estimate for {key}, only for {', '.join(map(str, self))}.")
+
+    def __contains__(self, key: object) -> bool:
+        return key in map(str, self) if isinstance(key, str) else super().__contains__(key)
+
+    def get(self, key: Any, default: Any = None) -> Any:
+        if key not in self:
+            return default
+        return self[key]
+
+
+class Staleness(Struct, ExplainsAttributes, frozen=True):
+    """How stale reads are, and how long operations take.
+
+    Attributes:
+        consistent_at: The probability that a read sees the write, for each time in ``at_ms``.
+        margin: The margin of error of each probability: the wider side of Wilson's score interval, at 99% confidence.
+        t_visibility_ms: How long after the commit a read sees the write with probability 0.999.
+        read_ms: The 99.9th percentile of read latencies. ``write_ms`` is the same for writes.
+        k_staleness: The probability that a read returns one of the last k versions, for k = 1, 2, and so on.
+        trials: How many writes were simulated.
+    """
+
+    consistent_at: dict[float, float]
+    margin: dict[float, float]
+    t_visibility_ms: float
+    read_ms: float
+    write_ms: float
+    k_staleness: dict[float, float]
+    trials: int
+
+    def __repr__(self) -> str:
+        shares = [f"{at_ms:g} ms: {share:.1%}" for at_ms, share in self.consistent_at.items()]
+        if len(shares) > 4:
+            shares[2:-1] = ["..."]
+        return f"<Staleness consistent_at {', '.join(shares)}; t_visibility_ms={self.t_visibility_ms:.1f}>"
+
+
+@explained('staleness("LNKD-DISK", n=3, w=1, r=1)', renamed={"profile": "latency"})
+def staleness(
+    latency: str | Profile = "LNKD-DISK",
+    *,
+    n: int = 3,
+    r: int = 1,
+    w: int = 1,
+    trials: int = 1_000_000,
+    seed: int = 1,
+    at_ms: Iterable[float] | None = (0, 10),
+    progress: Callable[[int], None] = lambda trials: None,
+) -> Staleness:
+    """Estimate the staleness of reads with the WARS model (Bailis et al., VLDB 2012).
+
+    Args:
+        latency: The name of a latency profile. It's a setting of a ``Simulation``, as are ``n``, ``r``, and ``w``.
+        trials: How many pairs of a write and a read to simulate. With n = 3, a million take 10 to 20 seconds. For a
+            quick answer, 100,000 give probabilities within 0.005.
+        at_ms: The times for ``consistent_at``, in ms after the commit. With None, the times go from 0 until nearly all
+            reads see the write.
+        progress: Called with the number of trials done since the last call.
+
+    Raises:
+        Refused: An argument is invalid ("invalid", "unknown_latency", or "out_of_range").
+
+    Example:
+        How likely is a read to see a write right after its commit, and 10 ms later?
+
+        >>> import quorumscope as qs
+        >>> estimate = qs.staleness("LNKD-DISK", n=3, r=1, w=1, trials=5_000)
+        >>> round(estimate.consistent_at[0], 1), round(estimate.consistent_at[10], 1)
+        (0.4, 0.9)
+    """
+    if isinstance(latency, Simulation):
+        reason = "This is a model, as in staleness(n=3, w=1, r=1). For a run's stale reads, see is_stale in sim.rows()"
+        raise Refused("invalid", "latency", reason=reason)
+    if not isinstance(latency, Profile) and checked("latency", latency, str) not in PROFILES:
+        raise Refused("unknown_latency", "latency", profiles=", ".join(PROFILES))
+    counts = {"n": n, "r": r, "w": w, "trials": trials, "seed": seed}
+    estimate = pbs.staleness(
+        latency,
+        at_ms=checked("at_ms", at_ms, tuple[int | float, ...] | None),
+        progress=progress,
+        **{name: checked(name, count, int) for name, count in counts.items()},
+    )
+    return Staleness(
+        _by_number(estimate.consistent_at),
+        _by_number(estimate.margin),
+        estimate.t_visibility_ms,
+        estimate.read_ms,
+        estimate.write_ms,
+        _by_number(estimate.k_staleness),
+        estimate.trials,
+    )
+
+
+def _by_number(by_text: dict[str, float]) -> _ByNumber:
+    return _ByNumber({int(key) if key.isdigit() else float(key): value for key, value in by_text.items()})
