@@ -66,9 +66,9 @@ def checked(name: str, value: object, kind: Any, *, strict: bool = True) -> Any:
         if "regex" in str(error) or "field" in str(error) or "]." in str(error):
             reason = str(invalid(error).facts["reason"])
         else:
-            reason = _mismatch(name, value, kind)
+            reason = _mismatch(name, value, kind, is_python=strict)
     except TypeError:
-        reason = _mismatch(name, value, kind)
+        reason = _mismatch(name, value, kind, is_python=strict)
     raise Refused("invalid", name, reason=reason)
 
 
@@ -139,8 +139,8 @@ def _rounded(number: float, *, is_time: bool) -> float:
     return round(number) if is_long_time or math.isclose(number, round(number), rel_tol=1e-12) else number
 
 
-def _mismatch(name: str, value: object, kind: Any) -> str:
-    """Say what an argument has to be."""
+def _mismatch(name: str, value: object, kind: Any, *, is_python: bool) -> str:
+    """Say what an argument has to be. Examples in Python don't help on the command line."""
     info = inspect.type_info(kind)
     choices = list(_NAMED.get(name, ())) or _choices(info)
     expected = f"one of {', '.join(map(repr, choices))}" if name in _NAMED else _described(info)
@@ -148,6 +148,8 @@ def _mismatch(name: str, value: object, kind: Any) -> str:
     unknown = next((text for text in _texts_in(value) if text not in choices), None)
     if unknown and (intended := nearest(unknown, choices)):
         return f"{reason} Did you mean {intended!r}?"
+    if not is_python:
+        return f"{reason} Times are in microseconds." if name.endswith("_us") else reason
     if expected.startswith("a list") and name in EXAMPLES:
         return f"{reason} For example, write {name}={EXAMPLES[name]}."
     if name.endswith("_us"):

@@ -10,6 +10,7 @@ from msgspec import StructMeta
 # More choices than this are only listed if there's nothing to suggest.
 _CHOICES_LISTED = 12
 _SIMILARITY_MIN = 0.7
+_SIMILARITY_OF_TYPO = 0.9
 _TYPO_SIMILARITY = 0.85
 
 # What other databases and libraries call our arguments.
@@ -88,7 +89,11 @@ def nearest(name: object, choices: Iterable[str]) -> str | None:
             return choice
     # A name may lack its unit, as timeout does, or have another word, as get_rows does.
     related = [other for other in by_words if _contains(other, words) or _contains(words, other)]
-    matches = get_close_matches(words, related, 1, 0) or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
+    matches = (
+        get_close_matches(words, by_words, 1, _SIMILARITY_OF_TYPO)
+        or get_close_matches(words, related, 1, 0)
+        or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
+    )
     return by_words[matches[0]] if matches else None
 
 

@@ -1,28 +1,31 @@
 """The options that several commands share, so that they're spelled the same everywhere."""
 
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Iterable
 from functools import wraps
-from typing import Any
+from typing import Annotated, Any
 
 import click
+from msgspec import Meta
 
 from engine import SCENARIOS
-from engine.model.commands import Configure
 from engine.model.outcomes import Refused
 from engine.model.spelling import nearest, suggestion
 from engine.simulation import SEED_MAX
+from webapp.arguments import checked, message_of
 from webapp.cli.console import fail
-from webapp.i18n.catalog import explain
 from webapp.rooms.embed import parse_settings
 
 # These settings have their own options. --w 1 is short for --set w=1.
-_SHORTCUTS = ("n", "w", "r", "latency")
+_SHORTCUTS = ("n", "w", "r", "nodes", "latency")
+# The upper limit depends on the command.
+_NodeCount = Annotated[int, Meta(ge=1)]
 
 _SETTING_OPTIONS = (
     click.option("-n", "--n", type=int, help="The replication factor."),
     click.option("-w", "--w", type=int, help="The write quorum."),
     click.option("-r", "--r", type=int, help="The read quorum."),
-    click.option("--nodes", type=click.IntRange(1), help="The number of nodes."),
+    click.option("--nodes", type=int, help="The number of nodes."),
     click.option("--latency", metavar="PROFILE", help="The latency profile, such as LNKD-SSD."),
     click.option("--set", "pairs", metavar="NAME=VALUE", multiple=True, help="Change a setting. You can repeat this."),
 )
@@ -48,33 +51,35 @@ def takes_settings(command: Callable[..., None]) -> Callable[..., None]:
     """Add the options for settings. The command gets ``settings``, a Configure, and ``nodes``, which may be None."""
 
     @wraps(command)
-    def with_settings(pairs: tuple[str, ...], nodes: int | None, **others: Any) -> None:
+    def with_settings(pairs: tuple[str, ...], **others: Any) -> None:
         shortcuts = {name: others.pop(name) for name in _SHORTCUTS}
-        words = []
-        for pair in pairs:
-            if pair.startswith("nodes="):
-                nodes = _nodes_from(pair.removeprefix("nodes="))
-            else:
-                words.append(pair)
-        words += [f"{name}={value}" for name, value in shortcuts.items() if value is not None]
-        command(settings=_settings_from(words), nodes=nodes, **others)
+        given = _pairs_from(pairs)
+        for name, value in shortcuts.items():
+            if value is not None and given.setdefault(name, str(value)) != str(value):
+                fail(f"--{name} {value} contradicts --set {name}={given[name]}.")
+        try:
+            nodes_text = given.pop("nodes", None)
+            nodes = None if nodes_text is None else checked("nodes", nodes_text, _NodeCount, strict=False)
+            settings = parse_settings(f"{name}={value}" for name, value in given.items())
+        except Refused as refused:
+            fail(refusal_of_option(refused))
+        command(settings=settings, nodes=nodes, **others)
 
     for option in reversed(_SETTING_OPTIONS):
         option(with_settings)
     return with_settings
 
 
-def _nodes_from(text: str) -> int:
-    if not text.isdecimal() or int(text) < 1:
-        fail(f"--set nodes: Expected a whole number from 1, not {text!r}.")
-    return int(text)
-
-
-def _settings_from(words: list[str]) -> Configure:
-    try:
-        return parse_settings(words)
-    except Refused as refused:
-        fail(refusal_of_option(refused))
+def _pairs_from(texts: Iterable[str]) -> dict[str, str]:
+    """Return the values from --set by name. One text may have several pairs, with commas or spaces between them."""
+    pairs = {}
+    for text in texts:
+        for pair in re.split(r"[,\s]+(?=\w+\s*=)", text.strip()):
+            name, _, value = map(str.strip, pair.partition("="))
+            if not value:
+                fail(f"--set: expected name=value, such as w=1, not {pair!r}.")
+            pairs[name] = value
+    return pairs
 
 
 def neither_scenario_nor_file(name: str) -> str:
@@ -89,13 +94,13 @@ def refusal_of_option(refused: Refused) -> str:
     context = click.get_current_context()
     name = (refused.field or "").removeprefix("settings.")
     options = {option.name: option.opts[-1] for option in context.command.params if isinstance(option, click.Option)}
-    is_in_set = any(pair.startswith(f"{name}=") for pair in context.params.get("pairs", ()))
+    pairs = _pairs_from(context.params.get("pairs", ()))
     if name == "settings":
         option = "--set"
-    elif is_in_set:
+    elif name in pairs:
         option = f"--set {name}"
-    elif name in options:
-        option = options[name]
     else:
-        return explain(refused)
-    return f"{option}: {explain(refused, with_field=False)}"
+        option = options.get(name, refused.field)
+    return message_of(
+        Refused(refused.code, option, **refused.facts), {option or "": (context.params | pairs).get(name)}
+    )

@@ -44,11 +44,12 @@ from engine.model.changes import (
 )
 from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.guarantees import CheckedGuarantee
-from engine.model.outcomes import Refused, validated
+from engine.model.outcomes import Refused
 from engine.model.settings import NODES_MAX, named
 from engine.model.spelling import nearest
 from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import PRESETS
+from webapp.arguments import checked_fields
 from webapp.cli.console import (
     ProgressBar,
     fail,
@@ -62,7 +63,7 @@ from webapp.cli.options import OneOf, neither_scenario_nor_file, refusal_of_opti
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
-from webapp.i18n.catalog import ENGLISH, counted, explain, narrate, sentence
+from webapp.i18n.catalog import ENGLISH, counted, narrate, sentence
 from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
@@ -124,6 +125,8 @@ def run(
       quorumscope export ROOM > room.jsonl; quorumscope run room.jsonl --json
       quorumscope run sleeping-node --edn | quorumscope check -
     """
+    if sum(map(bool, (digest, as_json, export))) > 1:
+        fail("Use only one of --digest, --json, --edn, and --shiviz.")
     row, entries = _source(what, seed, nodes)
     if until is not None and math.isnan(until):
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
@@ -186,10 +189,9 @@ def _source(what: str, seed: int | None, nodes: int | None) -> tuple[RoomRow, li
     """Return the log to run: a new one for a scenario's name, or the one in a file. Otherwise, exit with an error."""
     if what in SCENARIOS:
         row = row_of(what, 1 if seed is None else seed)
-        try:
-            scenario = text_of(structs.replace(SCENARIOS[what], nodes=nodes)) if nodes else what
-        except Refused as refused:
-            fail(f"--nodes: {explain(refused, with_field=False)}")
+        if nodes and nodes > NODES_MAX:
+            fail(f"--nodes: The limit is {NODES_MAX}.")
+        scenario = text_of(structs.replace(SCENARIOS[what], nodes=nodes)) if nodes else what
         return structs.replace(row, scenario=scenario), []
     if not Path(what).is_file():
         fail(neither_scenario_nor_file(what))
@@ -400,12 +402,10 @@ def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Con
     """Assess a preset or a keyspace, with these settings on top. If that's refused, exit with an error message."""
     try:
         cql = keyspace.read(BYTES_MAX + 1).decode(errors="replace") if keyspace else None
-        cluster = set_up(validated(choices, Choices), cql)
+        cluster = set_up(checked_fields(Choices(**choices)), cql)
         return assess(structs.replace(cluster, scenario=with_settings(cluster.scenario, settings)))
     except Refused as refused:
-        is_option = refused.field in ("keyspace", *Choices.__struct_fields__)
-        option = f"--{refused.field}: ".replace("_", "-") if is_option else ""
-        fail(option + explain(refused, with_field=not is_option))
+        fail(refusal_of_option(refused))
 
 
 # What follows a client's name in --operations. Each {field} is one word.

@@ -4,28 +4,57 @@ import re
 
 import click
 
+from engine import SCENARIOS
 from engine.cluster import declared_settings
 from engine.model.spelling import nearest, suggestion
 
 
 def usage_sentence(error: click.ClickException) -> str:
     """Return Click's error as one line."""
-    match error:
-        case click.exceptions.NoSuchCommand(ctx=click.Context(command=click.Group() as group) as context):
-            # People also write `help` for --help.
-            name = error.command_name
-            option = nearest(name, _options_of(context))
-            advice = f"Did you mean {option}?" if option else suggestion(name, group.list_commands(context))
-            return f"Unknown command {name!r}. {advice}"
-        case click.NoSuchOption(ctx=click.Context() as context):
-            return f"Unknown option {error.option_name}. {_instead_of_option(error.option_name, context)}"
-
     message = " ".join(error.format_message().split())
-    if isinstance(error, click.UsageError) and error.ctx and not isinstance(error, click.BadParameter):
-        pair = re.search(r"\b\w+=[\w-]+", message)
-        if pair and "--set" in _options_of(error.ctx):
-            return f"{message.removesuffix('.')}. Did you mean --set {pair[0]}?"
+    if not isinstance(error, click.UsageError) or error.ctx is None:
+        return message
+    context = error.ctx
+    match error:
+        case click.exceptions.NoSuchCommand():
+            return f"Unknown command {error.command_name!r}. {_instead_of_command(error.command_name, context)}"
+        case click.NoSuchOption():
+            return f"Unknown option {error.option_name}. {_instead_of_option(error.option_name, context)}"
+        case click.BadParameter(param=click.Option() as option):
+            return f"{max(option.opts, key=len)}: {_reason_for(option, error.message)}"
+        case click.BadParameter() if not isinstance(error, click.MissingParameter):
+            return message
+
+    # An argument is missing, or there's one too many.
+    pair = re.search(r"\b\w+=[\w-]+", message)
+    if pair and "--set" in _options_of(context):
+        return f"{message.removesuffix('.')}. Did you mean --set {pair[0]}?"
+    usage = " ".join([context.command_path, *context.command.collect_usage_pieces(context)])
+    return f"{message.removesuffix('.')}. Write: {usage}. The options are {', '.join(_options_of(context))}."
+
+
+def _reason_for(option: click.Option, message: str) -> str:
+    """Say what's wrong with an option's value. Click would speak of a "float range"."""
+    match option.type:
+        case click.IntRange() | click.FloatRange() as numbers:
+            kind = "a whole number" if isinstance(numbers, click.IntRange) else "a number"
+            limits = (
+                f"of at least {numbers.min}" if numbers.max is None else f"from {numbers.min} to {int(numbers.max):,}"
+            )
+            return f"Expected {kind} {limits}."
+        case click.Choice() if option.multiple:
+            return f"{message} For several, repeat the option."
     return message
+
+
+def _instead_of_command(name: str, context: click.Context) -> str:
+    if name in SCENARIOS:
+        return f"Did you mean run {name}?"
+    # People also write `help` for --help.
+    if option := nearest(name, _options_of(context)):
+        return f"Did you mean {option}?"
+    assert isinstance(context.command, click.Group)
+    return suggestion(name, context.command.list_commands(context))
 
 
 def _options_of(context: click.Context) -> list[str]:

@@ -18,8 +18,10 @@ from engine.model.changes import ClusterState, GoalState, HintState, MessageStat
 from engine.model.commands import Configure, combined
 from engine.model.goals import EventKind, Goal, Kind, problems
 from engine.model.outcomes import Refused, validated
+from engine.model.spelling import suggestion
 from engine.model.units import MS, Us
 from engine.simulation import SEED_MAX
+from webapp.arguments import checked_settings
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import mark_hidden
 from webapp.rooms.commands import SPEED_DEFAULT, Speed
@@ -107,7 +109,7 @@ def parse_settings(words: Iterable[str]) -> Configure:
         elif value is None:
             raise Refused("invalid", f"settings.{name}", reason="expected a value, not null")
     try:
-        return validated(msgspec.to_builtins(combined(Configure(), values)), Configure)
+        return combined(Configure(), checked_settings(values, strict=False))
     except Refused as refused:
         raise Refused("invalid", f"settings.{refused.field}", **refused.facts) from None
 
@@ -159,7 +161,8 @@ def _pairs(option: str, words: Iterable[str]) -> dict[str, Any]:
 
 def _check_choice(option: str, value: str, choices: Collection[str]) -> None:
     if value not in choices:
-        raise Refused("invalid", option, reason=f"“{value[:40]}” is unknown. Choose from {', '.join(choices)}")
+        advice = suggestion(value[:40], choices)
+        raise Refused("invalid", option, reason=f"“{value[:40]}” is unknown. {advice.removesuffix('.')}")
 
 
 class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):

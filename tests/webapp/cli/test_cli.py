@@ -1,5 +1,6 @@
 import json
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -101,7 +102,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["run", "sleeping-node", "--shout"], "--shout"),
         (["staleness", "-r", "4"], "--r: 4 is out of range (1 to 3)"),
         (["staleness", "-n", "0"], "--n: "),
-        (["staleness", "-n", "51"], "50"),
+        (["staleness", "-n", "51"], "from 1 to 50"),
         (["staleness", "-w", "x"], "-w"),
         (["staleness", "--latency", "FAST"], "--latency: Unknown latency profile"),
         (["staleness", "--trials", "0"], "--trials"),
@@ -111,6 +112,20 @@ def test_staleness_repeats_its_arguments() -> None:
         (["check"], "FILE"),
         (["check", "nothing.jsonl"], "nothing.jsonl"),
         (["sing"], "Choose from serve, build-site"),
+        (["sleeping-node"], "Did you mean run sleeping-node?"),
+        (["serve", "8080"], "The options are --host, --port"),
+        (["run", "rumor", "--until", "5ms"], "--until: Expected a number from 0"),
+        (["run", "rumor", "--json", "--digest"], "only one of"),
+        (["run", "rumor", "--nodes", "51"], "--nodes: The limit is 50"),
+        (["run", "rumor", "--set", "nodes=few"], "--set nodes: Expected a whole number"),
+        (["run", "rumor", "--set", "N=3"], "Did you mean n?"),
+        (["run", "rumor", "--set", "read_repair=true"], "'async', 'blocking', 'off'"),
+        (["run", "rumor", "--set", "read_repair=blocked"], "'blocking'"),
+        (["run", "rumor", "--set", "timeout_us=1s"], "Times are in microseconds.\n"),
+        (["run", "rumor", "--latency", "ssd"], "Did you mean LNKD-SSD"),
+        (["find", "--w", "1", "--set", "w=2"], "contradicts"),
+        (["find", "--faults", "crash"], "Did you mean --fault?"),
+        (["find", "--preset", "riak", "--nodes", "9999"], "--nodes: Expected a whole number from 1 to 5,000"),
         (["chek"], "Did you mean check?"),
         (["help"], "Did you mean --help?"),
         (["lab", "chek"], "Did you mean check? Choose from check, list"),
@@ -134,6 +149,7 @@ def test_invalid_input_is_a_one_line_error_with_exit_code_2(
     assert error.startswith("quorumscope: ")
     assert error.count("\n") == 1, error
     assert expected in error
+    assert not re.search(r"`(int|str|bool)|Invalid request", error)
 
 
 @pytest.mark.parametrize("command", ["run", "scenarios", "check", "staleness", "export", "serve"])
@@ -156,6 +172,7 @@ def test_settings_are_spelled_the_same_in_every_command(command: list[str]) -> N
     expected = output("--nodes 4 --n 4 --w 2 --r 1 --latency YMMR --seed 2")
     assert output("--nodes 4 -n 4 -w 2 -r 1 --latency YMMR --seed 2") == expected
     assert output("--set nodes=4 --set n=4 --set w=2 --set r=1 --set latency=YMMR --seed 2") == expected
+    assert output("--set nodes=4,n=4,w=2,r=1,latency=YMMR --seed 2") == expected
     assert output("--seed 2") != expected
 
 

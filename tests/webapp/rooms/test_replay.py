@@ -164,7 +164,7 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
         (["run", "sleeping-node", "--until", "-1"], "--until"),
         (["run", __file__], "line 1: not the header of a log"),
         (["export", "nobody"], "no database in the data directory"),
-        (["nonsense"], "No such command"),
+        (["nonsense"], "Unknown command"),
     ],
 )
 def test_invalid_input_is_a_one_line_error_with_exit_code_2(
