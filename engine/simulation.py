@@ -19,6 +19,7 @@ from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario, Scripted
 from engine.model.settings import NODES_MAX
 from engine.model.units import Us
+from engine.model.values import Record
 from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
@@ -192,6 +193,10 @@ class Simulation:
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key: its replicas."""
         return self._cluster.topology.placements[0].replicas(key)
+
+    def records_of(self, key: str) -> list[Record]:
+        """Return what the disks of all nodes have for a key, with the contexts that changes leave out."""
+        return [record for node in self._cluster.nodes.values() for record in node.storage.records.get(key, ())]
 
     def inspect(self, node: str) -> Inspection:
         """Inspect a node. Raises Refused("unknown_node")."""

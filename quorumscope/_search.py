@@ -8,7 +8,7 @@ from msgspec import Meta, structs
 
 from engine import Refused, Scenario, counterexamples
 from engine.cluster.protocol import declared_settings
-from engine.counterexamples import FAULTS_DEFAULT, RUNS_DEFAULT, SearchSpace
+from engine.counterexamples import RUNS_DEFAULT, SearchSpace
 from engine.counterexamples.space import FaultKind
 from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.guarantees import CheckedGuarantee
@@ -29,6 +29,7 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
 
     As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
+    If ``has_fewest_faults`` is true, the search has tried all of its runs with fewer faults. If not, one may still do.
     """
 
     verdict: Verdict
@@ -39,7 +40,9 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
 
     def __repr__(self) -> str:
         faults = ", ".join(f"{fault.kind} {fault.target}" for fault in self.faults) or "no fault"
-        return f"<Counterexample with {faults}: {self.verdict.sentence}>"
+        fewest = "the fewest faults" if self.has_fewest_faults else "fewer may do"
+        details = f"{faults} ({fewest})" if self.faults else faults
+        return f"<Counterexample with {details}: {self.verdict.sentence}>"
 
     def _run_log(self) -> RunLog | None:
         return self.verdict._run_log()
@@ -78,7 +81,7 @@ class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, f
 @explained("find(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
 def find(
     scenario: Simulation | Scenario | str | None = None,
-    faults_max: int = FAULTS_DEFAULT,
+    faults_max: int | None = None,
     runs_max: int = RUNS_DEFAULT,
     *,
     guarantee: CheckedGuarantee | None = None,
@@ -89,12 +92,14 @@ def find(
     seed: int | None = None,
     **settings: Any,
 ) -> SearchResult:
-    """Look for the run with the fewest faults that violates a guarantee. Finding none isn't a proof.
+    """Look for a run that violates a guarantee: among known violations, and then with more and more faults.
+
+    Finding none isn't a proof.
 
     Args:
         scenario: A simulation, a scenario, or its name. Only its nodes and settings count. By default, there are three
             nodes.
-        faults_max: The most faults in one run.
+        faults_max: The most faults in one run. By default, it is 3, except for known violations.
         runs_max: Give up after this many runs, with the status out_of_runs.
         guarantee: By default, linearizability. docs/reference/guarantees.md has the others.
         operations: They take turns, and must share one key. By default, the search tries a few short sequences.
@@ -125,7 +130,7 @@ def find(
 @explained("search(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
 def search(
     scenario: Simulation | Scenario | str | None = None,
-    faults_max: int = FAULTS_DEFAULT,
+    faults_max: int | None = None,
     runs_max: int = RUNS_DEFAULT,
     **options: Any,
 ) -> Iterator[SearchResult]:
@@ -137,7 +142,8 @@ def search(
     for argument in (scenario, faults_max):
         if isinstance(argument, str) and argument in get_args(CheckedGuarantee):
             raise Refused("invalid", "guarantee", reason=f'Expected a keyword. Write guarantee="{argument}"')
-    faults_max = checked("faults_max", faults_max, Annotated[int, Meta(ge=0)])
+    if faults_max is not None:
+        faults_max = checked("faults_max", faults_max, Annotated[int, Meta(ge=0)])
     runs_max = checked("runs_max", runs_max, Annotated[int, Meta(ge=1)])
     return _results(_space_of(scenario, options), faults_max, runs_max)
 
@@ -163,7 +169,7 @@ def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywor
     return checked_fields(structs.replace(space, **options, settings=combined(space.settings, settings)))
 
 
-def _results(space: SearchSpace, faults_max: int, runs_max: int) -> Iterator[SearchResult]:
+def _results(space: SearchSpace, faults_max: int | None, runs_max: int) -> Iterator[SearchResult]:
     try:
         for result in counterexamples.search(space, faults_max, runs_max):
             counterexample = _with_sentence(result.counterexample) if result.counterexample else None
@@ -179,7 +185,7 @@ def _with_sentence(run: counterexamples.Counterexample) -> Counterexample:
     replayed = _replay(run)
     history = history_of(replayed)
     verdict = Verdict(*structs.astuple(run.verdict), sentence=sentence, history=history, _log=replayed._run_log())
-    return Counterexample(run.scenario, run.seed, run.faults, verdict)
+    return Counterexample(run.scenario, run.seed, run.faults, verdict, run.has_fewest_faults)
 
 
 def _replay(run: counterexamples.Counterexample) -> Simulation:

@@ -4,62 +4,114 @@ A search takes exponentially longer with each fault, and a stale read takes r of
 A plan is only a guess: it counts if its run breaks the guarantee, and it keeps only the faults that it needs for that.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+from typing import Generic, NamedTuple, Protocol, Self, TypeVar
 
-from engine.checks import from_changes, linearizable, stays_deleted
-from engine.checks.copies import records_in
-from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
-from engine.counterexamples.fault_plan import PlannedRun, plan_of
-from engine.model.changes import CoordinationState, Fact, MessageState, StaleReadState
-from engine.model.commands import Crash, Partition, Skew, Wipe
+from engine.counterexamples.trial import Counterexample
+from engine.model.changes import Change, CoordinationState, MessageState
 from engine.model.guarantees import Attempt, Guarantee
-from engine.model.operations import reads, writes
-from engine.model.plans import Intercept, Plan, PlanStep
+from engine.model.operations import writes
+from engine.model.plans import Plan
 from engine.model.scenario import Scenario
 from engine.protocols.quorum.messages import GetRequest, PutRequest
 
-# The code of such a run's verdict.
-KNOWN = "known_violation"
-
-# Elections, and requests that go to random replicas, only work with some seeds. Stop trying after this many changes.
+# Elections, and requests that go to random replicas, only work in some attempts. Stop trying after this much effort.
 EFFORT_MAX = 150_000
 SHRINK_EFFORT_MAX = 30_000
 
 
-def known_violation(name: Guarantee, cluster: Scenario, reason: str, caveat: str | None = None) -> PlannedRun | None:
-    """Return a run that breaks a guarantee, or None. ``Attempt`` describes the arguments."""
-    settings = first_settings(cluster)
-    guarantees = protocol_of(settings).guarantees
-    seed = effort = 0
+class KnownViolation(NamedTuple):
+    """A confirmed run of a plan. A run of the search replaces it if that has up to ``simpler_faults_max`` faults."""
 
-    def play(plan: Plan) -> PlannedRun:
-        nonlocal effort
-        run = PlannedRun(cluster, seed, plan)
-        effort += len(run.changes)
-        return run
-
-    def recipients(plan: Plan, kind: str, operation: str) -> list[str]:
-        return _recipients(play(plan), kind, operation)
-
-    while guarantees and effort < EFFORT_MAX:
-        seed += 1
-        replicas = play([]).simulation.replicas_of("x")
-        attempt = Attempt(name, reason, caveat, settings, cluster.clients, replicas, seed, recipients)
-        runs = [play(plan) for plan in guarantees.known_violations(attempt)]
-        if not runs:
-            break
-        violations = [_shrunk(name, run) for run in runs if breach(name, run) is not None]
-        if violations:
-            return min(violations, key=lambda run: len(faults_in(plan_of(run.scenario, seed))))
-    return None
+    counterexample: Counterexample
+    fault_count: int
+    simpler_faults_max: int
 
 
-def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
+class Guess(Protocol):
+    """The run of a plan. It can be played again ``without`` one of its ``planned`` faults."""
+
+    @property
+    def planned(self) -> Sequence[object]: ...
+    @property
+    def is_violation(self) -> bool: ...
+    @property
+    def fault_count(self) -> int: ...
+    @property
+    def effort(self) -> int: ...
+    def without(self, fault: object) -> Self: ...
+
+
+_Run = TypeVar("_Run", bound=Guess)
+
+
+class Player(Generic[_Run]):
+    """Plays plans in a cluster. Attempts have a ``number``, from 1. ``Attempt`` describes replicas and recipients.
+
+    Attributes:
+        effort: The events or changes of all its runs so far.
+    """
+
+    def __init__(self, cluster: Scenario) -> None:
+        self.cluster = cluster
+        self.effort = 0
+
+    def replicas(self, number: int) -> tuple[str, ...]:
+        raise NotImplementedError
+
+    def recipients(self, number: int, plan: Plan, kind: str, operation: str) -> list[str]:
+        raise NotImplementedError
+
+    def play(self, number: int, plan: Plan) -> Iterator[_Run]:
+        """Yield the runs of a plan. There are none if it can't be played, or would only repeat an earlier run."""
+        raise NotImplementedError
+
+    def best_run(self, name: Guarantee, reason: str, caveat: str | None = None) -> _Run | None:
+        """Return the violation with the fewest faults, from the first attempt that has any."""
+        settings = first_settings(self.cluster)
+        guarantees = protocol_of(settings).guarantees
+        number = 0
+        while guarantees and self.effort < EFFORT_MAX:
+            number += 1
+            replicas = self.replicas(number)
+            recipients = partial(self.recipients, number)
+            attempt = Attempt(name, reason, caveat, settings, self.cluster.clients, replicas, number, recipients)
+            runs = [run for plan in guarantees.known_violations(attempt) for run in self.play(number, plan)]
+            if not runs:
+                break
+            self.effort += sum(run.effort for run in runs)
+            violations = [_shrunk(run) for run in runs if run.is_violation]
+            if violations:
+                return min(violations, key=lambda run: run.fault_count)
+        return None
+
+
+def _shrunk(run: _Run) -> _Run:
+    """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
+    untried = list(run.planned)
+    needed: list[object] = []
+    effort = 0
+    while untried and effort < SHRINK_EFFORT_MAX:
+        fault = untried.pop()
+        shorter_run = run.without(fault)
+        effort += shorter_run.effort
+        if not shorter_run.is_violation:
+            needed.append(fault)
+            continue
+        run = shorter_run
+        # Without this fault, the others may no longer be needed.
+        untried = needed + untried
+        needed = []
+    return run
+
+
+def recipients_in(changes: Iterable[Change], kind: str, operation: str) -> list[str]:
     """Return the nodes that an operation sends a type of request to. Its coordinator comes first, without a message."""
     itself = []
     targets = []
-    for change in run.changes:
+    for change in changes:
         state = change.fields
         if isinstance(state, MessageState) and (state.operation, state.type) == (operation, kind):
             targets.append(state.target)
@@ -69,93 +121,3 @@ def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
             if request.type == kind:
                 itself = [state.node]
     return list(dict.fromkeys(itself + targets))
-
-
-def _shrunk(name: Guarantee, run: PlannedRun) -> PlannedRun:
-    """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
-    seed = run.simulation.seed
-    plan = plan_of(run.scenario, seed)
-    untried = faults_in(plan)
-    needed: list[PlanStep] = []
-    effort = 0
-    while untried and effort < SHRINK_EFFORT_MAX:
-        fault = untried.pop()
-        shorter_plan = [step for step in plan if step != fault]
-        shorter_run = PlannedRun(run.scenario, seed, shorter_plan)
-        effort += len(shorter_run.changes)
-        if breach(name, shorter_run) is None:
-            needed.append(fault)
-            continue
-        run = shorter_run
-        plan = shorter_plan
-        # Without this fault, the others may no longer be needed.
-        untried = needed + untried
-        needed = []
-    return run
-
-
-def faults_in(plan: Iterable[PlanStep]) -> list[PlanStep]:
-    """Return the faults of a plan. Stopping a message each time it's sent again is one fault."""
-    return [step for step in dict.fromkeys(plan) if isinstance(step, Intercept | Crash | Partition | Skew | Wipe)]
-
-
-def breach(name: Guarantee, run: PlannedRun) -> dict[str, Fact] | None:
-    """Return the facts of how a run breaks a guarantee in the end, such as ``client`` and ``value``, or None."""
-    match name:
-        case "availability":
-            return _failed_operation(run)
-        case "no_lost_writes":
-            return _lost_write(run)
-        case "stays_deleted":
-            verdict = stays_deleted(from_changes(run.changes), run.simulation.snapshot(), run.simulation.replicas_of)
-        case "one_winner" | "changes_count_once":
-            verdict = linearizable(from_changes(run.changes))
-        case _:
-            return _missed_write(name, run)
-    return verdict.facts if verdict.word == "violated" else None
-
-
-def _failed_operation(run: PlannedRun) -> dict[str, Fact] | None:
-    """Return the last operation's client if it got no OK. If there are several, the first one must have worked."""
-    *earlier, last = run.operations.values()
-    has_worked = not earlier or earlier[0].outcome == "ok"
-    return {"client": last.client} if last.outcome != "ok" and has_worked else None
-
-
-def _lost_write(run: PlannedRun) -> dict[str, Fact] | None:
-    """Return the last write's client and value if it was OK, but no disk has it, or an older write outranks it."""
-    write = [operation for operation in run.operations.values() if writes(operation.type)][-1]
-    if write.outcome != "ok":
-        return None
-
-    snapshot = run.simulation.snapshot()
-    on_disk = {(record.write, record.value) for change in snapshot for record in records_in(change.fields)}
-    stale = _last_read_if_stale(run)
-    is_outranked = stale is not None and stale.reason == "outranked"
-    if is_outranked or (write.write, write.value) not in on_disk:
-        return {"client": write.client, "value": write.value or ""}
-    return None
-
-
-def _missed_write(name: Guarantee, run: PlannedRun) -> dict[str, Fact] | None:
-    """Return the last read's client, and the value that it missed, if the guarantee promises it that value."""
-    stale = _last_read_if_stale(run)
-    if stale is None:
-        return None
-    *earlier, last = run.operations.values()
-    if name == "monotonic_reads":
-        earlier_reads = [operation for operation in earlier if reads(operation.type) and operation.outcome == "ok"]
-        was_promised = any(read.write == stale.write for read in earlier_reads)
-    else:
-        # In an inversion, the missed write had only been read, not acknowledged.
-        was_promised = stale.reason != "inversion"
-    return {"client": last.client, "value": stale.value} if was_promised else None
-
-
-def _last_read_if_stale(run: PlannedRun) -> StaleReadState | None:
-    """Return what the last operation has missed, or None if it isn't a stale read."""
-    *_, last_id = run.operations
-    for change in LiveStaleReads().watch(run.changes):
-        if change.id == last_id and isinstance(change.fields, StaleReadState):
-            return change.fields
-    return None

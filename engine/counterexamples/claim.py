@@ -1,5 +1,7 @@
 """What a row of the guarantees card says about a cluster, and where to look for a run that breaks it."""
 
+from collections.abc import Iterator
+from functools import cached_property
 from itertools import count
 from typing import Any
 
@@ -8,18 +10,23 @@ from msgspec import Struct, structs
 from engine.checks import Verdict
 from engine.checks.guarantees import card_rows, winner
 from engine.cluster import protocol_of
-from engine.counterexamples.attempts import KNOWN, breach, known_violation
-from engine.counterexamples.deepening import Counterexample
-from engine.counterexamples.space import Program, SearchSpace
+from engine.counterexamples.attempts import KnownViolation, Player, recipients_in
+from engine.counterexamples.breaches import breach
+from engine.counterexamples.fault_plan import PlannedRun, Replay, faults_in, plan_of
+from engine.counterexamples.space import FAULT_KINDS, Program, SearchSpace
+from engine.counterexamples.trial import Counterexample
 from engine.model.changes import ClusterState
 from engine.model.commands import Configure, Read
 from engine.model.datacenters import datacenter_of
 from engine.model.guarantees import CheckedGuarantee, Guarantee
 from engine.model.outcomes import Refused
-from engine.model.plans import NEW, READ
+from engine.model.plans import NEW, READ, Plan, PlanStep
 from engine.model.scenario import Scenario
 from engine.model.settings import SETTINGS
 from engine.model.units import MS
+
+# The code of a known violation's verdict.
+KNOWN = "known_violation"
 
 # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
 TIMEOUT_MIN_US = 200 * MS
@@ -49,7 +56,11 @@ class Claim(Struct, frozen=True):
         if self.caveat or self.guarantee == "availability":
             return None
         guarantee, operations = _PROGRAMS.get(self.guarantee, (self.guarantee, ()))
-        return structs.replace(_with_even_latency(self.settings), guarantee=guarantee, operations=operations)
+        space = structs.replace(_with_even_latency(self.settings), guarantee=guarantee, operations=operations)
+        row = card_rows(self.settings).get(self.guarantee)
+        # That's the only row that counts on a lost disk.
+        has_one_copy = row is not None and (row.holds, row.reason) == ("no", "one_copy")
+        return structs.replace(space, faults=FAULT_KINDS) if has_one_copy else space
 
     @property
     def cluster(self) -> Scenario:
@@ -61,7 +72,7 @@ class Claim(Struct, frozen=True):
         local_reads = [Read(datacenter.clients[0], "x") for datacenter in settings.datacenters if datacenter.clients]
         return _with_even_latency(settings).scenario((NEW, READ, *local_reads))
 
-    def known_violation(self) -> Counterexample | None:
+    def known_violation(self) -> KnownViolation | None:
         """Return a run from the protocol's plans. It lists no ``faults``. Raises Refused if there's no such caveat."""
         name = self.guarantee
         caveat = self.caveat
@@ -75,11 +86,68 @@ class Claim(Struct, frozen=True):
         if is_left_to_search and not caveat:
             return None
 
-        run = known_violation(name, self.cluster, row.reason, caveat)
+        run = CardPlayer(self.cluster, name).best_run(name, row.reason, caveat)
         if run is None:
             return None
-        verdict = Verdict("violated", KNOWN, (breach(name, run) or {}) | {"reason": row.reason})
-        return Counterexample(run.scenario, run.simulation.seed, (), verdict)
+        seed = run.simulation.seed
+        facts = breach(name, Replay(run.scenario, seed))
+        if facts is None:
+            return None
+        verdict = Verdict("violated", KNOWN, facts | {"reason": row.reason})
+        # The plan was written to be watched, so it beats a run of the search with as many faults.
+        return KnownViolation(Counterexample(run.scenario, seed, (), verdict), run.fault_count, run.fault_count - 1)
+
+
+class CardRun(PlannedRun):
+    """The run of a plan as it's written, judged as the card means a guarantee."""
+
+    def __init__(self, name: Guarantee, cluster: Scenario, seed: int, plan: Plan) -> None:
+        super().__init__(cluster, seed, plan)
+        self._name = name
+        self.effort = len(self.changes)
+
+    @cached_property
+    def plan(self) -> Plan:
+        """The steps that had an effect."""
+        return plan_of(self.scenario, self.simulation.seed)
+
+    @property
+    def planned(self) -> list[PlanStep]:
+        return faults_in(self.plan)
+
+    @property
+    def fault_count(self) -> int:
+        return len(self.planned)
+
+    @property
+    def is_violation(self) -> bool:
+        return breach(self._name, self) is not None
+
+    def without(self, fault: object) -> "CardRun":
+        shorter_plan = [step for step in self.plan if step != fault]
+        return CardRun(self._name, self.scenario, self.simulation.seed, shorter_plan)
+
+
+class CardPlayer(Player[CardRun]):
+    """Plays plans as they're written. The card can choose the seed, so each attempt has its own."""
+
+    def __init__(self, cluster: Scenario, name: Guarantee) -> None:
+        super().__init__(cluster)
+        self._name = name
+
+    def replicas(self, number: int) -> tuple[str, ...]:
+        return self._rehearse(number, []).simulation.replicas_of("x")
+
+    def recipients(self, number: int, plan: Plan, kind: str, operation: str) -> list[str]:
+        return recipients_in(self._rehearse(number, plan).changes, kind, operation)
+
+    def play(self, number: int, plan: Plan) -> Iterator[CardRun]:
+        yield CardRun(self._name, self.cluster, number, plan)
+
+    def _rehearse(self, seed: int, plan: Plan) -> PlannedRun:
+        run = PlannedRun(self.cluster, seed, plan)
+        self.effort += len(run.changes)
+        return run
 
 
 def _with_even_latency(settings: ClusterState) -> SearchSpace:

@@ -13,15 +13,11 @@ from collections.abc import Hashable, Iterator
 from itertools import islice
 from typing import Literal, NamedTuple, TypeAlias
 
-import msgspec
-from msgspec import Struct
+from msgspec import Struct, structs
 
-from engine.checks import Verdict
 from engine.counterexamples.sampling import samples
-from engine.counterexamples.space import LASTING_DELAYS, MERGING_PROGRAMS, InjectedFault, Program, SearchSpace
-from engine.counterexamples.trial import Trial
-from engine.model.outcomes import Refused, validated
-from engine.model.scenario import Scenario
+from engine.counterexamples.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
+from engine.counterexamples.trial import Counterexample, Trial
 
 _Faults: TypeAlias = tuple[InjectedFault, ...]
 
@@ -39,23 +35,11 @@ class _Parent(NamedTuple):
     next_faults: list[InjectedFault]
 
 
-class Counterexample(Struct, frozen=True):
-    """A run that violates the guarantee. To replay it, run ``scenario`` with ``seed`` until its ``ends_us``.
-
-    As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
-    """
-
-    scenario: Scenario
-    seed: int
-    faults: tuple[InjectedFault, ...]
-    verdict: Verdict
-
-
 class SearchResult(Struct, frozen=True):
     """How far a search has come.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
-    until that is true of the runs without faults. So a counterexample with ``depth`` + 1 faults has the fewest.
+    until that is true of the runs without faults.
     """
 
     status: Literal["searching", "found", "none", "out_of_runs"]
@@ -64,34 +48,28 @@ class SearchResult(Struct, frozen=True):
     counterexample: Counterexample | None = None
 
 
-def deepen(space: SearchSpace, faults_max: int, runs_max: int) -> Iterator[SearchResult]:
-    """Yield the progress after each run, and then the result. Raises Refused if the search space is invalid."""
-    space = validated(msgspec.to_builtins(space), SearchSpace)
-    _check(space)
-    runs = 0
+def deepen(
+    space: SearchSpace | None, faults_max: int, runs_max: int, effort_max: int = sys.maxsize
+) -> Iterator[SearchResult]:
+    """Yield the progress after each run, and then the result. ``effort_max`` limits the sum of the runs' efforts."""
+    if space is None:
+        yield SearchResult("out_of_runs", runs=0, depth=-1)
+        return
+    runs = effort = 0
     for depth, trial in trials(space, faults_max, set(), runs_max):
-        if runs >= runs_max:
+        if runs >= runs_max or effort >= effort_max:
             yield SearchResult("out_of_runs", runs, depth)
             return
         runs += 1
-        if trial.is_violation and len(trial.faults) <= faults_max:
-            counterexample = Counterexample(trial.recording, space.seed, trial.faults, trial.verdict)
-            yield SearchResult("found", runs, depth, counterexample)
+        effort += trial.effort
+        if len(trial.faults) <= faults_max and (counterexample := trial.confirmed()):
+            has_fewest_faults = len(trial.faults) == depth + 1
+            yield SearchResult(
+                "found", runs, depth, structs.replace(counterexample, has_fewest_faults=has_fewest_faults)
+            )
             return
         yield SearchResult("searching", runs, depth)
     yield SearchResult("none", runs, faults_max)
-
-
-def _check(space: SearchSpace) -> None:
-    """Raise Refused if the operations have several keys, or if the guarantee doesn't apply to the datatype."""
-    if len({operation.key for operation in space.operations}) > 1:
-        raise Refused("invalid", "operations", reason="Expected the same key in all operations")
-    if space.guarantee in ("linearizability", "convergence"):
-        return
-    is_counter_or_set = space.settings.datatype in MERGING_PROGRAMS
-    needs_counter_or_set = space.guarantee == "changes_count_once"
-    if is_counter_or_set != needs_counter_or_set:
-        raise Refused("invalid", "guarantee", reason="Expected one that applies to this datatype")
 
 
 def trials(

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from msgspec import structs
 
 from engine.model.changes import Change, MessageState, OperationState, operations_in
-from engine.model.commands import Command, Drop, Hold, OperationCommand, Release, Restart
+from engine.model.commands import Command, Crash, Drop, Hold, OperationCommand, Partition, Release, Restart, Skew, Wipe
 from engine.model.outcomes import Refused
 from engine.model.plans import Gap, Intercept, Overlapping, PlanStep
 from engine.model.scenario import Scenario, Scripted
@@ -20,8 +20,8 @@ from engine.simulation import Simulation
 CHANGES_MAX = 100_000
 
 
-class PlannedRun:
-    """The finished run of a plan. Raises Refused("too_long") after CHANGES_MAX changes.
+class FinishedRun:
+    """A run at its end.
 
     Attributes:
         scenario: The cluster, with the script that replays this run.
@@ -29,10 +29,33 @@ class PlannedRun:
         operations: The last state of each operation, by ID.
     """
 
+    scenario: Scenario
+    simulation: Simulation
+    changes: list[Change]
+    operations: dict[str, OperationState]
+
+
+class Replay(FinishedRun):
+    """The run of a script. It's applied like a room's log: after the events of each moment."""
+
+    def __init__(self, scenario: Scenario, seed: int) -> None:
+        self.scenario = scenario
+        self.simulation = Simulation(structs.replace(scenario, script=()), seed)
+        for step in scenario.script:
+            self.simulation.run_until(step.at_us)
+            self.simulation.apply(step.command)
+        self.simulation.run_until(scenario.ends_us)
+        self.changes = self.simulation.take_changes()
+        self.operations = operations_in(self.changes)
+
+
+class PlannedRun(FinishedRun):
+    """The run of a plan. Raises Refused("too_long") after CHANGES_MAX changes."""
+
     def __init__(self, cluster: Scenario, seed: int, plan: Iterable[PlanStep]) -> None:
         self.simulation = Simulation(structs.replace(cluster, script=()), seed)
-        self.changes: list[Change] = []
-        self.operations: dict[str, OperationState] = {}
+        self.changes = []
+        self.operations = {}
         self._script: list[Scripted] = []
         self._intercepts: dict[tuple[str, str, str | None], Intercept] = {}
         # The messages to intercept, each with the moment when it's halfway, where viewers can see it.
@@ -109,7 +132,7 @@ class PlannedRun:
 
 def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
     """Return the operations and faults of a scripted run, so that they can run again with other settings."""
-    changes = _replay(scenario, seed)
+    changes = Replay(scenario, seed).changes
     messages = {change.id: change.fields for change in changes if isinstance(change.fields, MessageState)}
     upcoming = list(operations_in(changes).values())
 
@@ -140,11 +163,6 @@ def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
     return [*plan, Gap(scenario.ends_us - last_command_us)]
 
 
-def _replay(scenario: Scenario, seed: int) -> list[Change]:
-    """Return the changes of a run. Apply its script like a room's log: after the events of each moment."""
-    simulation = Simulation(structs.replace(scenario, script=()), seed)
-    for step in scenario.script:
-        simulation.run_until(step.at_us)
-        simulation.apply(step.command)
-    simulation.run_until(scenario.ends_us)
-    return simulation.take_changes()
+def faults_in(plan: Iterable[PlanStep]) -> list[PlanStep]:
+    """Return the faults of a plan. Stopping a message each time it's sent again is one fault."""
+    return [step for step in dict.fromkeys(plan) if isinstance(step, Intercept | Crash | Partition | Skew | Wipe)]

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Literal, TypeAlias, get_args
 
+import msgspec
 from msgspec import Struct, structs
 
 from engine.cluster import first_settings, protocol_of
@@ -19,6 +20,7 @@ from engine.model.commands import (
     Write,
 )
 from engine.model.guarantees import CheckedGuarantee
+from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario
 from engine.model.settings import Count
 from engine.model.values import Value
@@ -111,6 +113,27 @@ class SearchSpace(Struct, frozen=True, kw_only=True, repr_omit_defaults=True):
         """Whether the guarantee depends on what happens after the last operation."""
         return self.guarantee in ("no_lost_writes", "stays_deleted", "changes_count_once", "convergence")
 
+    @property
+    def resends(self) -> bool:
+        """Whether the cluster sends things again, so that a lost message may not stay lost."""
+        return bool(self.settings.retries or self.settings.gossip_every_us or self.settings.failover_us)
+
+    def validated(self) -> "SearchSpace":
+        """Return the space with its declared types.
+
+        Raises:
+            Refused: A field is invalid, the operations have several keys, or the guarantee doesn't fit the datatype.
+        """
+        space = validated(msgspec.to_builtins(self), SearchSpace)
+        if len({operation.key for operation in space.operations}) > 1:
+            raise Refused("invalid", "operations", reason="Expected the same key in all operations")
+        fits_any_datatype = space.guarantee in ("linearizability", "convergence")
+        is_counter_or_set = space.settings.datatype in MERGING_PROGRAMS
+        needs_counter_or_set = space.guarantee == "changes_count_once"
+        if not fits_any_datatype and is_counter_or_set != needs_counter_or_set:
+            raise Refused("invalid", "guarantee", reason="Expected one that applies to this datatype")
+        return space
+
     def rivals(self, program: Program) -> Program:
         """Return what starts together with a single compare-and-set. A race needs no fault."""
         is_alone = self.guarantee == "one_winner" and len(program) == 1
@@ -149,8 +172,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True, repr_omit_defaults=True):
             for later in range(turn + 1, latest_turn + 1):
                 yield InjectedFault("delay", message.id, later)
         # Lasting delays double the choices. Unless the cluster sends things again, a loss does almost the same.
-        resends = self.settings.retries or self.settings.gossip_every_us or self.settings.failover_us
-        if body.role == "request" and (resends or "loss" not in self.faults):
+        if body.role == "request" and (self.resends or "loss" not in self.faults):
             yield from (InjectedFault(kind, message.id, turn) for kind in LASTING_DELAYS if kind in self.faults)
 
 

@@ -10,14 +10,14 @@ from functools import partial
 from hashlib import blake2b
 
 import msgspec
-from msgspec import structs
+from msgspec import Struct, structs
 
-from engine.checks import Operation, Verdict, converged, durable, from_changes, linearizable, sessions, stays_deleted
-from engine.cluster import has_siblings
+from engine.checks import Operation, Verdict, converged, from_changes
 from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
 from engine.cluster.preconditions import check
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
+from engine.counterexamples.verdicts import has_concurrent_values, is_violation, verdict_of
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
@@ -26,7 +26,6 @@ from engine.model.changes import Change, ClusterState, NoteState, OperationState
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario, Scripted
 from engine.model.units import DAY, MS, SECOND, Us
-from engine.protocols.quorum.merge import has_seen
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.request import QuorumRequest
 from engine.simulation import Simulation
@@ -40,11 +39,29 @@ ELECTION_TIMEOUTS = 3
 ROUNDS_PER_NODE = 20
 # Limit for the events and changes of one run, because a search can only stop between runs.
 TRIAL_WORK_MAX = 200_000
+# Creating and judging a cluster takes about as long as this many events for each node.
+SETUP_EFFORT_PER_NODE = 12
 
 # These attributes connect the parts, or never change in a search. Any other attribute counts, including future ones.
 _WIRING = {"host", "out", "_handlers", "settings", "_froze_with", "placements", "_voters"}
 # Void timers are already left out, so it makes no difference how many there were.
 _WIRING |= {"generation", "canceled"}
+
+
+class Counterexample(Struct, frozen=True):
+    """A run that violates the guarantee. To replay it, run ``scenario`` with ``seed`` until its ``ends_us``.
+
+    As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
+
+    Attributes:
+        has_fewest_faults: Whether the search has tried all of its runs with fewer faults. If not, one of them may do.
+    """
+
+    scenario: Scenario
+    seed: int
+    faults: tuple[InjectedFault, ...]
+    verdict: Verdict
+    has_fewest_faults: bool = False
 
 
 class Trial(Simulation):
@@ -60,7 +77,13 @@ class Trial(Simulation):
     """
 
     def __init__(
-        self, space: SearchSpace, program: Program, faults: tuple[InjectedFault, ...], seen: set[Hashable] | None = None
+        self,
+        space: SearchSpace,
+        program: Program,
+        faults: tuple[InjectedFault, ...],
+        seen: set[Hashable] | None = None,
+        *,
+        has_details: bool = False,
     ) -> None:
         """Play the program. After the last fault, add each state between two operations to ``seen``.
 
@@ -68,7 +91,7 @@ class Trial(Simulation):
             Refused: The cluster or an operation is invalid, or the run needs more than TRIAL_WORK_MAX.
         """
         self._work_left = TRIAL_WORK_MAX
-        super().__init__(space.scenario(program), space.seed)
+        super().__init__(space.scenario(program), space.seed, has_details=has_details)
         self._space = space
         self._program = program
         self.faults = faults
@@ -90,17 +113,33 @@ class Trial(Simulation):
         self._play(seen)
         if not self.is_repeat:
             self._end_faults()
-            self.verdict = self._judge()
+            self._settle()
+            self.verdict = verdict_of(space.guarantee, self._history(), self)
 
     @property
     def is_violation(self) -> bool:
         """Whether the run breaks the guarantee. A read that returns siblings counts."""
-        return not self.is_repeat and (self.verdict.word == "violated" or self.verdict.code == "siblings")
+        return not self.is_repeat and is_violation(self.verdict)
+
+    @property
+    def effort(self) -> int:
+        """A measure of its CPU time that's the same on every machine: its events, and the setup of its nodes."""
+        return TRIAL_WORK_MAX - self._work_left + SETUP_EFFORT_PER_NODE * self._space.nodes
 
     @property
     def recording(self) -> Scenario:
         """The scenario that replays this run."""
         return structs.replace(self.scenario, script=tuple(self.script), ends_us=self.now_us)
+
+    def confirmed(self) -> Counterexample | None:
+        """Return the run as a counterexample if it's a violation, also when a new simulation replays its script."""
+        if not self.is_violation:
+            return None
+        recording = self.recording
+        replay = Simulation(recording, self.seed)
+        replay.run_until(recording.ends_us)
+        verdict = verdict_of(self._space.guarantee, from_changes(replay.take_changes()), replay)
+        return Counterexample(recording, self.seed, self.faults, verdict) if is_violation(verdict) else None
 
     def _play(self, seen: set[Hashable] | None) -> None:
         """Play each turn. Once all faults are over, stop in any state that another run has ``seen``."""
@@ -257,7 +296,7 @@ class Trial(Simulation):
             new_messages = [message for message in in_flight.values() if message.id not in known_ids]
             for message in new_messages:
                 known_ids.add(message.id)
-                if fault := self._awaited_faults.pop(message.id, None):
+                if fault := self._fault_of(message, turn):
                     self._inject(fault, message)
                 elif not self._awaited_faults and not self._is_stalled(message):
                     self.further += self._space.message_faults(message, turn, len(self._program))
@@ -265,6 +304,10 @@ class Trial(Simulation):
             if not is_pending or not self.step():
                 break
         self._wait_for_messages()
+
+    def _fault_of(self, message: Envelope, turn: int) -> InjectedFault | None:
+        """Return the fault of a message that has just been sent, if it has one."""
+        return self._awaited_faults.pop(message.id, None)
 
     def _routed(self, turn: int, operation: commands.OperationCommand) -> commands.OperationCommand:
         """Return an operation with the node that a reroute sends it to, if there is one."""
@@ -285,40 +328,34 @@ class Trial(Simulation):
             Change(at_us, state.kind, str(name), state) for at_us, name, state in lines if isinstance(state, kinds)
         )
 
-    def _judge(self) -> Verdict:
+    def _settle(self) -> None:
+        """Do what it takes to show the state that the disks end up in."""
         guarantee = self._space.guarantee
         settings = self._cluster.settings
         if not self._space.checks_disks:
-            history = self._history()
-            is_global = guarantee in ("linearizability", "one_winner")
-            return linearizable(history) if is_global else sessions(history)[guarantee]
+            return
         if guarantee == "stays_deleted":
-            return self._stays_deleted()
+            self._purge_and_repair()
+            return
         if settings.sloppy or settings.write_level == "ANY":
             # Wait for the hints.
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
-        return self._convergence() if guarantee == "convergence" else self._no_lost_writes()
+        if guarantee == "convergence":
+            self._wait_for_convergence()
+        elif not has_concurrent_values(settings):
+            self._read_all_replicas()
 
-    def _no_lost_writes(self) -> Verdict:
-        """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
+    def _read_all_replicas(self) -> None:
         settings = self._cluster.settings
         first = self._program[0]
-        writes = [operation for operation in self._history() if operation.writes]
-        if has_siblings(settings) and settings.datatype == "register":
-            disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
-            contexts = {record.version: record.context or () for records in disks for record in records}
-            return durable(writes, self.snapshot(), lambda stored, lost: has_seen(contexts[stored], lost))
         if settings.follower_reads:
             self._do(commands.Configure(follower_reads=False))
-        start_us = self.now_us
         r = settings.n if "r" in self._cluster.protocol.settings else None
         level = "ALL" if "read_level" in self._cluster.protocol.settings else None
         self._complete(commands.Read(first.client, first.key, r=r, level=level))
-        reads = [operation for operation in self._history() if operation.start_us == start_us]
-        return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
 
-    def _stays_deleted(self) -> Verdict:
-        """Let the grace period pass before any hint is delivered, and check what a repair then spreads."""
+    def _purge_and_repair(self) -> None:
+        """Let the grace period pass before any hint is delivered, and let a repair spread what's left."""
         settings = self._cluster.settings
         self._do(commands.SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY))
         if not settings.auto_compaction:
@@ -326,17 +363,13 @@ class Trial(Simulation):
         self._wait(MS)
         self._do(commands.Repair())
         self._wait_for_messages()
-        return stays_deleted(self._history(), self.snapshot(), self.replicas_of)
 
-    def _convergence(self) -> Verdict:
+    def _wait_for_convergence(self) -> None:
         """Wait until the replicas agree, or until they've had enough rounds of gossip or heartbeats."""
         settings = self._cluster.settings
         period_us = max(settings.gossip_every_us, settings.failover_us)
         until_us = self.now_us + max(SECOND, ROUNDS_PER_NODE * self._space.nodes * period_us)
-        while True:
-            verdict = converged(self.snapshot(), self.replicas_of)
-            if verdict.word == "ok" or self.now_us >= until_us:
-                return verdict
+        while self.now_us < until_us and converged(self.snapshot(), self.replicas_of).word != "ok":
             self._wait(period_us or SECOND)
 
 

@@ -100,11 +100,15 @@ class Survives(Struct, frozen=True):
         return "reads_stop" if self.writes else "both_stop"
 
 
+# The reason of an attempt that may wipe disks. The card assumes that they're kept, so no row has it.
+LOST_DISKS_REASON = "lost_disks"
+
+
 class Attempt(Struct, frozen=True):
     """A cluster in which to break a guarantee. It has clients A and B, and its messages take 1 ms.
 
     Attributes:
-        reason: The card's code for why the guarantee doesn't hold.
+        reason: The card's code for why the guarantee doesn't hold, or LOST_DISKS_REASON.
         caveat: If it does hold, the exception to show.
         replicas: Those of the key x.
         seed: Counts the attempts from 1. Elections, and requests to random replicas, only work with some seeds.

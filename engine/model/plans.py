@@ -5,7 +5,7 @@ from typing import TypeAlias, TypeVar
 
 from msgspec import Struct, structs
 
-from engine.model.commands import Command, Drop, Hold, OperationCommand, Read, Release, Write
+from engine.model.commands import Command, Drop, Hold, OperationCommand, Read, Release, Wipe, Write
 from engine.model.units import MS, Us
 
 _Operation = TypeVar("_Operation", bound=OperationCommand)
@@ -51,6 +51,17 @@ def via(operation: _Operation, node: str) -> _Operation:
 def intercept(action: type[Hold | Drop], kind: str, nodes: Iterable[str], operation: str | None) -> list[Intercept]:
     """Hold or drop a type of message to these nodes, in one operation or in all."""
     return [Intercept(action, kind, node, operation) for node in nodes]
+
+
+def wipe_all(guarantee: str, replicas: Iterable[str]) -> list[Plan]:
+    """Return the plans in which all replicas lose their disks. Shrinking leaves the wipes that the quorums call for."""
+    wipes = [Wipe(node) for node in replicas]
+    if guarantee == "monotonic_reads":
+        return [[NEW, READ, *wipes, READ]]
+    if guarantee == "fresh_reads":
+        return [[NEW, *wipes, READ]]
+    # In the second plan, the later write knows nothing of the earlier one.
+    return [[NEW, *wipes], [OLD, *wipes, NEW]]
 
 
 def released(held: Iterable[Intercept]) -> list[Intercept]:

@@ -2678,6 +2678,7 @@ export interface SearchEnd {
   readonly depth: number;
   readonly status: "found" | "none" | "out_of_runs" | "searching";
   readonly faults?: readonly InjectedFault[] | null;
+  readonly has_fewest_faults?: boolean | null;
   readonly verdict?: Verdict | null;
   readonly packed?: string | null;
 }

@@ -59,7 +59,8 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
     if rule.is_local and change != "far_coordinators":
         faults = tuple(kind for kind in faults if kind != "reroute")
     space = SearchSpace(
-        nodes=5 if change == "strict_quorums" else settings["n"],
+        # A fallback isn't a replica. Neither is a coordinator that says OK without a copy: it would store the write.
+        nodes=5 if change in ("strict_quorums", "on_replica") else settings["n"],
         settings=Configure(**settings),
         # The shortest stale read misses its own client's write.
         guarantee="read_your_writes" if rule.guarantee == "fresh_reads" else rule.guarantee,

@@ -46,7 +46,7 @@ class Playthrough:
 
     def __init__(self, space: SearchSpace, faults: tuple[InjectedFault, ...]) -> None:
         self.faults = faults
-        self.trial = Trial(space, space.operations, faults)
+        self.trial = Trial(space, space.operations, faults, has_details=True)
         self._changes = self.trial.take_changes()
         if len(self._changes) > CHANGES_MAX:
             raise Refused("too_long", max=CHANGES_MAX)
@@ -319,7 +319,7 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
         # With one write and one read, that's the same.
         guarantee = "linearizability" if self.guarantee == "fresh_reads" else self.guarantee
         space = with_operations(structs.replace(cluster, guarantee=guarantee, faults=self.faults), self.operations)
-        counterexample = find(space, _FAULTS_MAX).counterexample
+        counterexample = find(space, _FAULTS_MAX, needs_fewest=True).counterexample
         if counterexample is None:
             return None
         return walkthrough(halfway(counterexample.scenario), counterexample.seed, violation(counterexample.verdict))

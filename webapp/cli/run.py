@@ -250,7 +250,9 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
     default=SearchSpace().faults,
     help="A kind of fault to try. You can use it several times. [default: all but wipe]",
 )
-@click.option("--max-faults", type=click.IntRange(0, 100), default=FAULTS_DEFAULT, show_default=True)
+@click.option(
+    "--max-faults", type=click.IntRange(0, 100), help=f"By default, {FAULTS_DEFAULT}, except in known violations."
+)
 @click.option("--max-runs", type=click.IntRange(1), default=RUNS_DEFAULT, show_default=True)
 @seed_option
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
@@ -265,7 +267,7 @@ def find(
     guarantee: CheckedGuarantee,
     operations: str | None,
     faults: tuple[FaultKind, ...],
-    max_faults: int,
+    max_faults: int | None,
     max_runs: int,
     seed: int | None,
     log: Path | None,
@@ -275,10 +277,10 @@ def find(
 ) -> None:
     """Find a run that violates a guarantee.
 
-    Clients run a few operations, one after another. The search tries them without faults, then with each single
-    fault, then with each pair, and so on. So a counterexample has the fewest faults for these operations and this
-    seed. Once there are too many runs for that, it tries random ones, with up to --max-faults. Each of these is one
-    fault:
+    Clients run a few operations, one after another. The search first tries the known ways to violate the guarantee.
+    Then it tries the operations without faults, with each single fault, with each pair, and so on. Once there are too
+    many runs for that, it tries random ones. A counterexample says whether it has the fewest faults for these
+    operations and this seed. Each of these is one fault:
 
     \b
       loss        a message is dropped during an operation
@@ -339,7 +341,7 @@ def find(
     sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
-def _search_or_fail(space: SearchSpace, max_faults: int, max_runs: int) -> SearchResult:
+def _search_or_fail(space: SearchSpace, max_faults: int | None, max_runs: int) -> SearchResult:
     """Search with a progress bar, and return the final result. If that's refused, exit with an error message."""
     try:
         with ProgressBar("Searching", max_runs) as progress:
@@ -468,8 +470,11 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
     name = space.guarantee.replace("_", " ")
     if counterexample := result.counterexample:
         faults = ", ".join(f"{fault.kind}: {fault.target}" for fault in counterexample.faults)
-        is_fewest = len(counterexample.faults) == result.depth + 1
-        fewer = "No run of this search does it with fewer" if is_fewest else "Another run may do it with fewer"
+        fewer = "No run of this search does it with fewer"
+        if not counterexample.has_fewest_faults:
+            fewer = (
+                f"Another run may do it with fewer. To look for one, use --max-faults {len(counterexample.faults) - 1}"
+            )
         details = f" ({faults}). {fewer}" if faults else ""
         click.echo(f'This run violates "{name}" with {counted(len(counterexample.faults), "fault")}{details}.')
     elif result.depth >= 0:

@@ -5,7 +5,8 @@ from msgspec import Struct, structs
 from engine import Scenario
 from engine.checks.guarantees import Fix, card_rows, fixes
 from engine.counterexamples import Claim
-from engine.counterexamples.attempts import KNOWN, breach
+from engine.counterexamples.breaches import breach
+from engine.counterexamples.claim import KNOWN
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.model.operations import writes
 from engine.model.sentence import Sentence

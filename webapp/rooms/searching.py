@@ -31,24 +31,28 @@ class SearchEnd(SearchProgress, frozen=True, omit_defaults=True):
 
     status: Literal["searching", "found", "none", "out_of_runs"]
     faults: tuple[InjectedFault, ...] | None = None
+    has_fewest_faults: bool | None = None
     verdict: Verdict | None = None
     packed: str | None = None
 
 
 class FindCounterexample(Job, frozen=True, forbid_unknown_fields=True):
-    """Search for the run with the fewest faults that violates a guarantee."""
+    """Search for a run that violates a guarantee. With ``needs_fewest``, a known violation doesn't end it early."""
 
     space: SearchSpace
     faults_max: Annotated[int, Meta(ge=0, le=SEARCH_FAULTS_MAX)] = SEARCH_FAULTS_MAX
     runs_max: Annotated[int, Meta(ge=1, le=SEARCH_RUNS_MAX)] = SEARCH_RUNS_MAX
+    needs_fewest: bool = False
 
     def run(self, emit: Emit[SearchProgress]) -> SearchEnd:
-        result = search_in_time(self.space, emit, self.faults_max, self.runs_max)
+        result = search_in_time(self.space, emit, self.faults_max, self.runs_max, needs_fewest=self.needs_fewest)
         found = result.counterexample
         if found is None:
             return SearchEnd(result.runs, result.depth, result.status)
         packed = pack(*log_of(found.scenario, found.seed))
-        return SearchEnd(result.runs, result.depth, result.status, found.faults, found.verdict, packed)
+        return SearchEnd(
+            result.runs, result.depth, result.status, found.faults, found.has_fewest_faults, found.verdict, packed
+        )
 
 
 def search_in_time(
@@ -56,6 +60,8 @@ def search_in_time(
     emit: Emit[SearchProgress],
     faults_max: int = SEARCH_FAULTS_MAX,
     runs_max: int = SEARCH_RUNS_MAX,
+    *,
+    needs_fewest: bool = False,
 ) -> SearchResult:
     """Search, and emit the progress from time to time.
 
@@ -64,7 +70,7 @@ def search_in_time(
     Raises:
         Refused: The search space is invalid, or its runs would be too long.
     """
-    results = search(target, faults_max, runs_max)
+    results = search(target, faults_max, runs_max, needs_fewest=needs_fewest)
     # Known violations come before the first result. They have their own limit, and don't use up the search's time.
     result = next(results)
     start_s = reported_s = time.monotonic()

@@ -14,7 +14,7 @@ from msgspec import structs
 from engine.model.changes import ClusterState
 from engine.model.commands import CompareAndSet, Crash, Delete, Drop, Heal, Hold, Partition, Read, Restart, Skew, Wipe
 from engine.model.datacenters import datacenter_of
-from engine.model.guarantees import Attempt
+from engine.model.guarantees import LOST_DISKS_REASON, Attempt
 from engine.model.plans import NEW, OLD, READ, STORED, Gap, Overlapping, Plan, intercept, released, via
 from engine.model.settings import majority
 from engine.model.units import MS
@@ -47,14 +47,17 @@ class _Miss(NamedTuple):
 
 
 def plans(attempt: Attempt) -> Iterator[Plan]:
-    """Yield the plans for an attempt. Deletes and TTLs work as without levels. An unknown caveat is a KeyError."""
+    """Yield the plans for an attempt. Deletes, TTLs, and lost disks work as without levels.
+
+    Raises KeyError for an unknown caveat.
+    """
     if attempt.caveat in ("expired_proposal", "unfinished_proposal"):
         return _unfinished_commit(attempt)
     if attempt.caveat == "local_serial_read":
         return _local_serial_read(attempt)
     if attempt.caveat == "wrong_clock":
         return _fast_clock(attempt)
-    if attempt.caveat or attempt.guarantee == "stays_deleted":
+    if attempt.caveat or attempt.guarantee == "stays_deleted" or attempt.reason == LOST_DISKS_REASON:
         return quorum.plans(attempt)
     if attempt.guarantee == "availability":
         return _one_crash(attempt)
@@ -135,6 +138,12 @@ def _only_copy_lost(attempt: Attempt) -> Iterator[Plan]:
     """Let a write reach only its coordinator, and wipe that node's disk."""
     node = _in_turn(attempt, _coordinators(attempt, "A"))
     yield [OLD, _until_stored(attempt.settings), *keep_behind(attempt.others([node]), Drop), via(NEW, node), Wipe(node)]
+
+    outsiders = attempt.others(attempt.replicas)
+    if outsiders and attempt.settings.write_level == "ANY" and not attempt.settings.hint_window_us:
+        # There isn't even a hint, so no disk has to be lost.
+        yield [*keep_behind(attempt.replicas, Drop), via(NEW, outsiders[0])]
+        yield [*_cut_off(attempt, outsiders[:1]), via(NEW, outsiders[0])]
 
 
 def _fast_clock(attempt: Attempt) -> Iterator[Plan]:

@@ -6,8 +6,9 @@ A *plan* is a list of operations and faults. OLD and NEW are two writes of clien
 from collections.abc import Iterator
 
 from engine.model.commands import Crash, Heal, Hold, Partition, Wipe, Write
-from engine.model.guarantees import Attempt
-from engine.model.plans import NEW, OLD, READ, STORED, Gap, Overlapping, Plan, intercept, via
+from engine.model.guarantees import LOST_DISKS_REASON, Attempt
+from engine.model.plans import NEW, OLD, READ, STORED, Gap, Overlapping, Plan, intercept, via, wipe_all
+from engine.model.settings import majority
 from engine.model.units import MS, SECOND
 from engine.protocols.leader.log_replication import Append
 
@@ -33,6 +34,13 @@ def plans(attempt: Attempt) -> Iterator[Plan]:
     if guarantee == "availability":
         needed_node = follower if settings.w == settings.n else "n1"
         yield [first_write, Crash(needed_node), election, Gap(SECOND // 5), NEW]
+    elif attempt.reason == LOST_DISKS_REASON:
+        yield from wipe_all(guarantee, nodes)
+        # Wiped nodes have forgotten the new leader, so they give the old one its majority back.
+        minority = settings.nodes - majority(settings.nodes)
+        wipes = [Wipe(node) for node in nodes[minority : majority(settings.nodes)]]
+        new_leader = [cut_off(minority), election, *make_known(via(NEW, follower), follower)]
+        yield [first_write, *new_leader, cut_off(majority(settings.nodes)), *wipes, STORED, via(READ, "n1")]
     elif attempt.reason == "one_copy":
         yield [first_write, cut_off(1), Gap(MS), NEW, Wipe("n1")]
     elif guarantee == "no_lost_writes":

@@ -27,13 +27,27 @@ from engine.model.commands import (
     Wipe,
     Write,
 )
-from engine.model.guarantees import Attempt
-from engine.model.plans import NEW, OLD, READ, STORED, Gap, Intercept, Overlapping, Plan, intercept, released, via
+from engine.model.guarantees import LOST_DISKS_REASON, Attempt
+from engine.model.plans import (
+    NEW,
+    OLD,
+    READ,
+    STORED,
+    Gap,
+    Intercept,
+    Overlapping,
+    Plan,
+    intercept,
+    released,
+    via,
+    wipe_all,
+)
 from engine.model.units import DAY, MS, SECOND, Us
 from engine.protocols.quorum.messages import GetRequest, GossipDelta, GossipPush, Handoff, PutRequest, RepairRequest
 
 # The earlier of two writes. It's from B, who wins if two counters are equal, so it can outrank the later one.
 FIRST = Write("B", "x", "apple")
+DELETE = Delete("A", "x")
 # A clock that is this far ahead gives its write a later timestamp than the next write gets.
 CLOCK_AHEAD_US = 50 * MS
 
@@ -42,6 +56,8 @@ def plans(attempt: Attempt) -> Iterator[Plan]:
     """Yield the plans for an attempt. Raises KeyError for an unknown caveat."""
     if attempt.caveat:
         return _with_caveat(attempt)
+    if attempt.reason == LOST_DISKS_REASON:
+        return _lost_disks(attempt)
     match attempt.guarantee:
         case "stays_deleted":
             return _missed_delete(attempt)
@@ -122,9 +138,10 @@ def _missed_delete(attempt: Attempt) -> Iterator[Plan]:
     settings = attempt.settings
     replicas = attempt.replicas
     settle = settling(settings)
-    delete_and_purge: Plan = [Delete("A", "x"), *grace_period(settings)]
+    purge = grace_period(settings)
     if not settings.auto_compaction:
-        delete_and_purge += [Compact(), Gap(MS)]
+        purge += [Compact(), Gap(MS)]
+    delete_and_purge = [DELETE, *purge]
     repair_and_read = [Repair(), settle, READ]
 
     candidates = [replicas[-1], replicas[0]]
@@ -135,6 +152,12 @@ def _missed_delete(attempt: Attempt) -> Iterator[Plan]:
         yield [OLD, settle, Crash(node), Gap(MS), *delete_and_purge, Restart(node), Gap(MS), *repair_and_read]
     # The delete may need that node to learn the latest version.
     yield [OLD, settle, *keep_behind(replicas[-1:], Drop, "op2"), *delete_and_purge, *repair_and_read]
+
+    outsiders = attempt.others(replicas)
+    if outsiders and (settings.sloppy or settings.write_level == "ANY"):
+        # The delete is OK without any replica, and its hints expire.
+        delete = via(DELETE, outsiders[0]) if protocol_of(settings).has_coordinator else DELETE
+        yield [OLD, settle, *keep_behind(replicas, Drop, "op2"), delete, *purge, *repair_and_read]
 
 
 def _contacted(attempt: Attempt, operations: Plan) -> tuple[list[str], list[str]]:
@@ -195,6 +218,16 @@ def _only_copy_lost(attempt: Attempt) -> Iterator[Plan]:
     write_nodes, _ = _contacted(attempt, [OLD, NEW, READ])
     holder = write_nodes[0]
     yield [OLD, *keep_behind(attempt.others([holder]), Drop), NEW, Wipe(holder)]
+
+
+def _lost_disks(attempt: Attempt) -> Iterator[Plan]:
+    """Wipe the disks that have a write. A deleted value only comes back if one replica has missed the delete."""
+    if attempt.guarantee != "stays_deleted":
+        yield from wipe_all(attempt.guarantee, attempt.replicas)
+        return
+    for node in reversed(attempt.replicas):
+        wipes = [Wipe(other) for other in attempt.replicas if other != node]
+        yield [OLD, Crash(node), Gap(MS), DELETE, Restart(node), *wipes, *repair(attempt.settings), READ]
 
 
 def _missed_write(attempt: Attempt) -> Iterator[Plan]:

@@ -150,11 +150,11 @@ async function* search(challenge) {
   const withoutFaults = await judge(challenge, []);
   if (withoutFaults.won) return yield { status: t("challenges.make.trivial") };
 
-  const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX });
+  const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX, needs_fewest: true });
   for await (const line of lines("search", { method: "POST", body })) {
     if (line.error) throw new Error(line.error.sentence);
-    // A solution that was found by chance may not have the fewest faults, so it can't be the best.
-    if (line.faults && line.faults.length > line.depth + 1) return yield { status: t("challenges.make.out_of_runs") };
+    // A solution that may not have the fewest faults can't be the best.
+    if (line.faults && !line.has_fewest_faults) return yield { status: t("challenges.make.out_of_runs") };
     // Make sure that the solution's run isn't too long to play.
     const best = line.faults ? (await judge(challenge, line.faults)).score : 0;
     const link = line.faults && best ? challengeLink({ ...challenge, best: line.faults }) : "";

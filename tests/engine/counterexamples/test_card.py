@@ -12,8 +12,9 @@ from engine import SCENARIOS, Scenario
 from engine.checks.guarantees import CAVEATS, RULES, card_rows, fixes, winner
 from engine.cluster import first_settings
 from engine.counterexamples import Claim, find
-from engine.counterexamples.attempts import breach, faults_in, known_violation
-from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.breaches import breach
+from engine.counterexamples.claim import CardPlayer
+from engine.counterexamples.fault_plan import PlannedRun, faults_in, plan_of
 from engine.counterexamples.space import FAULT_KINDS
 from engine.model.changes import ClusterState
 from engine.model.commands import Configure, Write
@@ -147,7 +148,7 @@ def known_violations(settings: ClusterState) -> Iterator[tuple[Guarantee, Planne
     for name, promise in card_rows(settings).items():
         scenario = Claim(name, settings).cluster
         if promise.holds == "no" and name != "availability":
-            run = known_violation(name, scenario, promise.reason)
+            run = CardPlayer(scenario, name).best_run(name, promise.reason)
             assert run, promise
             yield name, run
 

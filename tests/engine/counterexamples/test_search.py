@@ -156,7 +156,7 @@ def test_one_lasting_delay_holds_up_every_retry(kind: str) -> None:
 def test_a_delayed_link_needs_fewer_faults_than_losing_every_retry() -> None:
     operations = parse_operations("A writes a, B reads, B reads")
     settings = Configure(versions="counter", retries=3)
-    assert find(SearchSpace(settings=settings, operations=operations, faults=("loss",))).status == "none"
+    assert find(SearchSpace(settings=settings, operations=operations, faults=("loss",)), 3).status == "none"
     found = find(SearchSpace(settings=settings, operations=operations, faults=("link_delay",))).counterexample
     assert linearizable(from_changes(replay.stream(*log_of(found.scenario, found.seed)))) == found.verdict
 
@@ -206,7 +206,7 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
     ("arguments", "status", "text"),
     [
         ("--max-faults 1 --fault crash", 0, "with up to 1 fault.\nTried 27 runs"),
-        ("--max-runs 5", 3, "stopped before it had tried all runs with 1 fault"),
+        ("--set read_repair=blocking --max-runs 5", 3, "stopped before it had tried all runs with 1 fault"),
         ("--set versions=vector", 1, "got 2 values"),
         ("--w 4", 2, "quorumscope: --w: "),
         ("--operations 'A writes a,  A deletes, B reads' --max-faults 0", 0, "A writes a, A deletes, B reads"),

@@ -107,7 +107,8 @@ def test_each_challenge_has_its_texts() -> None:
 @pytest.mark.slow
 @each_break
 def test_the_search_confirms_the_par_with_moves_that_the_learner_has(challenge: BreakChallenge) -> None:
-    found = find(challenge.space, len(challenge.best)).counterexample
+    found = find(challenge.space, len(challenge.best), needs_fewest=True).counterexample
+    assert found.has_fewest_faults
     assert len(found.faults) == len(challenge.best)
     assert attack(challenge.space, found.faults).won
 
@@ -121,7 +122,7 @@ def test_no_moves_of_the_learner_beat_the_par(challenge: BreakChallenge) -> None
         assert not result.won, moves
         assert text(result.feedback)
         assert effects(result.changes) == effects(
-            Trial(challenge.space, challenge.space.operations, moves).take_changes()
+            Trial(challenge.space, challenge.space.operations, moves, has_details=True).take_changes()
         )
         if len(moves) + 1 < len(challenge.best):
             options = [fault for point in result.points for fault in point.options]
@@ -135,7 +136,7 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
     assert text(result.feedback)
     assert not result.feedback.code.endswith("_initial"), "a stale read should return an old value"
     replayed = replay.stream(*unpack(result.walkthrough.packed))
-    searched = Trial(challenge.space, challenge.space.operations, challenge.best).take_changes()
+    searched = Trial(challenge.space, challenge.space.operations, challenge.best, has_details=True).take_changes()
     assert effects(replayed) == effects(searched) == effects(result.changes)
 
 

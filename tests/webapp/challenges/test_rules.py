@@ -94,7 +94,7 @@ def test_a_challenge_has_no_latency_profile_and_no_lasting_delays(option: dict[s
 
 def test_a_run_can_have_as_many_changes_as_the_limit_but_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
     space = challenge(WRITE)
-    changes = len(Trial(space, space.operations, ()).take_changes())
+    changes = len(Trial(space, space.operations, (), has_details=True).take_changes())
     monkeypatch.setattr("webapp.challenges.rules.CHANGES_MAX", changes)
     assert not play(space).won
     monkeypatch.setattr("webapp.challenges.rules.CHANGES_MAX", changes - 1)
