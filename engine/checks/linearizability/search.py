@@ -143,6 +143,7 @@ class _Sweep:
         self._steps, self._initial_state = model(self.operations, self.start, self.budget)
         self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
         self._effects = effects(self.operations)
+        self._is_optional = [op.end_us is None or op.id in self.optional for op in self.operations]
         self._hideable = self._hideable_appends()
         self._configurations: _Configurations = {(self._initial_state, 0): {0: None}}
         # By place: the bit and the step of each pending read, and the bit of each pending write.
@@ -164,11 +165,7 @@ class _Sweep:
         if not appends or has_versions(self.operations):
             return set()
         count_of = Counter(self._effects)
-        return {place for place in appends if count_of[self._effects[place]] == 1 and not self._is_optional(place)}
-
-    def _is_optional(self, place: int) -> bool:
-        operation = self.operations[place]
-        return operation.end_us is None or operation.id in self.optional
+        return {place for place in appends if count_of[self._effects[place]] == 1 and not self._is_optional[place]}
 
     def offending(self) -> Operation | None:
         """Return the first operation whose response no order explains, or None."""
@@ -240,7 +237,7 @@ class _Sweep:
         The exception is one that may never happen: it can't stand in for one that must.
         """
         count = len(self._writes)
-        self.budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used_bits.bit_length() // 4)
+        self.budget.spend(_STEPS_TO_STORE * count * self._step_weight, count * self._used_bits.bit_length() // 4)
         writes: list[_PendingWrite] = []
         # For each effect, the bits of the writes so far that must happen, and of all of them.
         earlier: dict[int, tuple[int, int]] = {}
@@ -249,7 +246,7 @@ class _Sweep:
             effect = self._effects[place]
             # An expiry can't happen twice anyway, so configurations needn't remember it.
             bit = 0 if operation.expires else self._writes[place]
-            is_optional = self._is_optional(place)
+            is_optional = self._is_optional[place]
             required_bits, all_bits = earlier.get(effect, (0, 0))
             predecessors = all_bits if is_optional else required_bits
             must_bits = 0 if is_optional else bit
@@ -269,7 +266,7 @@ class _Sweep:
     def _respond(self, place: int, at_us: Us) -> None:
         """Keep the configurations in which an operation took effect, if necessary after other pending writes."""
         bit = self._writes.get(place) or self._reads[place][0]
-        is_optional = self.operations[place].id in self.optional
+        is_optional = self._is_optional[place]
         self._stored_count = 0
         self._step_weight = self._weight()
         self._bytes_each = _CONFIGURATION_BYTES + self._used_bits.bit_length() // 2
