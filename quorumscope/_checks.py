@@ -3,7 +3,7 @@
 import os
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Literal, TypeAlias, get_args
+from typing import TYPE_CHECKING, Literal, TypeAlias, get_args
 
 from msgspec import structs
 
@@ -31,7 +31,9 @@ from webapp.histories.verdicts import (
     witness_of,
 )
 from webapp.i18n.catalog import sentence
-from webapp.rooms.standalone import ShownVerdict, shown_verdict
+
+if TYPE_CHECKING:
+    from webapp.rooms.standalone import ShownVerdict
 
 Guarantee: TypeAlias = Literal[
     "linearizability",
@@ -85,7 +87,9 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     def _run_log(self) -> RunLog | None:
         return self._log
 
-    def _shown_verdict(self) -> ShownVerdict:
+    def _shown_verdict(self) -> "ShownVerdict":
+        from webapp.rooms.standalone import shown_verdict
+
         return shown_verdict(self, self.history.operations, self._required_log().until_us)
 
     def _summary(self) -> str:

@@ -2,7 +2,7 @@
 
 from collections import deque
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Any, get_args
+from typing import TYPE_CHECKING, Annotated, Any, get_args
 
 from msgspec import Meta, structs
 
@@ -22,7 +22,9 @@ from quorumscope._simulation import Simulation, settings_from
 from quorumscope._text import Table
 from webapp.arguments import checked, checked_fields
 from webapp.histories.verdicts import violation_sentence
-from webapp.rooms.standalone import ShownVerdict
+
+if TYPE_CHECKING:
+    from webapp.rooms.standalone import ShownVerdict
 
 
 class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttributes, frozen=True):
@@ -47,7 +49,7 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
     def _run_log(self) -> RunLog | None:
         return self.verdict._run_log()
 
-    def _shown_verdict(self) -> ShownVerdict:
+    def _shown_verdict(self) -> "ShownVerdict":
         return self.verdict._shown_verdict()
 
     def _description(self) -> list[str | Table]:
@@ -68,7 +70,7 @@ class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, f
     def _run_log(self) -> RunLog | None:
         return self.counterexample._run_log() if self.counterexample else None
 
-    def _shown_verdict(self) -> ShownVerdict | None:
+    def _shown_verdict(self) -> "ShownVerdict | None":
         return self.counterexample._shown_verdict() if self.counterexample else None
 
     def _description(self) -> list[str | Table]:

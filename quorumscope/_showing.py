@@ -1,12 +1,14 @@
-"""Show a run: in a notebook, in a file, or in the sandbox. The picture comes from a replay, when it's asked for."""
+"""Show a run: in a notebook, in a file, or in the sandbox. The picture comes from a replay, when it's asked for.
+
+So do the imports of rooms, templates, and browsers. Most programs never need them, and would start a third slower.
+"""
 
 import os
 import sys
-import tempfile
-import webbrowser
 from functools import partial
 from html import escape
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from msgspec import Struct, structs
 
@@ -15,12 +17,11 @@ from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
 from webapp.i18n.catalog import explain
-from webapp.rooms.replay import link_to
-from webapp.rooms.run import Run
 from webapp.rooms.scenarios import entries_of, text_of
-from webapp.rooms.standalone import Playable, ShownVerdict, standalone_page
-from webapp.settings import read_settings
 from webapp.store.log_store import RoomRow
+
+if TYPE_CHECKING:
+    from webapp.rooms.standalone import Playable, ShownVerdict
 
 # A notebook that doesn't trust an output removes its iframe, and then the table shows. A narrow player is upright.
 _OUTPUT = """\
@@ -44,8 +45,11 @@ class RunLog(Struct, frozen=True):
     commands: tuple[Scripted, ...]
     until_us: Us
 
-    def playable(self) -> Playable:
+    def playable(self) -> "Playable":
         """Return it for a page. Unlike a room, that takes any scenario."""
+        from webapp.rooms.run import Run
+        from webapp.rooms.standalone import Playable
+
         row = RoomRow("python", ENGINE_VERSION, "", self.seed, self.until_us)
         return Playable(row, entries_of(self.commands), self.until_us, partial(Run, row, scenario=self.scenario))
 
@@ -89,6 +93,9 @@ class ShowsRun:
         Raises:
             ValueError: There is no run, or it's too long or too large for a link.
         """
+        from webapp.rooms.replay import link_to
+        from webapp.settings import read_settings
+
         log = self._required_log()
         playable = log.playable()
         try:
@@ -108,7 +115,7 @@ class ShowsRun:
         """Return what to show in place of the stage."""
         raise NotImplementedError
 
-    def _shown_verdict(self) -> ShownVerdict | None:
+    def _shown_verdict(self) -> "ShownVerdict | None":
         return None
 
     def _required_log(self) -> RunLog:
@@ -121,6 +128,8 @@ class ShowsRun:
         return as_html(*self._description())
 
     def _page(self, log: RunLog) -> str:
+        from webapp.rooms.standalone import standalone_page
+
         rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
         return standalone_page(log.playable(), self._shown_verdict(), rows)
 
@@ -130,6 +139,9 @@ class ShowsRun:
         return _OUTPUT.format(page=escape(self._page(log)), table=self._table()) if log else self._table()
 
     def _open_in_browser(self) -> bool:
+        import tempfile
+        import webbrowser
+
         if self._run_log() is None:
             return False
         # The browser may read it after Python has ended, so it stays.

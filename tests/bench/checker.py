@@ -29,12 +29,16 @@ main(["check", *sys.argv[1:]])
 _API = """
 import sys, time
 from quorumscope import check, read_histories
-began = time.process_time()
+began = {began}
 verdicts = [check(history) for path in sys.argv[1:] for history in read_histories(path)]
 print(time.process_time() - began, file=sys.stderr)
 print([(verdict.word, verdict.code, verdict.witness) for verdict in verdicts])
 """
-PROGRAMS = {"quorumscope check, with its start-up": _COMMAND, "read_histories and check": _API}
+PROGRAMS = {
+    "quorumscope check, with its start-up": _COMMAND,
+    "read_histories and check, with the start-up": _API.format(began="0"),
+    "read_histories and check": _API.format(began="time.process_time()"),
+}
 
 
 def history(count: int, seed: int = 1) -> list[Operation]:
