@@ -186,6 +186,10 @@ class Simulation:
         """Return the latest version of every existing entity, for a viewer who joins now."""
         return self._journal.world.entities()
 
+    def cluster_snapshot(self) -> list[Change]:
+        """Return a snapshot for checks of the nodes and their data. A subclass adds no details to it."""
+        return self._journal.world.entities()
+
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
         return self._journal.world.get(kind, entity)

@@ -3,7 +3,6 @@
 ROWS = "For a table of the operations, write pandas.DataFrame(sim.rows())."
 _RUN = "To wait for the operations in progress, write sim.run(). To wait for a time, write sim.run_until(20 * qs.MS)."
 CHECK = 'To check a run, write qs.check(sim), or qs.check(sim, "no_lost_writes").'
-_TABLES = "to_dataframe to_pandas to_df to_frame dataframe df to_csv to_dict to_json"
 READ = 'To read a key, write sim.apply(qs.Read("B", "x"))'
 ENDLESS_WORKLOAD = "run() doesn't wait for a workload, which never ends. Write sim.run_until(sim.now_us + qs.SECOND)."
 
@@ -24,7 +23,9 @@ PACKAGE = {
 }
 
 SIMULATION = {
-    "put set insert update": 'Write sim.apply(qs.Write("A", "x", "apple")).',
+    "put insert": 'Write sim.apply(qs.Write("A", "x", "apple")).',
+    "set update": 'Write sim.apply(qs.Write("A", "x", "apple")), or for a setting, sim.apply(qs.Configure(w=1)).',
+    "read_latency read_latencies write_latency write_latencies": ROWS,
     "kill fail stop": 'Write sim.apply(qs.Crash("n1")).',
     "recover revive": 'Write sim.apply(qs.Restart("n1")).',
     "isolate split disconnect": 'Write sim.apply(qs.Partition([["A", "n1"], ["B", "n2", "n3"]])).',
@@ -32,8 +33,9 @@ SIMULATION = {
     "schedule at": "To apply a command later, first write sim.run_until(20 * qs.MS).",
     "advance wait sleep tick run_for start simulate play": _RUN,
     "now time clock": "Write sim.now_us. It's in microseconds.",
-    f"{_TABLES} history ops results result stats latency latencies stale staleness": ROWS,
-    "nodes node replicas state status values data store": (
+    "to_dataframe to_pandas to_df to_frame dataframe df to_csv to_dict to_json": ROWS,
+    "history ops results result stats latency latencies stale staleness": ROWS,
+    "nodes node replicas state status value values leader data store": (
         'The nodes are n1, n2, and so on. Write print(sim), sim.inspect("n1").values, or sim.settings.nodes.'
     ),
     "clients client": 'The clients are A, B, and so on. Name one in a command: sim.apply(qs.Read("B", "x")).',
@@ -42,11 +44,10 @@ SIMULATION = {
     "find search": "Write qs.find(sim).",
     "summary describe report": "Write print(sim).",
     "plot draw visualize render display animate": "Write sim.show().",
-    "save export": 'Write sim.save_html("run.html"), or qs.write_history(sim, "history.edn").',
+    "save export html": 'Write sim.save_html("run.html"), or qs.write_history(sim, "history.edn").',
     "copy clone": "Write sim.fork().",
     "reset": "Make a new qs.Simulation. With the same arguments, it starts the same way.",
     "config params get_params": "Write sim.settings.",
-    "set_params": "Write sim.apply(qs.Configure(w=1)).",
 }
 
 SETTINGS = {
@@ -56,7 +57,7 @@ SETTINGS = {
     "workload rate": "Apply qs.Workload(rate=100).",
 }
 
-OPERATIONS = {_TABLES: ROWS}
+ASSESS = {"n rf replicas replication replication_factor": "The keyspace or the preset says that. See help(qs.assess)."}
 
 OPERATION = {
     "ok success succeeded failed status done": "Write op.outcome, which is pending, ok, fail, or unknown.",

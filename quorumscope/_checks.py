@@ -3,7 +3,7 @@
 import os
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal, TypeAlias, get_args
+from typing import TYPE_CHECKING
 
 from msgspec import structs
 
@@ -11,7 +11,6 @@ from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
-from engine.cluster import has_siblings
 from engine.model.spelling import ExplainsAttributes, suggestion
 from quorumscope import _advice
 from quorumscope._errors import explained
@@ -20,12 +19,12 @@ from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_text
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
+from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
 from webapp.histories.verdicts import (
     NO_ANSWERS,
     coverage_of,
     covered,
     error_sentence,
-    judge,
     note_sentence,
     row_maker,
     witness_of,
@@ -34,15 +33,6 @@ from webapp.i18n.catalog import sentence
 
 if TYPE_CHECKING:
     from webapp.rooms.standalone import ShownVerdict
-
-Guarantee: TypeAlias = Literal[
-    "linearizability",
-    "read_your_writes",
-    "monotonic_reads",
-    "monotonic_writes",
-    "writes_follow_reads",
-    "convergence",
-]
 
 
 class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only=True):
@@ -110,12 +100,15 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
     effect at any later time, or never. If no operation got an answer, the verdict is unknown.
 
     Args:
-        guarantee: The guarantee to check. A history can only be checked for linearizability.
+        guarantee: These are also the names that ``find`` takes. A history can only be checked for linearizability.
 
             - linearizability: a single copy of the data could have given all answers (Herlihy and Wing, 1990).
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
               al., 1994), for each client and key.
             - convergence: all replicas of each key have the same data.
+            - no_lost_writes: each acknowledged write is on a disk, unless a later one has replaced it. If the run ends
+              with a read of all replicas, that read has to return the latest one.
+            - stays_deleted, one_winner, changes_count_once: see docs/reference/guarantees.md.
 
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
@@ -139,31 +132,18 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
         >>> qs.check(sim, "read_your_writes").word
         'ok'
     """
-    if guarantee not in get_args(Guarantee):
-        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, get_args(Guarantee))}")
+    if guarantee not in GUARANTEES:
+        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, GUARANTEES)}")
     history = history_of(subject)
-    notes = history.notes
-    if guarantee == "linearizability":
-        judgment = judge(history)
-        verdict = judgment.verdict
-        notes = judgment.notes
-    elif not isinstance(subject, Simulation):
-        raise ValueError(f"Only a simulation can be checked for {guarantee}, because that needs the nodes' versions.")
-    elif guarantee == "convergence":
-        verdict = checks.converged(subject._entities(), subject.replicas_of)
-    elif has_siblings(subject.settings):
-        raise ValueError(f"With version vectors, {guarantee} can't be checked, because versions have no single order.")
-    elif coverage_of(history).has_no_answers:
-        verdict = NO_ANSWERS
-    else:
-        verdict = checks.sessions(history.operations)[guarantee]
+    judgment = judge_guarantee(guarantee, history, subject if isinstance(subject, Simulation) else None)
+    verdict = judgment.verdict
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""
     return Verdict(
         *structs.astuple(verdict),
         sentence=sentence(f"check.{verdict.code}", verdict.facts) + hint,
         history=history,
-        notes=tuple(map(note_sentence, notes)),
+        notes=tuple(map(note_sentence, judgment.notes)),
         in_progress=in_progress,
         _log=subject._run_log() if isinstance(subject, Simulation) else None,
     )
@@ -180,7 +160,8 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
         if all(isinstance(operation, Operation) for operation in operations):
             return History("", operations)
     raise TypeError(
-        f"Expected a Simulation, one History, or operations, got {type(subject).__name__}. For a file, write:"
+        f"Expected a Simulation, one History, or operations, got {type(subject).__name__}. For a run, write"
+        " check(sim). For a file, write:"
         " [check(history) for history in read_histories(path)]"
     )
 

@@ -37,7 +37,7 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
     """
 
     def decorate(function: Callable[P, T]) -> Callable[P, T]:
-        name = function.__qualname__.removesuffix(".__init__")
+        name = function.__qualname__.removesuffix(".__init__").rpartition(".")[2]
 
         @wraps(function)
         def call(*args: Any, **kwargs: Any) -> T:

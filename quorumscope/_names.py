@@ -11,6 +11,9 @@ PUBLIC = [*_api.__all__, *_MODULES]
 _OLD: dict[str, tuple[object, str]] = {
     "SearchSpace": (SearchSpace, "its fields and settings as keywords of find, as in find(nodes=3, w=1),"),
     **{name: (getattr(protocol, name), f"quorumscope.protocol.{name}") for name in protocol.__all__},
+    # These two are also the first guesses of people who only want a cluster.
+    "Client": (protocol.Client, "Simulation(clients=3) for a cluster, or quorumscope.protocol.Client for a protocol,"),
+    "Node": (protocol.Node, "Simulation(nodes=3) for a cluster, or quorumscope.protocol.Node for a protocol,"),
 }
 
 

@@ -105,8 +105,6 @@ class _OperationId(str):
 class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
     """The operations that a simulation has started so far, by ID."""
 
-    _advice = _advice.OPERATIONS
-
     def __init__(self, simulation: "Simulation") -> None:
         self._simulation = simulation
         self._count = len(simulation._operation_states())
@@ -124,6 +122,12 @@ class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
 
     def __len__(self) -> int:
         return self._count
+
+    def _instead_of(self, name: str) -> str:
+        return f"It's like a dict by ID. {_advice.ROWS}"
+
+    def __call__(self) -> NoReturn:
+        raise TypeError("Write sim.operations without parentheses, or sim.rows().")
 
     def __array__(self, *_: object, **__: object) -> NoReturn:
         # Otherwise, pandas would silently make a table of the IDs.

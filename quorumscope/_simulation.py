@@ -203,10 +203,11 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
             # Converting takes longer than checking, and most operations don't need it.
             try:
                 super().check(command)
+                # The check takes bytes and dates for text, as JSON would.
+                if type(command.value or "") is str:
+                    return command
             except (Refused, TypeError):
                 pass
-            else:
-                return command
         command = _command_from(command)
         super().check(command)
         return command
@@ -260,7 +261,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
             Refused: There is no such node ("unknown_node").
         """
         inspection = super().inspect(checked("node", node, NodeId))
-        records = [change.fields for change in self._entities() if isinstance(change.fields, RecordState)]
+        records = [change.fields for change in self.cluster_snapshot() if isinstance(change.fields, RecordState)]
         return with_values(inspection, [record for record in records if record.node == node])
 
     def take_changes(self) -> list[Change]:
@@ -331,10 +332,6 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         # What is due at the start, or right after a command, may not have run yet.
         if until_us > self.now_us:
             super().run_until(until_us)
-
-    def _entities(self) -> list[Change]:
-        """Return a snapshot that may lack the details."""
-        return super().snapshot()
 
     def _operation_states(self) -> dict[str, OperationState]:
         self._collect()
@@ -434,7 +431,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         return [f"Partition: {' | '.join(', '.join(group) for group in partition.groups)}"]
 
     def _node_rows(self) -> list[tuple[str, str, str]]:
-        snapshot = self._entities()
+        snapshot = self.cluster_snapshot()
         nodes = {change.id: change.fields for change in snapshot if isinstance(change.fields, NodeState)}
         records = [change.fields for change in snapshot if isinstance(change.fields, RecordState)]
         # k2 comes before k10.

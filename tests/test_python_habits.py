@@ -110,6 +110,11 @@ def test_a_first_guess_works(claim: str) -> None:
         ("sim.operations[0]", '"op1"'),
         ("[op.outcome for op in sim.operations]", "sim.operations.values()"),
         ("pd.DataFrame(sim.operations)", "sim.rows()"),
+        ("op['value']", "Write .value."),
+        ("sim.operations()", "without parentheses"),
+        ("sim.apply(qs.Write('A', 'x', b'pear'))", "value: Expected text"),
+        ("qs.Simulation(strategy='leaderless')", "Did you mean client"),
+        ("qs.SCENARIOS['overlap'].run", "Simulation(scenario)"),
         ("op.latency", "Did you mean latency_ms?"),
         ("qs.check(sim).ok", "verdict.word"),
         ("qs.check(sim, 'linearizable')", "Did you mean linearizability?"),
@@ -128,6 +133,50 @@ def test_an_error_says_what_to_write_and_has_a_short_traceback(guess: str, advic
     frames = traceback.extract_tb(raised.tb)
     assert len([frame for frame in frames if frame.filename not in (__file__, "<string>")]) <= 2
     assert raised.value.__context__ is None or raised.value.__suppress_context__
+
+
+@pytest.mark.parametrize(
+    ("guarantee", "options"),
+    [
+        ("linearizability", {"w": 1, "r": 1}),
+        ("monotonic_reads", {"w": 1, "r": 1}),
+        ("read_your_writes", {"w": 1, "r": 1}),
+        ("no_lost_writes", {"w": 1, "faults": ["crash", "wipe"]}),
+        ("no_lost_writes", {"versions": "clock", "strategy": "coordinator"}),
+        ("no_lost_writes", {"strategy": "leader", "w": 1, "failover_us": 50 * qs.MS}),
+        ("stays_deleted", {"strategy": "cassandra", "tombstone_gc": "timeout"}),
+        ("one_winner", {}),
+        ("changes_count_once", {"strategy": "coordinator", "datatype": "counter", "retries": 2}),
+        ("convergence", {}),
+    ],
+)
+def test_check_agrees_with_find_and_needs_no_details(guarantee: Any, options: dict[str, Any]) -> None:
+    found = qs.find(guarantee=guarantee, **options).counterexample
+    sim = found.replay()
+    verdict = qs.check(sim, guarantee)
+    assert (verdict.word, verdict.code) == ("violated", found.verdict.code)
+    assert not sim._journal.has_details
+
+
+def test_a_write_that_loses_to_a_fast_clock_is_lost_even_if_no_one_reads_it() -> None:
+    sim = qs.Simulation(nodes=3, versions="clock")
+    sim.apply(qs.Skew("A", qs.SECOND))
+    for command in (qs.Write("B", "x", "plum"), qs.Write("A", "x", "apple"), qs.Write("B", "x", "pear")):
+        assert qs.check(sim, "no_lost_writes").word != "violated"
+        sim.apply(command)
+        sim.run()
+    assert qs.check(sim, "no_lost_writes").witness == ("op3",)
+
+
+def test_a_counter_is_only_checked_after_a_read_of_all_replicas() -> None:
+    sim = qs.Simulation(nodes=3, datatype="counter")
+    sim.apply(qs.Increment("A", "x"))
+    sim.run()
+    with pytest.raises(ValueError, match="read of all replicas"):
+        qs.check(sim, "changes_count_once")
+    sim.apply(qs.Read("B", "x", r=3))
+    sim.run()
+    assert qs.check(sim, "changes_count_once")
 
 
 def test_a_wrong_import_says_what_to_write() -> None:

@@ -3,6 +3,7 @@
 import math
 import reprlib
 from collections.abc import Iterable, Iterator, Mapping, Set
+from datetime import date, datetime, timedelta
 from functools import cache
 from typing import Any, TypeVar
 
@@ -19,6 +20,8 @@ from webapp.i18n.catalog import explain
 
 S = TypeVar("S", bound=Struct)
 
+# Otherwise, msgspec would turn these into text.
+_NOT_TEXT = (bytes, bytearray, date, datetime, timedelta)
 # The choices of these fields aren't in their types.
 _NAMED: dict[str, Mapping[str, object]] = {"latency": PROFILES, "strategy": PROTOCOLS}
 # By the code of a refusal: the fact that lists the choices.
@@ -60,7 +63,7 @@ def checked(name: str, value: object, kind: Any, *, strict: bool = True) -> Any:
     if isinstance(value, float):
         value = _rounded(value, is_time=name.endswith("_us"))
     try:
-        return msgspec.convert(msgspec.to_builtins(value), kind, strict=strict)
+        return msgspec.convert(msgspec.to_builtins(value, builtin_types=_NOT_TEXT), kind, strict=strict)
     except msgspec.ValidationError as error:
         # Only the parser can explain a pattern, or a field of a nested struct.
         if "regex" in str(error) or "field" in str(error) or "]." in str(error):

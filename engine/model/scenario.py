@@ -7,7 +7,7 @@ from msgspec import Meta, Struct
 from engine.model.commands import Command, Configure
 from engine.model.goals import GOALS_MAX, Goal, Measure
 from engine.model.settings import CLIENTS_MAX, Count
-from engine.model.spelling import ExplainsCalls
+from engine.model.spelling import ExplainsAttributes, ExplainsCalls
 from engine.model.units import MS, Us
 from engine.model.values import ClientId
 
@@ -28,7 +28,13 @@ def timed(*steps: tuple[float, Command]) -> tuple[Scripted, ...]:
 
 
 class Scenario(
-    Struct, metaclass=ExplainsCalls, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True
+    Struct,
+    ExplainsAttributes,
+    metaclass=ExplainsCalls,
+    frozen=True,
+    kw_only=True,
+    forbid_unknown_fields=True,
+    omit_defaults=True,
 ):
     """A cluster and what happens to it.
 
@@ -49,6 +55,8 @@ class Scenario(
     ends_us: _Time = 0
     goals: Annotated[tuple[Goal, ...], Meta(max_length=GOALS_MAX)] = ()
     measures: Annotated[tuple[Measure, ...], Meta(max_length=GOALS_MAX)] = ()
+
+    _advice = {"run play show": "First make a simulation of it: sim = Simulation(scenario)."}
 
     def __repr__(self) -> str:
         return f"<Scenario {self.name}: {self.title}, nodes={self.nodes}, script of {len(self.script)}>"

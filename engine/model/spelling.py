@@ -10,10 +10,9 @@ from msgspec import StructMeta
 # More choices than this are only listed if there's nothing to suggest.
 _CHOICES_LISTED = 12
 _SIMILARITY_MIN = 0.7
-_SIMILARITY_OF_TYPO = 0.9
 _TYPO_SIMILARITY = 0.85
 
-# What other databases and libraries call our arguments.
+# What other databases and libraries call our arguments and their values.
 _SYNONYMS = {
     "n": (
         "nodes",
@@ -34,6 +33,10 @@ _SYNONYMS = {
     "write_level": ("consistency", "consistency level", "cl", "write consistency", "write cl"),
     "read_level": ("read consistency", "read cl"),
     "strategy": ("protocol", "mode", "leader", "algorithm"),
+    "client": ("leaderless", "dynamo"),
+    "versions": ("vector clocks", "version vectors", "lww", "conflict resolution"),
+    "no_lost_writes": ("durability", "durable"),
+    "convergence": ("eventual", "eventual consistency"),
     "sloppy": ("hinted handoff", "hints"),
     "gossip_every_us": ("gossip", "anti entropy", "gossip interval"),
     "latency": ("delay", "latency ms", "profile"),
@@ -80,8 +83,8 @@ def nearest(name: object, choices: Iterable[str]) -> str | None:
     choices = list(choices)
     by_words = {_words(choice): choice for choice in choices}
     words = _words(str(name))
-    if typo_of := get_close_matches(words, by_words, 1, _TYPO_SIMILARITY):
-        return by_words[typo_of[0]]
+    if words in by_words:
+        return by_words[words]
     for choice in choices:
         # The stage calls client A Ada.
         is_initial = choice.isupper() and choice == str(name)[:1]
@@ -90,7 +93,7 @@ def nearest(name: object, choices: Iterable[str]) -> str | None:
     # A name may lack its unit, as timeout does, or have another word, as get_rows does.
     related = [other for other in by_words if _contains(other, words) or _contains(words, other)]
     matches = (
-        get_close_matches(words, by_words, 1, _SIMILARITY_OF_TYPO)
+        get_close_matches(words, by_words, 1, _TYPO_SIMILARITY)
         or get_close_matches(words, related, 1, 0)
         or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
     )
@@ -170,6 +173,10 @@ class ExplainsAttributes:
 
         def __getattr__(self, name: str) -> Any:
             raise self._unknown(name)
+
+        def __getitem__(self, key: object) -> Any:
+            instead = f"Write .{key}." if key in dir(self) else self._instead_of(str(key))
+            raise TypeError(f"{type(self).__name__} has attributes, not items. {instead}")
 
     def _unknown(self, name: str) -> AttributeError:
         # Pickle and notebooks probe for many private names.

@@ -60,6 +60,8 @@ def test_every_call_of_the_python_api_still_works() -> None:
         name = line.partition("(")[0]
         thing = attrgetter(name)(quorumscope)
         old = line.replace(*RENAMED[name]) if name in RENAMED else line
+        # None still means 3, but lets known violations have more faults.
+        old = old.replace("faults_max=3", "faults_max=None")
         if "(" in old:
             new = reference.signature(name, thing)
             (old_positional, old_named), (positional, named) = arguments(old), arguments(new)
