@@ -123,7 +123,10 @@ def run_program(program: str, checkout: Path, files: list[Path], cache: Path) ->
     environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": str(cache)}
     arguments = [sys.executable, "-c", program, *files]
     process = subprocess.run(arguments, cwd=checkout, env=environment, capture_output=True, check=False)
-    return float(process.stderr.splitlines()[-1]), process.stdout
+    *errors, last_line = process.stderr.decode(errors="replace").splitlines()
+    if errors:
+        sys.exit("\n".join([f"In {checkout}:", *errors, last_line]))
+    return float(last_line), process.stdout
 
 
 def compare(baseline: Path, files: list[Path], rounds: int) -> None:
