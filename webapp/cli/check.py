@@ -1,22 +1,28 @@
-"""``quorumscope check``: is a history linearizable?"""
+"""``quorumscope check``: is a history linearizable, and does a run keep a guarantee?"""
 
+import io
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 from shlex import quote
+from typing import TYPE_CHECKING
 
 import click
 import msgspec
 
 from engine.checks import History, HistoryError, Verdict
-from engine.checks.formats import Found, parse_value
+from engine.checks.formats import parse_value
 from engine.checks.history import WriteId, op_json
 from engine.model.outcomes import Refused
-from webapp.cli.console import ProgressBar, json_option, loads_protocols, old_exit_code_option, warn
+from webapp.cli.console import OneOf, ProgressBar, json_option, loads_protocols, old_exit_code_option, warn
 from webapp.cli.status import Status, overall, status_help
 from webapp.histories import verdicts
 from webapp.histories.files import history_files, read_file
+from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
 from webapp.i18n.catalog import explain, sentence
+
+if TYPE_CHECKING:
+    from webapp.rooms.run import Run
 
 STDIN = "-"
 
@@ -29,13 +35,16 @@ STDIN = "-"
         cannot_run="your --protocol crashed",
     )
 )
-@click.argument("paths", metavar="FILE...", nargs=-1, required=True, type=click.Path(readable=False, allow_dash=True))
+@click.argument(
+    "paths", metavar="FILE|SCENARIO...", nargs=-1, required=True, type=click.Path(readable=False, allow_dash=True)
+)
+@click.option("--guarantee", type=OneOf(GUARANTEES), default="linearizability", show_default=True)
 @click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
 @json_option
 @old_exit_code_option
 @loads_protocols
-def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
-    """Check whether histories are linearizable.
+def check(paths: tuple[str, ...], guarantee: Guarantee, initial: str, as_json: bool) -> None:
+    """Check whether a history or a run keeps a guarantee. By default, that's linearizability.
 
     A history is linearizable if one order of all its operations explains every answer: each operation takes effect
     at some moment between its start and its end, and each read returns the latest write. So clients can't tell the
@@ -57,6 +66,8 @@ def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
         {"client": 0, "op": "w", "value": 7, "start": 0, "end": 5},
         {"client": 1, "op": "r", "value": null, "start": 6, "end": 9}]}
 
+    Most other guarantees depend on what the nodes have stored, so they need a room's log, or the name of a scenario.
+
     For a folder, such as store/latest or all of store, it checks each run of Jepsen or Maelstrom in it, and names the
     file that it read.
 
@@ -73,28 +84,19 @@ def check(paths: tuple[str, ...], initial: str, as_json: bool) -> None:
     statuses: set[Status] = set()
     files: list[str] = []
     for path in paths:
-        if path != STDIN and not Path(path).exists():
-            statuses.add(_complain(f"{path}: There's no such file."))
-            continue
         try:
-            files += [path] if path == STDIN else history_files(path)
+            files += history_files(path) if path != STDIN else [path]
         except OSError as error:
             statuses.add(_complain(str(error)))
 
-    with ProgressBar("Checking", sum(Path(file).stat().st_size for file in files if file != STDIN)) as progress:
+    sizes = [Path(file).stat().st_size for file in files if Path(file).is_file()]
+    with ProgressBar("Checking", sum(sizes)) as progress:
         for file in files:
             try:
-                for line, history in _histories(file, parse_value(initial), progress):
-                    if isinstance(history, HistoryError):
-                        statuses.add(_complain(verdicts.error_sentence(file, line, history)))
-                        continue
-                    statuses.add(Status.of(_print_verdict(history, as_json)))
-            except BrokenPipeError:
-                raise
-            except OSError as error:
-                statuses.add(_complain(f"{file}: {error.strerror}."))
+                statuses.update(_check_file(file, guarantee, parse_value(initial), as_json, progress))
             except Refused as refused:
-                statuses.add(_complain(f"{file}: {explain(refused, with_field=False)}"))
+                warn(f"{file}: {explain(refused, with_field=False)}")
+                statuses.add(Status.of_refusal(refused.code))
     sys.exit(overall(statuses))
 
 
@@ -104,14 +106,64 @@ def _complain(why: str) -> Status:
     return Status.BAD_INPUT
 
 
-def _print_verdict(history: History, as_json: bool) -> str:
-    """Check a history, print the result, and return its verdict: ok, violated, or unknown."""
-    judgment = verdicts.judge(history)
-    if as_json:
-        _print_json(history, judgment)
-    else:
-        _print_text(history, judgment)
-    return judgment.verdict.word
+def _check_file(
+    file: str, guarantee: Guarantee, initial: WriteId | None, as_json: bool, progress: ProgressBar
+) -> Iterator[Status]:
+    """Print the verdict on each history in a file, and yield its status. Raises Refused for a log."""
+    runs: list[Run] = []
+    has_size = Path(file).is_file()
+    bytes_read = 0
+    stream = _open(file)
+    if stream is None:
+        yield Status.BAD_INPUT
+        return
+    with stream:
+        for line, history in read_file(stream, file, initial, runs.append):
+            if isinstance(history, HistoryError):
+                yield _complain(verdicts.error_sentence(file, line, history))
+                continue
+            simulation = None
+            if runs:
+                runs[0].raise_if_protocol_failed()
+                simulation = runs[0].first.simulation
+            try:
+                judgment = judge_guarantee(guarantee, history, simulation)
+            except ValueError as error:
+                advice = "" if simulation else " Name a room's log or a scenario, or leave out --guarantee."
+                yield _complain(f"{file}: --guarantee: {error}{advice}")
+                return
+            if as_json:
+                _print_json(history, judgment)
+            else:
+                _print_text(history, judgment)
+            yield Status.of(judgment.verdict.word)
+            if has_size:
+                progress.advance(stream.tell() - bytes_read)
+                bytes_read = stream.tell()
+
+
+def _open(file: str) -> io.BufferedReader | None:
+    """Open a file, standard input, or the log of a scenario. If that fails, say so, and return None."""
+    if file == STDIN:
+        # ``sys.stdin`` may be in text mode.
+        return open(0, "rb", closefd=False)
+    if Path(file).exists():
+        try:
+            return Path(file).open("rb")
+        except OSError as error:
+            warn(f"{file}: {error.strerror}.")
+            return None
+
+    # Files don't need these, which take longer to import than most histories take to check.
+    from engine import SCENARIOS
+    from webapp.cli.options import neither_scenario_nor_file
+    from webapp.rooms.scenarios import row_of
+    from webapp.store.log_file import write_log
+
+    if file not in SCENARIOS:
+        warn(neither_scenario_nor_file(file))
+        return None
+    return io.BufferedReader(io.BytesIO(b"".join(write_log(row_of(file, 1), []))))
 
 
 def _print_json(history: History, judgment: verdicts.Judgment) -> None:
@@ -138,7 +190,7 @@ def _print_text(history: History, judgment: verdicts.Judgment) -> None:
             text += f" To check that, add --initial {quote(str(note.facts['value']))}"
         click.echo(f"  {text}")
 
-    if verdict.code == "no_answers":
+    if verdict.code == "no_answers" or (verdict.word != "ok" and not judgment.keys):
         click.echo(f"  {_reason(verdict)}")
     elif verdict.word != "ok":
         witnesses = verdicts.witnesses_of(history, judgment.keys)
@@ -152,15 +204,3 @@ def _print_text(history: History, judgment: verdicts.Judgment) -> None:
 
 def _reason(verdict: Verdict) -> str:
     return sentence(f"check.{verdict.code}", verdict.facts)
-
-
-def _histories(file: str, initial: WriteId | None, progress: ProgressBar) -> Iterator[Found]:
-    """Yield the histories in a file. Raises Refused like ``read_file``."""
-    bytes_read = 0
-    # ``sys.stdin`` may be in text mode.
-    with open(0, "rb", closefd=False) if file == STDIN else Path(file).open("rb") as raw:
-        for line, history in read_file(raw, file, initial):
-            yield line, history
-            if file != STDIN:
-                progress.advance(raw.tell() - bytes_read)
-                bytes_read = raw.tell()

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 import click
 
@@ -33,6 +33,22 @@ def fail(why: str, status: Status = Status.BAD_INPUT) -> NoReturn:
     """Print the message to standard error, and exit."""
     warn(why)
     sys.exit(status)
+
+
+class OneOf(click.Choice[str]):
+    """A choice in which case doesn't count, and hyphens are as good as underscores. Its error suggests one."""
+
+    def normalize_choice(self, choice: object, ctx: click.Context | None) -> str:
+        return str(choice).casefold().replace("-", "_")
+
+    def get_metavar(self, param: click.Parameter, ctx: click.Context) -> str:
+        return f"[{'|'.join(self.choices)}]"
+
+    def get_invalid_choice_message(self, value: Any, ctx: click.Context | None) -> str:
+        # Imported here, so that the list of commands doesn't load the engine.
+        from engine.model.spelling import suggestion
+
+        return f"{value!r} is unknown. {suggestion(value, self.choices)}"
 
 
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")

@@ -10,7 +10,7 @@ from msgspec import Meta
 
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
-from engine.model.spelling import nearest, suggestion
+from engine.model.spelling import nearest
 from engine.simulation import SEED_MAX
 from webapp.arguments import checked, message_of
 from webapp.cli.console import fail
@@ -29,19 +29,6 @@ _SETTING_OPTIONS = (
     click.option("--latency", metavar="PROFILE", help="The latency profile, such as LNKD-SSD."),
     click.option("--set", "pairs", metavar="NAME=VALUE", multiple=True, help="Change a setting. You can repeat this."),
 )
-
-
-class OneOf(click.Choice[str]):
-    """A choice in which case doesn't count, and hyphens are as good as underscores. Its error suggests one."""
-
-    def normalize_choice(self, choice: object, ctx: click.Context | None) -> str:
-        return str(choice).casefold().replace("-", "_")
-
-    def get_metavar(self, param: click.Parameter, ctx: click.Context) -> str:
-        return f"[{'|'.join(self.choices)}]"
-
-    def get_invalid_choice_message(self, value: Any, ctx: click.Context | None) -> str:
-        return f"{value!r} is unknown. {suggestion(value, self.choices)}"
 
 
 seed_option = click.option("--seed", type=click.IntRange(0, SEED_MAX), help="The random seed. [default: 1]")

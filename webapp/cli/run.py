@@ -51,6 +51,7 @@ from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import PRESETS
 from webapp.arguments import checked_fields
 from webapp.cli.console import (
+    OneOf,
     ProgressBar,
     fail,
     json_option,
@@ -59,7 +60,7 @@ from webapp.cli.console import (
     settings_or_fail,
     warn,
 )
-from webapp.cli.options import OneOf, neither_scenario_nor_file, refusal_of_option, seed_option, takes_settings
+from webapp.cli.options import neither_scenario_nor_file, refusal_of_option, seed_option, takes_settings
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence

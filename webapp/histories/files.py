@@ -4,16 +4,21 @@ import gzip
 import zlib
 from codecs import BOM_UTF8
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from io import BufferedReader
 from pathlib import Path
-from typing import IO, cast
+from typing import IO, TYPE_CHECKING, TypeAlias, cast
 
 from engine.checks import History, HistoryError, from_changes
 from engine.checks.formats import Found, read_histories, with_operations
 from engine.checks.history import WriteId
 from webapp.i18n.catalog import sentence
 from webapp.store.log_file import LOG_START, LogFileError, read_log
+
+if TYPE_CHECKING:
+    from webapp.rooms.run import Run
+
+OnReplay: TypeAlias = Callable[["Run"], None]
 
 # Each has all events of a run. The first is the most exact, and a run that was interrupted only has the last.
 RUN_FILES = ("history.edn", "history.txt", "jepsen.log")
@@ -60,17 +65,19 @@ def _run_files(root: Path) -> Iterator[Path]:
                 folders.appendleft(child)
 
 
-def read_file(file: BufferedReader, name: str, initial: WriteId | None = None) -> Iterator[Found]:
+def read_file(
+    file: BufferedReader, name: str, initial: WriteId | None = None, on_replay: OnReplay | None = None
+) -> Iterator[Found]:
     """Yield the histories in a file, like ``read_histories``. If it's damaged, that's an error in a history.
 
-    Raises Refused like ``read_room_log``.
+    ``on_replay`` and Refused are as in ``read_room_log``.
     """
     line = 0
     try:
         is_gzip = file.peek(2).startswith(b"\x1f\x8b")
         stream = cast(BufferedReader, gzip.GzipFile(fileobj=file)) if is_gzip else file
         if stream.peek(len(BOM_UTF8 + LOG_START)).removeprefix(BOM_UTF8).startswith(LOG_START):
-            yield read_room_log(stream, name)
+            yield read_room_log(stream, name, on_replay=on_replay)
             return
         for line, history in read_histories(stream, name, initial):
             yield line, history
@@ -78,8 +85,11 @@ def read_file(file: BufferedReader, name: str, initial: WriteId | None = None) -
         yield line + 1, HistoryError("damaged_gzip", "")
 
 
-def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Found:
+def read_room_log(log: IO[bytes], name: str, work_max: int | None = None, on_replay: OnReplay | None = None) -> Found:
     """Replay a room's log, and return what its clients saw. Its keys always begin empty.
+
+    Args:
+        on_replay: Gets the finished run, for checks that need more than the history.
 
     Raises:
         Refused: The log can't be replayed (bad_log), or that costs more than ``work_max`` (too_long).
@@ -96,4 +106,6 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Fou
         run = Run(row)
         batches = replay.run_of(row, numbered, run=run, work_max=work_max)
         operations = from_changes(change for changes, _ in batches for change in changes)
+    if on_replay:
+        on_replay(run)
     return 1, with_operations(History(name, operations, unit="us", notes=run.notes))

@@ -1,21 +1,22 @@
 """Check a run for any guarantee, by the name that the search for counterexamples uses, too."""
 
-from typing import Literal, TypeAlias, cast, get_args
+from typing import TYPE_CHECKING, Literal, TypeAlias, cast, get_args
 
-from engine import Simulation, checks
+from engine import checks
 from engine.checks import History
-from engine.cluster import has_siblings
-from engine.counterexamples.verdicts import verdict_of
 from engine.model.changes import ClusterState
 from engine.model.guarantees import CheckedGuarantee
 from webapp.histories.verdicts import NO_ANSWERS, Judgment, coverage_of, judge
+
+if TYPE_CHECKING:
+    from engine import Simulation
 
 SessionGuarantee: TypeAlias = Literal["read_your_writes", "monotonic_reads", "monotonic_writes", "writes_follow_reads"]
 Guarantee: TypeAlias = Literal[CheckedGuarantee, SessionGuarantee]
 GUARANTEES: tuple[Guarantee, ...] = get_args(Guarantee)
 
 
-def judge_guarantee(guarantee: Guarantee, history: History, simulation: Simulation | None) -> Judgment:
+def judge_guarantee(guarantee: Guarantee, history: History, simulation: "Simulation | None") -> Judgment:
     """Check a history, and the simulation that it's from, as that is now.
 
     Raises:
@@ -33,7 +34,11 @@ def judge_guarantee(guarantee: Guarantee, history: History, simulation: Simulati
     return Judgment(verdict, keys, coverage, list(history.notes))
 
 
-def _verdict(guarantee: Guarantee, history: History, simulation: Simulation) -> checks.Verdict:
+def _verdict(guarantee: Guarantee, history: History, simulation: "Simulation") -> checks.Verdict:
+    # A history file doesn't need these, which take longer to import than most take to check.
+    from engine.cluster import has_siblings
+    from engine.counterexamples.verdicts import verdict_of
+
     settings = cast(ClusterState, simulation.get("cluster", "cluster"))
     operations = history.operations
     if guarantee in get_args(SessionGuarantee):

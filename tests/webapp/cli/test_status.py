@@ -54,6 +54,10 @@ def run(arguments: str) -> Result:
         ("check empty.py", 2),
         ("check nothing", 2),
         ("check unknown ok", 3),
+        ("check sleeping-node", 0),
+        ("check just-misses", 1),
+        ("check just-misses --guarantee read-your-writes", 0),
+        ("check ok --guarantee read_your_writes", 2),
         ("find --max-faults 0", 0),
         ("find --w 1 --r 1", 1),
         ("find --w 4", 2),
@@ -68,6 +72,26 @@ def test_the_status_has_the_verdict(arguments: str, status: int, form: str) -> N
     assert done.exit_code == status, done.output
     if form:
         assert all(map(json.loads, done.stdout.splitlines()))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("guarantee", "settings"),
+    [
+        ("linearizability", "w=1,r=1"),
+        ("monotonic_reads", "w=1,r=1"),
+        ("read_your_writes", "w=1,r=1"),
+        ("no_lost_writes", "versions=clock"),
+        ("stays_deleted", "tombstone_gc=timeout"),
+        ("one_winner", "w=1,r=1"),
+        ("changes_count_once", "datatype=counter,merge=lww"),
+        ("convergence", "w=1,r=1"),
+    ],
+)
+def test_check_confirms_what_find_has_found(guarantee: str, settings: str) -> None:
+    assert run(f"find --guarantee {guarantee} --set {settings} --log found.jsonl").exit_code == 1
+    checked = run(f"check found.jsonl --guarantee {guarantee}")
+    assert checked.exit_code == 1, checked.output
 
 
 @pytest.mark.parametrize("path", ["nothing", "22-empty.html"])
