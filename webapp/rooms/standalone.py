@@ -42,7 +42,7 @@ class ShownVerdict(Struct, frozen=True):
 
     Attributes:
         operation: The operation that commits the violation, if there is one.
-        starts_us: Where the page may start if the run is too long for it, the best one first.
+        starts_us: Where the page may start if the run is too long for it. The earliest that fits is best.
     """
 
     sentence: Sentence
@@ -100,7 +100,9 @@ class Playable(Struct, frozen=True):
         first_part = self.record()
         if verdict is None or verdict.at_us <= first_part.to_us:
             return first_part
-        for start_us in verdict.starts_us:
+        # If the run goes on as it has begun, this puts the verdict in the middle.
+        centered_us = verdict.at_us - first_part.to_us // 2
+        for start_us in sorted({centered_us, *verdict.starts_us}):
             try:
                 part = self.record(max(0, start_us - 1))
             except Refused:
