@@ -15,6 +15,7 @@ import quorumscope as qs
 from tests.support.shown_runs import stale_read
 from webapp.cli.run import find, run
 from webapp.rooms.replay import replay_strictly, unpack
+from webapp.rooms.run import LOG_MAX
 from webapp.rooms.standalone import CHANGES_MAX
 
 
@@ -60,6 +61,11 @@ def test_a_verdict_shows_the_run_as_it_was_checked() -> None:
     assert len(output) < 275_000
 
 
+def test_a_verdict_about_the_disks_opens_at_the_moment_of_the_check() -> None:
+    sim = stale_read()
+    assert content_of(qs.check(sim, "convergence"))["boot"]["verdict"]["at_us"] == sim.now_us
+
+
 def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
     of_history = qs.check(qs.check(stale_read()).history)
     nothing_found = qs.find(faults_max=0)
@@ -93,7 +99,8 @@ def test_a_long_run_shows_a_part_and_says_so() -> None:
     assert "This shows only 0 ms to" in content_of(sim)["body"]
     assert first["to_us"] < later["from_us"] < sim.operations[verdict.witness[0]].responded_us <= later["to_us"]
 
-    sim.run_until(12 * qs.SECOND)
+    for number in range(LOG_MAX):
+        sim.apply(qs.Skew("A", number + 1))
     with pytest.raises(ValueError, match="too long"):
         sim.link()
 

@@ -12,6 +12,9 @@ from engine.model.changes import Change, ClusterState, Fact, RecordState
 from engine.model.operations import TOMBSTONE
 from engine.model.values import Version
 
+# These violations are about the moment of the check. Their witnesses may have ended long before.
+DISK_VIOLATIONS = frozenset({"diverged", "missing", "lost_from_disk", "resurrected"})
+
 _Stored: TypeAlias = dict[tuple[Version, str], str]
 """What a node stores for a key: each version and value, with the ID of its write."""
 

@@ -215,7 +215,7 @@ def _request(op: OperationState) -> str:
 def violation_sentence(verdict: Verdict) -> str:
     """Say what's wrong in a counterexample. There, siblings are a violation, although their verdict is unknown."""
     if verdict.code == "siblings":
-        return "Client {reader} got {count} values for {key}, but this guarantee needs one.".format_map(verdict.facts)
+        return sentence("check.several_values", verdict.facts)
     return sentence(f"check.{verdict.code}", verdict.facts)
 
 

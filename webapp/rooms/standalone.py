@@ -18,6 +18,7 @@ from msgspec import Struct
 
 from engine import Refused
 from engine.checks import Operation, Verdict
+from engine.checks.records import DISK_VIOLATIONS
 from engine.model.changes import Change
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
@@ -52,10 +53,12 @@ class ShownVerdict(Struct, frozen=True):
 
 
 def shown_verdict(verdict: Verdict, operations: Iterable[Operation], checked_us: Us) -> ShownVerdict:
-    """Return where to look for a verdict's reason. Without a witness, that's the moment of the check."""
-    sentence = Sentence(f"check.{verdict.code}", verdict.facts)
+    """Return where to look for a verdict's reason: the end of the offending operation, or the moment of the check."""
+    # In a counterexample, siblings are a violation.
+    reason = "several_values" if verdict.code == "siblings" else verdict.code
+    sentence = Sentence(f"check.{reason}", verdict.facts)
     witness = {operation.id: operation for operation in operations if operation.id in verdict.witness}
-    if not witness:
+    if not witness or verdict.code in DISK_VIOLATIONS:
         return ShownVerdict(sentence, checked_us, starts_us=(checked_us,))
     offender = witness[verdict.witness[0]]
     first_us = min(operation.start_us for operation in witness.values())
@@ -100,7 +103,7 @@ class Playable(Struct, frozen=True):
         first_part = self.record()
         if verdict is None or verdict.at_us <= first_part.to_us:
             return first_part
-        # If the run goes on as it has begun, this puts the verdict in the middle.
+        # If the run stays as busy as at its start, this puts the verdict in the middle.
         centered_us = verdict.at_us - first_part.to_us // 2
         for start_us in sorted({centered_us, *verdict.starts_us}):
             try:

@@ -1,5 +1,5 @@
 /**
- * A finished run in a notebook, or in a file of its own (webapp/rooms/standalone.py). It waits for its viewer: at
+ * A finished run in a notebook, or in its own file (webapp/rooms/standalone.py). It waits for its viewer: at
  * what a check has found, or else at the end.
  *
  * @import { Protocol } from "../lib/protocols.js"
