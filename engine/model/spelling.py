@@ -88,7 +88,7 @@ def nearest(name: object, choices: Iterable[str]) -> str | None:
     for choice in choices:
         # The stage calls client A Ada.
         is_initial = choice.isupper() and choice == str(name)[:1]
-        if is_initial or words in _SYNONYMS.get(choice, ()):
+        if is_initial or words in _SYNONYMS.get(_words(choice).replace(" ", "_"), ()):
             return choice
     # A name may lack its unit, as timeout does, or have another word, as get_rows does.
     related = [other for other in by_words if _contains(other, words) or _contains(words, other)]
