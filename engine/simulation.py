@@ -67,11 +67,12 @@ class Simulation:
     @property
     def next_event_us(self) -> Us | None:
         """The time of the next event, or None if nothing happens until the next command."""
-        while (event := self._schedule.peek()) is not None:
+        schedule = self._schedule
+        while (event := schedule.peek()) is not None:
             if self._cluster.is_expected(event):
                 break
-            self._schedule.discard()  # It's void, like a timer from before a crash.
-        return self._schedule.next_us()
+            schedule.discard()  # It's void, like a timer from before a crash.
+        return schedule.next_us()
 
     def run_until(self, at_us: Us) -> None:
         """Run all events that are due by ``at_us``, and advance the clock to it.
@@ -173,8 +174,9 @@ class Simulation:
         self._execute(command)
 
     def _execute(self, command: Command) -> None:
-        self._cluster.do(command)
-        self._cluster.settle()
+        cluster = self._cluster
+        cluster.do(command)
+        cluster.settle()
 
     # State and changes
 

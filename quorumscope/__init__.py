@@ -39,6 +39,6 @@ else:
         return look_up(name, globals(), is_import=sys._getframe(1).f_code.co_name == "_handle_fromlist")
 
     def __dir__() -> list[str]:
-        from quorumscope._names import PUBLIC
+        from quorumscope import _api
 
-        return PUBLIC
+        return [*_api.__all__, *_MODULES]

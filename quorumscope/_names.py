@@ -2,10 +2,8 @@
 
 from engine.counterexamples import SearchSpace
 from engine.model.spelling import advice_on, suggestion
-from quorumscope import _MODULES, _advice, _api, protocol
+from quorumscope import _advice, _api, protocol
 from quorumscope._errors import deprecated
-
-PUBLIC = [*_api.__all__, *_MODULES]
 
 # By old name: the object, and what to write instead.
 _OLD: dict[str, tuple[object, str]] = {
@@ -39,5 +37,5 @@ def look_up(name: str, namespace: dict[str, object], *, is_import: bool) -> obje
         if not is_import and not isinstance(name, _StarredName):
             deprecated(f"quorumscope.{name}", instead, calls=2)
         return thing
-    instead = advice_on(name, _advice.PACKAGE) or suggestion(name, PUBLIC)
+    instead = advice_on(name, _advice.PACKAGE) or suggestion(name, _api.__all__)
     raise (ImportError if is_import else AttributeError)(f"quorumscope has no {name}. {instead}")

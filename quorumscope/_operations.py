@@ -1,8 +1,9 @@
 """The operations of a simulation, as objects that follow its progress."""
+# ruff: noqa: RUF009 (the defaults of the dataclass are properties)
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, fields
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn, Protocol
 
 from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
@@ -12,12 +13,31 @@ from engine.model.units import MS, Us
 from quorumscope import _advice
 from webapp.histories.verdicts import run_rows
 
-if TYPE_CHECKING:
-    from quorumscope._simulation import Simulation
-
 # The fields that each answer changes.
 _DETAILS = {"answers", "have", "needed", "effect"}
 _OPERATIONS_SHOWN = 3
+
+
+class _Simulation(Protocol):
+    """What an operation asks of its simulation."""
+
+    def _operation_states(self) -> dict[str, OperationState]: ...
+    def _is_stale(self, operation_id: str) -> bool | None: ...
+    def _add_details(self) -> None: ...
+
+
+def _computed(read: Callable[["LiveOperation"], object]) -> Any:
+    """Return a field that's computed whenever it's read."""
+    return property(read)
+
+
+def _current(name: str) -> Any:
+    """Return a field that follows the operation's state."""
+    return _computed(lambda op: getattr(op._simulation._operation_states()[op.id], name))
+
+
+def _latency_ms(op: "LiveOperation") -> float | None:
+    return None if op.responded_us is None else (op.responded_us - op.invoked_us) / MS
 
 
 # It's a dataclass so that pandas makes a column of each field.
@@ -39,20 +59,20 @@ class LiveOperation(ExplainsAttributes):
     """
 
     id: str
-    client: str
-    type: OperationKind
-    key: str
-    value: str | None
-    outcome: Word
-    code: str
-    invoked_us: Us
-    responded_us: Us | None
-    latency_ms: float | None
-    is_stale: bool | None
+    client: str = _current("client")
+    type: OperationKind = _current("type")
+    key: str = _current("key")
+    value: str | None = _current("value")
+    outcome: Word = _current("outcome")
+    code: str = _current("code")
+    invoked_us: Us = _current("invoked_us")
+    responded_us: Us | None = _current("responded_us")
+    latency_ms: float | None = _computed(_latency_ms)
+    is_stale: bool | None = _computed(lambda op: op._simulation._is_stale(op.id))
 
     _advice = _advice.OPERATION
 
-    def __init__(self, simulation: "Simulation", operation_id: str) -> None:
+    def __init__(self, simulation: _Simulation, operation_id: str) -> None:
         self._simulation = simulation
         self.id = operation_id
 
@@ -65,11 +85,7 @@ class LiveOperation(ExplainsAttributes):
     def __getattr__(self, name: str) -> Any:
         if name not in _FIELDS:
             raise self._unknown(name)
-        if name == "is_stale":
-            return self._simulation._is_stale(self.id)
         state = self.state if name in _DETAILS else self._simulation._operation_states()[self.id]
-        if name == "latency_ms":
-            return None if state.responded_us is None else (state.responded_us - state.invoked_us) / MS
         return getattr(state, name)
 
     def __dir__(self) -> list[str]:
@@ -105,7 +121,7 @@ class _OperationId(str):
 class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
     """The operations that a simulation has started so far, by ID."""
 
-    def __init__(self, simulation: "Simulation") -> None:
+    def __init__(self, simulation: _Simulation) -> None:
         self._simulation = simulation
         self._count = len(simulation._operation_states())
 

@@ -132,6 +132,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
 
     def _begin(self, scenario: Scenario, seed: int, *, has_details: bool) -> None:
         super().__init__(scenario, seed, has_details=has_details)
+        self._scenario_ends_us = max([scenario.ends_us, *(step.at_us for step in scenario.script)])
         self._operations: dict[str, OperationState] = {}
         self._pending: dict[str, None] = {}
         self._untaken: list[Change] = []
@@ -178,10 +179,11 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
                 docstring lists the codes for that. Nothing has changed.
         """
         # As in a room, a command comes after whatever is due at its time, such as the start of a script.
-        super().run_until(self.now_us)
+        now_us = self._schedule.now_us
+        super().run_until(now_us)
         command = self._accepted(command)
         self._execute(command)
-        self._log.append(Scripted(self.now_us, command))
+        self._log.append(Scripted(now_us, command))
         return LiveOperation(self, f"op{self._cluster.operations}") if isinstance(command, OperationCommand) else None
 
     @explained()
@@ -220,15 +222,17 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
         A workload never ends, so use ``run_until`` for it.
         """
-        script_times_us = [step.at_us for step in self.scenario.script]
-        super().run_until(max(self.now_us, self.scenario.ends_us, *script_times_us))
-        awaited = self.in_progress
+        # This runs once for each operation, and ``__getattr__`` makes every attribute of ``self`` slower to read.
+        schedule, pending, run_until = self._schedule, self._pending, super().run_until
+        run_until(max(schedule.now_us, self._scenario_ends_us))
+        self._collect()
+        awaited = list(pending)
         if not awaited and self._has_just_started_workload():
             warnings.warn(_advice.ENDLESS_WORKLOAD, stacklevel=3)
-        while not self._pending.keys().isdisjoint(awaited) and (next_us := self.next_event_us) is not None:
-            super().run_until(_next_full_ms(next_us) - 1)
+        while not pending.keys().isdisjoint(awaited) and (next_us := self.next_event_us) is not None:
+            run_until(_next_full_ms(next_us) - 1)
             self._collect()
-        super().run_until(_next_full_ms(self.now_us))
+        run_until(_next_full_ms(schedule.now_us))
 
     def _has_just_started_workload(self) -> bool:
         latest = takewhile(lambda entry: entry.at_us == self.now_us, reversed(self._log))
@@ -354,10 +358,11 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
 
     def _collect(self) -> None:
         """Take the engine's new changes, and update the operations with them."""
-        if not self._journal.has_changes:
+        journal = self._journal
+        if not journal.has_changes:
             return
-        changes = super().take_changes()
-        if self._journal.has_details:
+        changes = journal.drain()
+        if journal.has_details:
             self._untaken += changes
         for change in changes:
             state = change.fields

@@ -15,7 +15,7 @@ from engine.model.values import ClientId
 _Time: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 
 
-class Scripted(Struct, metaclass=ExplainsCalls, frozen=True, forbid_unknown_fields=True):
+class Scripted(Struct, frozen=True, forbid_unknown_fields=True):
     """A command that the scenario runs at a given time. It is skipped if the cluster refuses it."""
 
     at_us: _Time
