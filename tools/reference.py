@@ -143,7 +143,9 @@ def members(cls: type) -> dict[str, Any]:
     for base in _classes(cls):
         for name, member in vars(base).items():
             is_public = not name.startswith("_") and name not in _INTERNAL.get(base.__name__, "").split()
-            if is_public and isinstance(member, types.FunctionType | property | classmethod):
+            # The class's docstring describes its fields, even those that are computed.
+            is_field = name in getattr(base, "__dataclass_fields__", ())
+            if is_public and not is_field and isinstance(member, types.FunctionType | property | classmethod):
                 by_name.setdefault(name, getattr(member, "__func__", member))
     return by_name
 
