@@ -26,6 +26,8 @@ from webapp.histories.verdicts import violation_sentence
 if TYPE_CHECKING:
     from webapp.rooms.standalone import ShownVerdict
 
+_LISTED_FAULTS_MAX = 4
+
 
 class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttributes, frozen=True):
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
@@ -41,9 +43,11 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
         return _replay(self)
 
     def __repr__(self) -> str:
-        faults = ", ".join(f"{fault.kind} {fault.target}" for fault in self.faults) or "no fault"
-        fewest = "the fewest faults" if self.has_fewest_faults else "fewer may do"
-        details = f"{faults} ({fewest})" if self.faults else faults
+        faults = [f"{fault.kind} {fault.target}" for fault in self.faults]
+        if len(faults) > _LISTED_FAULTS_MAX:
+            faults[_LISTED_FAULTS_MAX - 1 :] = [f"and {len(faults) - _LISTED_FAULTS_MAX + 1} more"]
+        fewest = "the fewest faults" if self.has_fewest_faults else "maybe not the fewest faults"
+        details = f"{', '.join(faults)} ({fewest})" if faults else "no fault"
         return f"<Counterexample with {details}: {self.verdict.sentence}>"
 
     def _run_log(self) -> RunLog | None:

@@ -6,6 +6,9 @@ Every search takes the same steps:
 2. Try all runs without a fault, then all with one, and so on (``deepening``). After a known violation, this only looks
    for a simpler one, and only for a moment.
 3. Confirm the counterexample by replaying its script in a new simulation.
+
+A ``Claim`` plays the plans as they're written, because the card may choose the operations, their times, and the seed.
+A ``SearchSpace`` fixes these, so the plans are fitted to it (``fitted_plan``).
 """
 
 import sys
@@ -24,8 +27,6 @@ __all__ = ["FAULT_KINDS", "Claim", "Counterexample", "InjectedFault", "SearchRes
 
 FAULTS_DEFAULT = 3
 RUNS_DEFAULT = 20_000
-# The limit for improving a known violation, in the unit of ``Trial.effort``. It's under a second.
-IMPROVING_EFFORT_MAX = 50_000
 
 
 def search(
@@ -54,7 +55,7 @@ def search(
         yield from deepen(space, FAULTS_DEFAULT if faults_max is None else faults_max, runs_max)
         return
 
-    effort_max = sys.maxsize if needs_fewest else IMPROVING_EFFORT_MAX
+    effort_max = sys.maxsize if needs_fewest else known.improving_effort_max
     for result in deepen(space, known.simpler_faults_max, runs_max, effort_max):
         if result.status in ("searching", "found"):
             yield result

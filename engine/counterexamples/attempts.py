@@ -4,6 +4,7 @@ A search takes exponentially longer with each fault, and a stale read takes r of
 A plan is only a guess: it counts if its run breaks the guarantee, and it keeps only the faults that it needs for that.
 """
 
+import math
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import Generic, NamedTuple, Protocol, Self, TypeVar
@@ -23,11 +24,17 @@ SHRINK_EFFORT_MAX = 30_000
 
 
 class KnownViolation(NamedTuple):
-    """A confirmed run of a plan. A run of the search replaces it if that has up to ``simpler_faults_max`` faults."""
+    """A confirmed run of a plan.
+
+    Attributes:
+        simpler_faults_max: A run of the search replaces it if that has no more faults than this.
+        improving_effort_max: How long to look for such a run, in the unit of ``Trial.effort``.
+    """
 
     counterexample: Counterexample
     fault_count: int
     simpler_faults_max: int
+    improving_effort_max: int
 
 
 class Guess(Protocol):
@@ -47,7 +54,7 @@ class Guess(Protocol):
 _Run = TypeVar("_Run", bound=Guess)
 
 
-class Player(Generic[_Run]):
+class PlanPlayer(Generic[_Run]):
     """Plays plans in a cluster. Attempts have a ``number``, from 1. ``Attempt`` describes replicas and recipients.
 
     Attributes:
@@ -82,42 +89,49 @@ class Player(Generic[_Run]):
             if not runs:
                 break
             self.effort += sum(run.effort for run in runs)
-            violations = [_shrunk(run) for run in runs if run.is_violation]
+            violations = [self._shrunk(run) for run in runs if run.is_violation]
             if violations:
                 return min(violations, key=lambda run: run.fault_count)
         return None
 
-
-def _shrunk(run: _Run) -> _Run:
-    """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
-    untried = list(run.planned)
-    needed: list[object] = []
-    effort = 0
-    while untried and effort < SHRINK_EFFORT_MAX:
-        fault = untried.pop()
-        shorter_run = run.without(fault)
-        effort += shorter_run.effort
-        if not shorter_run.is_violation:
-            needed.append(fault)
-            continue
-        run = shorter_run
-        # Without this fault, the others may no longer be needed.
-        untried = needed + untried
-        needed = []
-    return run
+    def _shrunk(self, run: _Run) -> _Run:
+        """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
+        untried = list(run.planned)
+        needed: list[object] = []
+        effort_max = self.effort + SHRINK_EFFORT_MAX
+        while untried and self.effort < effort_max:
+            fault = untried.pop()
+            shorter_run = run.without(fault)
+            self.effort += shorter_run.effort
+            if not shorter_run.is_violation:
+                needed.append(fault)
+                continue
+            run = shorter_run
+            # Without this fault, the others may no longer be needed.
+            untried = needed + untried
+            needed = []
+        return run
 
 
 def recipients_in(changes: Iterable[Change], kind: str, operation: str) -> list[str]:
-    """Return the nodes that an operation sends a type of request to. Its coordinator comes first, without a message."""
+    """Return the nodes that an operation sends a type of request to, in the order in which their replies arrive.
+
+    Its coordinator comes first, without a message.
+    """
     itself = []
-    targets = []
+    messages = []
     for change in changes:
         state = change.fields
-        if isinstance(state, MessageState) and (state.operation, state.type) == (operation, kind):
-            targets.append(state.target)
+        if isinstance(state, MessageState) and state.operation == operation:
+            messages.append(state)
         elif isinstance(state, CoordinationState) and state.operation == operation and state.node in state.asked:
             # A write only gets in round 0, in which it asks for versions.
             request = PutRequest if writes(state.type) and state.round > 0 else GetRequest
             if request.type == kind:
                 itself = [state.node]
-    return list(dict.fromkeys(itself + targets))
+
+    # A node replies in the moment when the request arrives.
+    arrivals_us = {(reply.source, reply.sent_us): reply.due_us for reply in messages if reply.role == "reply"}
+    requests = [message for message in messages if message.type == kind]
+    requests.sort(key=lambda request: arrivals_us.get((request.target, request.due_us), math.inf))
+    return list(dict.fromkeys(itself + [request.target for request in requests]))

@@ -3,13 +3,13 @@
 from engine.checks import from_changes, linearizable, stays_deleted
 from engine.checks.copies import records_in
 from engine.checks.stale_reads import LiveStaleReads
-from engine.counterexamples.fault_plan import FinishedRun
+from engine.counterexamples.fault_plan import PlayedRun
 from engine.model.changes import Fact, StaleReadState
 from engine.model.guarantees import Guarantee
 from engine.model.operations import reads, writes
 
 
-def breach(name: Guarantee, run: FinishedRun) -> dict[str, Fact] | None:
+def breach(name: Guarantee, run: PlayedRun) -> dict[str, Fact] | None:
     """Return the facts of how a run breaks a guarantee in the end, such as ``client`` and ``value``, or None."""
     match name:
         case "availability":
@@ -25,14 +25,14 @@ def breach(name: Guarantee, run: FinishedRun) -> dict[str, Fact] | None:
     return verdict.facts if verdict.word == "violated" else None
 
 
-def _failed_operation(run: FinishedRun) -> dict[str, Fact] | None:
+def _failed_operation(run: PlayedRun) -> dict[str, Fact] | None:
     """Return the last operation's client if it got no OK. If there are several, the first one must have worked."""
     *earlier, last = run.operations.values()
     has_worked = not earlier or earlier[0].outcome == "ok"
     return {"client": last.client} if last.outcome != "ok" and has_worked else None
 
 
-def _lost_write(run: FinishedRun) -> dict[str, Fact] | None:
+def _lost_write(run: PlayedRun) -> dict[str, Fact] | None:
     """Return the last write's client and value if it was OK, but no disk has it, or an older write outranks it."""
     write = [operation for operation in run.operations.values() if writes(operation.type)][-1]
     if write.outcome != "ok":
@@ -47,7 +47,7 @@ def _lost_write(run: FinishedRun) -> dict[str, Fact] | None:
     return None
 
 
-def _missed_write(name: Guarantee, run: FinishedRun) -> dict[str, Fact] | None:
+def _missed_write(name: Guarantee, run: PlayedRun) -> dict[str, Fact] | None:
     """Return the last read's client, and the value that it missed, if the guarantee promises it that value."""
     stale = _last_read_if_stale(run)
     if stale is None:
@@ -62,7 +62,7 @@ def _missed_write(name: Guarantee, run: FinishedRun) -> dict[str, Fact] | None:
     return {"client": last.client, "value": stale.value} if was_promised else None
 
 
-def _last_read_if_stale(run: FinishedRun) -> StaleReadState | None:
+def _last_read_if_stale(run: PlayedRun) -> StaleReadState | None:
     """Return what the last operation has missed, or None if it isn't a stale read."""
     *_, last_id = run.operations
     for change in LiveStaleReads().watch(run.changes):

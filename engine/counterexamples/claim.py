@@ -10,7 +10,7 @@ from msgspec import Struct, structs
 from engine.checks import Verdict
 from engine.checks.guarantees import card_rows, winner
 from engine.cluster import protocol_of
-from engine.counterexamples.attempts import KnownViolation, Player, recipients_in
+from engine.counterexamples.attempts import KnownViolation, PlanPlayer, recipients_in
 from engine.counterexamples.breaches import breach
 from engine.counterexamples.fault_plan import PlannedRun, Replay, faults_in, plan_of
 from engine.counterexamples.space import FAULT_KINDS, Program, SearchSpace
@@ -27,6 +27,8 @@ from engine.model.units import MS
 
 # The code of a known violation's verdict.
 KNOWN = "known_violation"
+# How long to look for a simpler run than a known violation. Someone waits for it, maybe with Python in a browser.
+IMPROVING_EFFORT_MAX = 8_000
 
 # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
 TIMEOUT_MIN_US = 200 * MS
@@ -94,8 +96,9 @@ class Claim(Struct, frozen=True):
         if facts is None:
             return None
         verdict = Verdict("violated", KNOWN, facts | {"reason": row.reason})
+        counterexample = Counterexample(run.scenario, seed, (), verdict)
         # The plan was written to be watched, so it beats a run of the search with as many faults.
-        return KnownViolation(Counterexample(run.scenario, seed, (), verdict), run.fault_count, run.fault_count - 1)
+        return KnownViolation(counterexample, run.fault_count, run.fault_count - 1, IMPROVING_EFFORT_MAX)
 
 
 class CardRun(PlannedRun):
@@ -128,7 +131,7 @@ class CardRun(PlannedRun):
         return CardRun(self._name, self.scenario, self.simulation.seed, shorter_plan)
 
 
-class CardPlayer(Player[CardRun]):
+class CardPlayer(PlanPlayer[CardRun]):
     """Plays plans as they're written. The card can choose the seed, so each attempt has its own."""
 
     def __init__(self, cluster: Scenario, name: Guarantee) -> None:

@@ -20,7 +20,7 @@ from engine.simulation import Simulation
 CHANGES_MAX = 100_000
 
 
-class FinishedRun:
+class PlayedRun:
     """A run at its end.
 
     Attributes:
@@ -35,7 +35,7 @@ class FinishedRun:
     operations: dict[str, OperationState]
 
 
-class Replay(FinishedRun):
+class Replay(PlayedRun):
     """The run of a script. It's applied like a room's log: after the events of each moment."""
 
     def __init__(self, scenario: Scenario, seed: int) -> None:
@@ -49,7 +49,7 @@ class Replay(FinishedRun):
         self.operations = operations_in(self.changes)
 
 
-class PlannedRun(FinishedRun):
+class PlannedRun(PlayedRun):
     """The run of a plan. Raises Refused("too_long") after CHANGES_MAX changes."""
 
     def __init__(self, cluster: Scenario, seed: int, plan: Iterable[PlanStep]) -> None:

@@ -1,32 +1,39 @@
 """Fit a protocol's plan into a search space, so that its run is one that the search could have tried.
 
 A plan has its own operations, and may stop any message at any time. A search space only has the caller's operations,
-kinds of faults, and seed. So the last operations of the two are matched, and each fault of the plan becomes the nearest
-one that the space has. The rest is left out. Like the plan, the result is only a guess until its run has been judged.
+kinds of faults, and seed. So the reads and writes of the two are matched, and each fault of the plan becomes the
+nearest one that the space has. The rest is left out. Like the plan, the result is only a guess until it's been judged.
 """
 
 from collections.abc import Iterator
+from itertools import product
 from typing import NamedTuple, TypeAlias
 
 from engine.checks.guarantees import card_rows
 from engine.cluster import first_settings
-from engine.counterexamples.attempts import KnownViolation, Player, recipients_in
+from engine.counterexamples.attempts import KnownViolation, PlanPlayer, recipients_in
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
 from engine.counterexamples.trial import Trial
 from engine.kernel.network import Envelope
 from engine.model.commands import Crash, OperationCommand, Partition, Release, Restart, Skew, Wipe
 from engine.model.guarantees import LOST_DISKS_REASON, CheckedGuarantee, Guarantee
 from engine.model.operations import reads
-from engine.model.plans import Intercept, Overlapping, Plan
+from engine.model.plans import Intercept, Overlapping, Plan, PlanStep
 
 # The rows of the card whose plans can also violate a guarantee, if it isn't only the row with the same name.
 _ROWS: dict[CheckedGuarantee, tuple[Guarantee, ...]] = {
     "linearizability": ("fresh_reads", "no_lost_writes", "monotonic_reads"),
     "read_your_writes": ("fresh_reads", "no_lost_writes"),
 }
+# After this much effort, stop looking for a plan with fewer faults than those that have worked.
+COMPARING_EFFORT_MAX = 20_000
+# How long to look for a simpler run than a known violation. That's under a second.
+IMPROVING_EFFORT_MAX = 50_000
 # The ways to stop a message, in order of preference. If it's sent again, one lasting delay replaces many losses.
 _ONE_MESSAGE: tuple[FaultKind, ...] = ("loss", "delay", "link_delay", "node_delay")
 _WHOLE_LINK: tuple[FaultKind, ...] = ("link_delay", "node_delay", "loss", "delay")
+# The turn of a plan's operation that has no counterpart in the program.
+_LEFT_OUT = -1
 
 
 class _Stop(NamedTuple):
@@ -83,32 +90,46 @@ def _stops(stop: _Stop, message: Envelope, turn: int) -> bool:
     return is_same_kind and turn >= stop.turn and stop.operation in (None, message.body.operation)
 
 
+def _unwrapped(step: PlanStep) -> PlanStep:
+    """Return a step without its overlap. In a trial, operations take turns."""
+    return step.operation if isinstance(step, Overlapping) else step
+
+
 def known_violation(space: SearchSpace) -> KnownViolation | None:
     """Return the confirmed run of a plan that has the fewest faults, or None."""
     for run in sorted(_violations(space), key=lambda run: run.fault_count):
         if counterexample := run.confirmed():
             # Runs with a single fault are quickly tried, and the search begins with those that are easiest to explain.
             simpler_faults_max = 1 if run.fault_count == 1 else run.fault_count - 1
-            return KnownViolation(counterexample, run.fault_count, simpler_faults_max)
+            return KnownViolation(counterexample, run.fault_count, simpler_faults_max, IMPROVING_EFFORT_MAX)
     return None
 
 
-def _violations(space: SearchSpace) -> Iterator[FittedTrial]:
-    """Yield violations from the protocol's plans: for what the card doesn't promise, and for lost disks."""
-    for program in space.programs:
-        rows = card_rows(first_settings(space.scenario(program)))
-        player = _Fitter(space, program)
-        for name in _ROWS.get(space.guarantee, (space.guarantee,)):
-            row = rows.get(name)
-            reasons = [] if row and row.holds == "yes" else [row.reason if row else ""]
-            if "wipe" in space.faults:
-                reasons.append(LOST_DISKS_REASON)
-            for reason in reasons:
-                if run := player.best_run(name, reason):
-                    yield run
+def _violations(space: SearchSpace) -> list[FittedTrial]:
+    """Return the best run of each program and each kind of plan. In a large cluster, the first one is enough."""
+    fitters = [_Fitter(space, program) for program in space.programs]
+    violations = []
+    for fitter, (name, reason) in product(fitters, _weak_spots(space)):
+        if run := fitter.best_run(name, reason):
+            violations.append(run)
+        if violations and sum(fitter.effort for fitter in fitters) > COMPARING_EFFORT_MAX:
+            break
+    return violations
 
 
-class _Fitter(Player[FittedTrial]):
+def _weak_spots(space: SearchSpace) -> Iterator[tuple[Guarantee, str]]:
+    """Yield the rows of the card to attack, each with a reason: what the card doesn't promise, and lost disks."""
+    rows = card_rows(first_settings(space.scenario(space.programs[0])))
+    for name in _ROWS.get(space.guarantee, (space.guarantee,)):
+        if name not in rows:
+            yield name, ""
+        elif rows[name].holds != "yes":
+            yield name, rows[name].reason
+        if "wipe" in space.faults:
+            yield name, LOST_DISKS_REASON
+
+
+class _Fitter(PlanPlayer[FittedTrial]):
     """Plays plans with one program of a search space. Every attempt has the space's seed."""
 
     def __init__(self, space: SearchSpace, program: Program) -> None:
@@ -125,12 +146,12 @@ class _Fitter(Player[FittedTrial]):
         return self._replicas
 
     def recipients(self, number: int, plan: Plan, kind: str, operation: str) -> list[str]:
-        turn = self._turn_of(operation, plan)
-        return recipients_in(self._calm_changes, kind, self._operation_in(turn))
+        return recipients_in(self._calm_changes, kind, self._counterpart(operation, plan))
 
     def play(self, number: int, plan: Plan) -> Iterator[FittedTrial]:
         """Yield the runs of a plan, unless it doesn't fit the program, or an earlier one had the same faults."""
-        if not self._fits(plan):
+        # The first operation often just writes an old value.
+        if _LEFT_OUT in self._turns_of(plan)[1:]:
             return
         planned = self._faults_of(plan)
         if tuple(planned) in self._tried:
@@ -153,39 +174,40 @@ class _Fitter(Player[FittedTrial]):
         stops = [fault for fault in planned if isinstance(fault, _Stop)]
         return [*(fault for fault in self._offered if fault in planned or fault in more), *stops]
 
-    def _operations_of(self, plan: Plan) -> list[OperationCommand]:
-        """Return a plan's operations. A trial checks the disks itself, so it doesn't need the reads at the end."""
-        steps = (step.operation if isinstance(step, Overlapping) else step for step in plan)
-        operations = [step for step in steps if isinstance(step, OperationCommand)]
+    def _turns_of(self, plan: Plan) -> list[int]:
+        """Return the turn that each operation of a plan stands for. Reads and writes are matched from the end."""
+        operations = [step for step in map(_unwrapped, plan) if isinstance(step, OperationCommand)]
         while self._space.checks_disks and reads(operations[-1].kind):
-            operations.pop()
-        return operations
+            operations.pop()  # A trial checks the disks itself.
 
-    def _fits(self, plan: Plan) -> bool:
-        """Return True if the plan and the program end with the same sequence of reads and writes."""
-        pairs = zip(reversed(self._operations_of(plan)), reversed(self._program), strict=False)
-        return all(reads(planned.kind) == reads(actual.kind) for planned, actual in pairs)
+        turns = []
+        turn = len(self._program)
+        for operation in reversed(operations):
+            similar = [other for other in range(turn) if reads(self._program[other].kind) == reads(operation.kind)]
+            turn = max(similar, default=_LEFT_OUT)
+            turns.insert(0, turn)
+        return turns
 
-    def _turn_of(self, operation: str, plan: Plan) -> int:
-        """Return the turn that matches an operation of a plan, such as op2. It's negative if that's left out."""
-        first_turn = len(self._program) - len(self._operations_of(plan))
-        return first_turn + int(operation.removeprefix("op")) - 1
-
-    def _operation_in(self, turn: int) -> str:
-        """Return the ID of a turn's operation. Writing the old value is an operation, too."""
-        earlier = turn if self._space.old_value is None else turn + 1
-        return f"op{earlier + 1}"
+    def _counterpart(self, operation: str, plan: Plan) -> str:
+        """Return the ID that an operation of a plan, such as op2, has in a trial. It's empty if there is none."""
+        turns = {f"op{place + 1}": turn for place, turn in enumerate(self._turns_of(plan))}
+        turn = turns.get(operation, _LEFT_OUT)
+        if turn == _LEFT_OUT:
+            return ""
+        earlier_operations = turn if self._space.old_value is None else turn + 1
+        return f"op{earlier_operations + 1}"
 
     def _faults_of(self, plan: Plan) -> list[_Fault]:
-        """Translate a plan. Faults from before the program's first operation apply from the start."""
-        turn = self._turn_of("op1", plan)
+        """Translate a plan. Each of its faults starts with the turn of the next operation."""
+        end = len(self._program)
+        turns = iter(self._turns_of(plan))
+        turn = next(turns)
         wanted: list[InjectedFault] = []
         stops: list[_Fault] = []
         down: set[str] = set()
         far_side: set[str] = set()
         fast_clocks: set[str] = set()
-        for step in plan:
-            operation = step.operation if isinstance(step, Overlapping) else step
+        for step in map(_unwrapped, plan):
             match step:
                 case Crash(node):
                     down.add(node)
@@ -201,12 +223,12 @@ class _Fitter(Player[FittedTrial]):
                     wanted += self._partitions(set(side) - far_side, max(turn, 0))
                     far_side.update(side)
                 case Intercept() if step.action is not Release:
-                    only = step.operation and self._operation_in(self._turn_of(step.operation, plan))
+                    only = step.operation and self._counterpart(step.operation, plan)
                     stops.append(_Stop(step.type, step.target, only, turn))
-                case _ if isinstance(operation, OperationCommand):
-                    if 0 <= turn < len(self._program):
-                        wanted += self._faults_during(turn, operation, down, fast_clocks)
-                    turn += 1
+                case _ if isinstance(step, OperationCommand):
+                    if turn not in (_LEFT_OUT, end):
+                        wanted += self._faults_during(turn, step, down, fast_clocks)
+                    turn = next(turns, end)
         return self._with(stops, set(wanted))
 
     def _faults_during(

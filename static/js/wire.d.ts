@@ -1001,13 +1001,15 @@ export interface DeliverCommand {
 /**
  * The `broken` run, or null if none of the `runs` that were tried is. `fix` is null if no setting helps.
  *
- * In a real database, `remedies` say what else does.
+ * In a real database, `remedies` say what else does. `has_fewest_faults` is null if there are no faults,
+ * or if the search has no check for what the run shows.
  */
 export interface Demonstration {
   readonly runs: number;
   readonly broken: Walkthrough | null;
   readonly fix: ShownFix | null;
   readonly remedies: Sentence[];
+  readonly has_fewest_faults: boolean | null;
 }
 
 /**

@@ -3,22 +3,28 @@
 import argparse
 import time
 
+import quorumscope as qs
 from engine.checks.guarantees import RULES
-from engine.counterexamples import SearchSpace, find
+from engine.counterexamples import SearchSpace
 from engine.model.commands import Configure
 from tests.support.delivery_orders import STATE, explore
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli.run import parse_operations
 
+FAST_S = 2.0
 
-def row(name: str, space: SearchSpace, **limits: int) -> bool:
-    """Print the result of a search. Return True if it found a counterexample."""
+
+def row(name: str, space: SearchSpace, **limits: int) -> float | None:
+    """Print the result of a search. Return its CPU time in seconds, or None if it found no counterexample."""
     start_s = time.process_time()
-    result = find(space, **limits)
+    result = qs.find(space, **limits)
+    duration_s = time.process_time() - start_s
     found = result.counterexample
-    outcome = f"{found.verdict.kind} at depth {len(found.faults)}" if found else f"none up to depth {result.depth}"
-    print(f"  {name:45} {outcome:30} {result.runs:6,} runs {time.process_time() - start_s:7.3f} s", flush=True)
-    return found is not None
+    outcome = f"none up to depth {result.depth}"
+    if found:
+        outcome = f"{found.verdict.kind} at depth {len(found.faults)}{'' if found.has_fewest_faults else ' or less'}"
+    print(f"  {name:50} {outcome:38} {result.runs:6,} runs {duration_s:7.3f} s", flush=True)
+    return duration_s if found else None
 
 
 def classics(**limits: int) -> None:
@@ -30,8 +36,12 @@ def classics(**limits: int) -> None:
 
 def table(**limits: int) -> None:
     print("Ways to break a row of the table of guarantees, with the default operations and limits")
-    found = [row(name, space, **limits) for name, space in unsafe()]
-    print(f"  Found {sum(found)} of {len(found)}.")
+    durations_s = {name: row(name, space, **limits) for name, space in unsafe()}
+    found = {name: duration_s for name, duration_s in durations_s.items() if duration_s is not None}
+    fast_count = sum(duration_s < FAST_S for duration_s in found.values())
+    slowest = max(found, key=found.__getitem__)
+    print(f"  Found {len(found)} of {len(durations_s)}, and {fast_count} of them in under {FAST_S:g} s of CPU time.")
+    print(f"  The slowest took {found[slowest]:.2f} s: {slowest}.")
 
 
 def safe(**limits: int) -> None:

@@ -17,6 +17,7 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   await page.shows(STORY, "Ada writes pear. The message to n2 is delayed (write request).");
   await toEndOfRun(page);
   await page.shows(STORY, "That read is stale");
+  await page.shows(STORY, "The search has ruled out a run with fewer faults.");
   // All replies arrive in the same moment, but only the first one counts.
   const areas = () => page.all("#counterexample .area").map(({ dataset }) => `${dataset.kind} ${dataset.nodes}`);
   await until(() => areas().join() === "write n1,read n2");

@@ -18,6 +18,8 @@ _LOCAL = {
     "write_level": "LOCAL_QUORUM",
     "read_level": "LOCAL_QUORUM",
 }
+# As its need says, a session doesn't help if an older write has a higher version. With the shared counter, none has.
+_SESSION = {"session": "version", "versions": "counter", "w": 1, "r": 1, "follower_reads": True, **_ONE}
 # For each need: the settings that meet it, if the defaults don't, and settings that lack it.
 NEEDS: dict[str, tuple[dict, dict]] = {
     "overlap": ({}, {"w": 1}),
@@ -36,7 +38,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "heartbeats": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
     "leader_reads": ({}, {"follower_reads": True}),
     "same_leader": ({}, {"failover_us": 50_000}),
-    "session": ({"session": "version", "w": 1, "r": 1, "follower_reads": True, **_ONE}, {"session": "sticky"}),
+    "session": (_SESSION, {"session": "sticky"}),
     "confirmed_reads": ({"confirmed_reads": True, "failover_us": 50_000}, {"confirmed_reads": False}),
     "keeps_tombstones": ({}, {"tombstone_gc": "timeout"}),
     "purges_after_repair": ({"tombstone_gc": "repair"}, {"tombstone_gc": "timeout"}),

@@ -7,7 +7,7 @@ from engine.checks.guarantees import Fix, card_rows, fixes
 from engine.counterexamples import Claim
 from engine.counterexamples.breaches import breach
 from engine.counterexamples.claim import KNOWN
-from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.fault_plan import PlannedRun, faults_in, plan_of
 from engine.model.operations import writes
 from engine.model.sentence import Sentence
 from webapp.rooms.remedies import Database, fixes_in, in_own_words, remedies
@@ -33,13 +33,15 @@ class ShownFix(Fix, frozen=True):
 class Demonstration(Struct, frozen=True):
     """The ``broken`` run, or null if none of the ``runs`` that were tried is. ``fix`` is null if no setting helps.
 
-    In a real database, ``remedies`` say what else does.
+    In a real database, ``remedies`` say what else does. ``has_fewest_faults`` is null if there are no faults,
+    or if the search has no check for what the run shows.
     """
 
     runs: int
     broken: Walkthrough | None = None
     fix: ShownFix | None = None
     remedies: list[Sentence] = []
+    has_fewest_faults: bool | None = None
 
 
 def break_guarantee(claim: Claim, emit: Emit[SearchProgress], database: Database | None = None) -> Demonstration:
@@ -68,7 +70,9 @@ def break_guarantee(claim: Claim, emit: Emit[SearchProgress], database: Database
         fix, fixed = cheapest
         spelled = in_own_words(database, fix, claim.settings) if database else ""
         shown_fix = ShownFix(fix.settings, fix.price, fixed, _first_difference(broken, fixed), spelled)
-    return Demonstration(result.runs, broken, shown_fix, other_remedies)
+    has_faults = bool(counterexample.faults or faults_in(plan_of(scenario, seed)))
+    has_fewest_faults = counterexample.has_fewest_faults if has_faults and claim.space else None
+    return Demonstration(result.runs, broken, shown_fix, other_remedies, has_fewest_faults)
 
 
 def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:

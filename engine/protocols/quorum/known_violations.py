@@ -232,8 +232,14 @@ def _lost_disks(attempt: Attempt) -> Iterator[Plan]:
 
 def _missed_write(attempt: Attempt) -> Iterator[Plan]:
     """Keep a write from the nodes that the next read waits for."""
-    _, read_nodes = _contacted(attempt, [OLD, NEW, READ])
+    write_nodes, read_nodes = _contacted(attempt, [OLD, NEW, READ])
     yield [OLD, *keep_behind(read_nodes), NEW, READ]
+
+    # A coordinator never misses its own write, so that needs another one.
+    other_side = attempt.others(read_nodes)
+    if other_side and protocol_of(attempt.settings).has_coordinator and write_nodes[0] in read_nodes:
+        detours = intercept(Hold, GetRequest.type, other_side, "op3")
+        yield [OLD, *keep_behind(read_nodes), via(NEW, other_side[0]), *detours, via(READ, read_nodes[0])]
 
 
 def _outranked_write(attempt: Attempt) -> Iterator[Plan]:

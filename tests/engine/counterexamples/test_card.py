@@ -215,12 +215,19 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
         "B reads. B takes the reply from n2: apple.",
         "That read is stale: pear was already OK when B asked.",
     ]
+    assert answer.has_fewest_faults
     assert (answer.fix.settings, answer.fix.price) == ({"w": 2, "r": 2}, ())
     assert sentences_of(answer.fix.run)[1:4] == [
         "A writes pear. The message to n2 is delayed (put_request).",
         "n1, n3 acknowledge pear. That’s enough: A sees OK.",
         "B reads. n2, n1 reply first, and B gets pear.",
     ]
+
+
+def test_the_card_only_speaks_of_the_fewest_faults_if_the_search_can_tell() -> None:
+    assert break_guarantee(Claim("fresh_reads", cluster(9, w=4, r=5)), print).has_fewest_faults is False
+    assert break_guarantee(Claim("availability", cluster(w=3)), print).has_fewest_faults is None
+    assert break_guarantee(Claim("one_winner", cluster()), print).has_fewest_faults is None
 
 
 def test_a_lost_write_is_explained_and_survives_the_fix() -> None:

@@ -207,7 +207,9 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
     [
         ("--max-faults 1 --fault crash", 0, "with up to 1 fault.\nTried 27 runs"),
         ("--set read_repair=blocking --max-runs 5", 3, "stopped before it had tried all runs with 1 fault"),
-        ("--set versions=vector", 1, "got 2 values"),
+        ("--nodes 7 --w 3 --r 4 --max-runs 5", 1, "may do it with fewer. To look for one, use --max-faults 3."),
+        ("--w 1 --r 1 --json", 1, '"has_fewest_faults":true'),
+        ("--set versions=vector", 1, "got several values"),
         ("--w 4", 2, "quorumscope: --w: "),
         ("--operations 'A writes a,  A deletes, B reads' --max-faults 0", 0, "A writes a, A deletes, B reads"),
         ("--operations 'A claims a, B swaps a for b' --max-faults 0", 0, "A claims a, B swaps a for b"),

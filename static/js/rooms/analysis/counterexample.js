@@ -3,7 +3,7 @@
  * The server tells the steps (webapp/rooms/walkthrough.py).
  *
  * @import { App } from "../../app.js"
- * @import { CardRow, Change, ClusterState, Sentence, ShownFix, Walkthrough } from "../../wire.js"
+ * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, Walkthrough } from "../../wire.js"
  * @import { Step } from "../step_player.js"
  *
  * @typedef {object} Texts what the steps of one run say in addition to their own sentences
@@ -42,16 +42,16 @@ export class CounterexampleDialog {
    * Load the runs, and open the dialog. Throws an error with a sentence for the user if they don't load.
    * @param {CardRow} row
    * @param {ClusterState} cluster
-   * @param {{ broken: Walkthrough, fix: ShownFix | null, remedies: readonly Sentence[] }} counterexample
+   * @param {Demonstration & { broken: Walkthrough }} counterexample
    * @param {string} caveat the one that it shows, if the guarantee holds
    * @param {AbortSignal} signal cancels it
    */
-  async open({ guarantee, reason }, cluster, { broken, fix, remedies }, caveat, signal) {
+  async open({ guarantee, reason }, cluster, { broken, fix, remedies, has_fewest_faults }, caveat, signal) {
     const texts = {
       title: t(`guarantees.no.${guarantee}`, { reason }),
       cluster,
       explanation: caveat && t(`guarantees.caveat.${caveat}`),
-      conclusions: [...remedies.map(({ code }) => t(code)), ...priceOf(fix)],
+      conclusions: [...aboutFewerFaults(has_fewest_faults), ...remedies.map(({ code }) => t(code)), ...priceOf(fix)],
     };
     const [brokenSteps, fixedSteps] = await Promise.all([
       this.stepsOf(broken, texts, signal),
@@ -132,6 +132,12 @@ async function changesOf(packed, signal) {
 /** Return the facts for a text about a fix. @param {ClusterState} cluster @param {ShownFix} fix */
 function fixFacts(cluster, { settings, spelled }) {
   return { settings: spelled || (titlesOf(cluster, { ...cluster, ...settings })[1] ?? "") };
+}
+
+/** Return a sentence about whether fewer faults would do, if the search can tell. @param {boolean | null} hasFewest */
+function aboutFewerFaults(hasFewest) {
+  if (hasFewest === null) return [];
+  return [t(hasFewest ? "guarantees.fewest" : "guarantees.maybe_fewer")];
 }
 
 /** Return a sentence about what a fix costs, if it costs anything. @param {ShownFix | null} fix */
