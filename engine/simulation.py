@@ -178,6 +178,11 @@ class Simulation:
         cluster.do(command)
         cluster.settle()
 
+    @property
+    def last_operation(self) -> str:
+        """The ID of the operation that began last."""
+        return f"op{self._cluster.operations}"
+
     # State and changes
 
     def take_changes(self) -> list[Change]:
@@ -186,10 +191,6 @@ class Simulation:
 
     def snapshot(self) -> list[Change]:
         """Return the latest version of every existing entity, for a viewer who joins now."""
-        return self._journal.world.entities()
-
-    def cluster_snapshot(self) -> list[Change]:
-        """Return a snapshot for checks of the nodes and their data. A subclass adds no details to it."""
         return self._journal.world.entities()
 
     def get(self, kind: str, entity: str) -> State | None:

@@ -135,7 +135,7 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
     if guarantee not in GUARANTEES:
         raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, GUARANTEES)}")
     history = history_of(subject)
-    judgment = judge_guarantee(guarantee, history, subject if isinstance(subject, Simulation) else None)
+    judgment = judge_guarantee(guarantee, history, subject._engine if isinstance(subject, Simulation) else None)
     verdict = judgment.verdict
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""
@@ -154,7 +154,7 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
     if isinstance(subject, History):
         return subject
     if isinstance(subject, Simulation):
-        return History(subject.scenario.name, subject._history(), unit="us")
+        return History(subject.scenario.name, subject._run.cluster.history(), unit="us")
     if isinstance(subject, Iterable) and not isinstance(subject, str | bytes):
         operations = list(subject)
         if all(isinstance(operation, Operation) for operation in operations):

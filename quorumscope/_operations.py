@@ -3,7 +3,7 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, fields
-from typing import Any, NoReturn, Protocol
+from typing import Any, NoReturn
 
 from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
@@ -11,19 +11,12 @@ from engine.model.outcomes import Word
 from engine.model.spelling import ExplainsAttributes
 from engine.model.units import MS, Us
 from quorumscope import _advice
+from quorumscope._run import LoggedRun
 from webapp.histories.verdicts import run_rows
 
 # The fields that each answer changes.
 _DETAILS = {"answers", "have", "needed", "effect"}
 _OPERATIONS_SHOWN = 3
-
-
-class _Simulation(Protocol):
-    """What an operation asks of its simulation."""
-
-    def _operation_states(self) -> dict[str, OperationState]: ...
-    def _is_stale(self, operation_id: str) -> bool | None: ...
-    def _add_details(self) -> None: ...
 
 
 def _computed(read: Callable[["LiveOperation"], object]) -> Any:
@@ -33,7 +26,7 @@ def _computed(read: Callable[["LiveOperation"], object]) -> Any:
 
 def _current(name: str) -> Any:
     """Return a field that follows the operation's state."""
-    return _computed(lambda op: getattr(op._simulation._operation_states()[op.id], name))
+    return _computed(lambda op: getattr(op._run.operations()[op.id], name))
 
 
 def _latency_ms(op: "LiveOperation") -> float | None:
@@ -68,37 +61,39 @@ class LiveOperation(ExplainsAttributes):
     invoked_us: Us = _current("invoked_us")
     responded_us: Us | None = _current("responded_us")
     latency_ms: float | None = _computed(_latency_ms)
-    is_stale: bool | None = _computed(lambda op: op._simulation._is_stale(op.id))
+    is_stale: bool | None = _computed(lambda op: op._run.cluster.is_stale(op.id))
 
     _advice = _advice.OPERATION
 
-    def __init__(self, simulation: _Simulation, operation_id: str) -> None:
-        self._simulation = simulation
+    def __init__(self, run: LoggedRun, operation_id: str) -> None:
+        self._run = run
         self.id = operation_id
 
     @property
     def state(self) -> OperationState:
         """All fields as they are now. This doesn't change afterward."""
-        self._simulation._add_details()
-        return self._simulation._operation_states()[self.id]
+        self._run.with_details()
+        return self._run.operations()[self.id]
 
     def __getattr__(self, name: str) -> Any:
         if name not in _FIELDS:
             raise self._unknown(name)
-        state = self.state if name in _DETAILS else self._simulation._operation_states()[self.id]
+        state = self.state if name in _DETAILS else self._run.operations()[self.id]
         return getattr(state, name)
 
     def __dir__(self) -> list[str]:
         return [*_FIELDS, "state"]
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, LiveOperation) and (self.id, self.state) == (other.id, other.state)
+        if not isinstance(other, LiveOperation) or self.id != other.id:
+            return False
+        return self._run is other._run or self.state == other.state
 
     def __hash__(self) -> int:
         return hash(self.id)
 
     def __repr__(self) -> str:
-        [(_, client, request, outcome)] = run_rows([self._simulation._operation_states()[self.id]])
+        [(_, client, request, outcome)] = run_rows([self._run.operations()[self.id]])
         if self.outcome == "pending":
             return f"<{self.id}: {client}, {request}, pending until you call run()>"
         stale = ", stale" if self.is_stale else ""
@@ -121,17 +116,17 @@ class _OperationId(str):
 class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
     """The operations that a simulation has started so far, by ID."""
 
-    def __init__(self, simulation: _Simulation) -> None:
-        self._simulation = simulation
-        self._count = len(simulation._operation_states())
+    def __init__(self, run: LoggedRun) -> None:
+        self._run = run
+        self._count = len(run.operations())
 
     def __getitem__(self, operation_id: str) -> LiveOperation:
         if not isinstance(operation_id, str):
             raise KeyError('Expected an ID, such as "op1". By position, write list(sim.operations.values())[0].')
-        is_known = operation_id in self._simulation._operation_states()
+        is_known = operation_id in self._run.operations()
         if not is_known or int(operation_id.removeprefix("op")) > self._count:
             raise KeyError(operation_id)
-        return LiveOperation(self._simulation, str(operation_id))
+        return LiveOperation(self._run, str(operation_id))
 
     def __iter__(self) -> Iterator[str]:
         return (_OperationId(f"op{number}") for number in range(1, self._count + 1))

@@ -1,37 +1,28 @@
-"""A simulation that remembers its commands and operations, and can describe itself.
-
-It runs without *details*, which are the messages, the answers, and most notes.
-If someone asks for them, it replays its commands.
-"""
+"""The simulation that Python programs use. It checks their arguments, and describes itself."""
 
 import warnings
 from collections.abc import Mapping
-from itertools import takewhile
 from string import ascii_uppercase
 from typing import Annotated, Any, cast, overload
 
 from msgspec import Meta, structs
 
 import engine
-from engine import SCENARIOS, Refused, Scenario, Scripted
-from engine.checks import Operation
-from engine.checks.recorder import Event, Recorder, from_events
-from engine.checks.stale_reads import LiveStaleReads
+from engine import SCENARIOS, Refused, Scenario
 from engine.cluster.protocol import declared_settings, protocol_of
+from engine.kernel.copying import fork
 from engine.kernel.rng import Streams
 from engine.model.changes import (
     STATES,
-    AnswerState,
     Change,
     ClusterState,
     NodeState,
-    NoteState,
-    OperationState,
     PartitionState,
     RecordState,
     State,
 )
 from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, combined
+from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.spelling import ExplainsAttributes, advice_on, example_call
 from engine.model.units import MS, Us
@@ -40,6 +31,7 @@ from quorumscope import _advice
 from quorumscope._errors import check_advice, deprecated, explained
 from quorumscope._inspection import Inspection, with_values
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
+from quorumscope._run import LoggedRun
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._text import Table, as_text
 from webapp.arguments import check_names, checked, checked_fields, checked_settings
@@ -50,17 +42,16 @@ from webapp.i18n.catalog import counted
 OPERATIONS_SHOWN = 20
 KEYS_SHOWN = 5
 
-# The number of events or changes after which a long run is interrupted.
-_SLICE = 10_000
-
 _KINDS = [state.kind for state in STATES]
+
+_PLAIN_TYPES = frozenset((str, int, type(None)))
 
 _APPLY = 'sim.apply(qs.Write("A", "x", "apple"))'
 
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
-class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
+class Simulation(ShowsRun, ExplainsAttributes):
     """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run`` or ``run_until``.
 
     The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
@@ -114,12 +105,10 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         if settings:
             settings = settings_from(settings, ("scenario", "seed", "nodes", "clients"))
             scenario = structs.replace(scenario, settings=combined(scenario.settings, settings))
-        # The accepted commands. With the scenario and the seed, they determine the run.
-        self._log: list[Scripted] = []
-        # If this is a copy: the length of the log, and the time, when it was made.
-        self._copied_at: tuple[int, Us] | None = None
+        self.scenario = scenario
+        self.seed: int = checked("seed", seed, int)
+        self._run = LoggedRun(scenario, self.seed)
         self._is_rerolled = False
-        self._begin(scenario, checked("seed", seed, int), has_details=False)
         self._warn_of_ignored_quorums(settings)
 
     def _warn_of_ignored_quorums(self, settings: Mapping[str, object]) -> None:
@@ -130,20 +119,24 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
                 instead = "write_level and read_level" if has_levels else 'w and r, or strategy="cassandra"'
                 warnings.warn(f"The strategy {self.settings.strategy} ignores {name}. Use {instead}.", stacklevel=4)
 
-    def _begin(self, scenario: Scenario, seed: int, *, has_details: bool) -> None:
-        super().__init__(scenario, seed, has_details=has_details)
-        self._scenario_ends_us = max([scenario.ends_us, *(step.at_us for step in scenario.script)])
-        self._operations: dict[str, OperationState] = {}
-        self._pending: dict[str, None] = {}
-        self._untaken: list[Change] = []
-        # The changes that checks need. Each check catches up with them when someone asks for its result.
-        self._checkable: list[Change] = []
-        self._recorder = Recorder()
-        self._recorded = 0
-        self._events: list[Event] = []
-        self._stale_reads = LiveStaleReads()
-        self._judged = 0
-        self._stale: set[str] = set()
+    @property
+    def _engine(self) -> engine.Simulation:
+        return self._run.cluster.simulation
+
+    @property
+    def now_us(self) -> Us:
+        """The virtual time, in microseconds since the start."""
+        return self._engine.now_us
+
+    @property
+    def next_event_us(self) -> Us | None:
+        """The time of the next event, or None if nothing happens until the next command."""
+        return self._engine.next_event_us
+
+    @property
+    def moment_is_over(self) -> bool:
+        """Whether all events that are due by now have run."""
+        return self._engine.moment_is_over
 
     @property
     def settings(self) -> ClusterState:
@@ -153,7 +146,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
     @property
     def operations(self) -> Operations:
         """Every operation so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
-        return Operations(self)
+        return Operations(self._run)
 
     @explained()
     def rows(self) -> list[dict[str, Any]]:
@@ -163,11 +156,11 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
     @property
     def in_progress(self) -> list[str]:
         """The IDs of the operations that have no outcome yet."""
-        self._collect()
-        return list(self._pending)
+        self._run.cluster.collect()
+        return list(self._run.cluster.pending)
 
     @overload
-    def apply(self, command: OperationCommand) -> LiveOperation: ...  # type: ignore[override]
+    def apply(self, command: OperationCommand) -> LiveOperation: ...
     @overload
     def apply(self, command: Command) -> LiveOperation | None: ...
     @explained(_APPLY)
@@ -178,18 +171,22 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
             Refused: A field has the wrong type or range ("invalid"), or the command isn't possible now. Each command's
                 docstring lists the codes for that. Nothing has changed.
         """
-        # As in a room, a command comes after whatever is due at its time, such as the start of a script.
-        now_us = self._schedule.now_us
-        super().run_until(now_us)
-        command = self._accepted(command)
-        self._execute(command)
-        self._log.append(Scripted(now_us, command))
-        return LiveOperation(self, f"op{self._cluster.operations}") if isinstance(command, OperationCommand) else None
+        is_operation = isinstance(command, OperationCommand)
+        # Converting takes several times as long as this test, and most operations don't need it.
+        if not is_operation or not _PLAIN_TYPES.issuperset(map(type, structs.astuple(command))):
+            command = _command_from(command)
+        run = self._run
+        try:
+            run.apply(command)
+        except Refused:
+            _command_from(command)  # It explains an invalid field better than the engine does.
+            raise
+        return LiveOperation(run, run.cluster.simulation.last_operation) if is_operation else None
 
     @explained()
     def validate(self, command: Command) -> None:
         """Raise Refused if ``apply`` would. Change nothing."""
-        self._accepted(command)
+        self._engine.check(_command_from(command))
 
     @explained("qs.check(sim)")
     def check(self, command: Command) -> None:
@@ -197,22 +194,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         if isinstance(command, str):
             raise Refused("invalid", "command", reason=_advice.CHECK)
         deprecated("Simulation.check", "Simulation.validate", calls=2)
-        self._accepted(command)
-
-    def _accepted(self, command: Command) -> Command:
-        """Return a command with the engine's types. Raises Refused unless it can run now."""
-        if isinstance(command, OperationCommand):
-            # Converting takes longer than checking, and most operations don't need it.
-            try:
-                super().check(command)
-                # The check takes bytes and dates for text, as JSON would.
-                if type(command.value or "") is str:
-                    return command
-            except (Refused, TypeError):
-                pass
-        command = _command_from(command)
-        super().check(command)
-        return command
+        self._engine.check(_command_from(command))
 
     @explained("sim.run(), or sim.run_until(20 * qs.MS) to run until a time")
     def run(self) -> None:
@@ -222,21 +204,17 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
         A workload never ends, so use ``run_until`` for it.
         """
-        # This runs once for each operation, and ``__getattr__`` makes every attribute of ``self`` slower to read.
-        schedule, pending, run_until = self._schedule, self._pending, super().run_until
-        run_until(max(schedule.now_us, self._scenario_ends_us))
-        self._collect()
-        awaited = list(pending)
-        if not awaited and self._has_just_started_workload():
+        if self._has_just_started_workload() and not self.in_progress:
             warnings.warn(_advice.ENDLESS_WORKLOAD, stacklevel=3)
-        while not pending.keys().isdisjoint(awaited) and (next_us := self.next_event_us) is not None:
-            run_until(_next_full_ms(next_us) - 1)
-            self._collect()
-        run_until(_next_full_ms(schedule.now_us))
+        self._run.finish()
 
     def _has_just_started_workload(self) -> bool:
-        latest = takewhile(lambda entry: entry.at_us == self.now_us, reversed(self._log))
-        return any(isinstance(entry.command, Workload) and entry.command.rate for entry in latest)
+        for entry in reversed(self._run.log):
+            if isinstance(entry.command, OperationCommand) or entry.at_us < self.now_us:
+                return False
+            if isinstance(entry.command, Workload):
+                return entry.command.rate > 0
+        return False
 
     @explained("sim.run_until(20 * qs.MS)")
     def run_until(self, at_us: float) -> None:
@@ -245,17 +223,12 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         Raises:
             Refused: The time has passed ("time_runs_forward"), or isn't a number of microseconds ("invalid").
         """
-        self._advance(at_us if type(at_us) is int else checked("at_us", at_us, int))
+        self._run.cluster.run_until(at_us if type(at_us) is int else checked("at_us", at_us, int))
 
     @explained("sim.step(), or sim.run_until(20 * qs.MS) to run until a time")
     def step(self) -> bool:
         """Advance to the next moment with an event. Return False if there is none."""
-        return super().step()
-
-    def _advance(self, until_us: Us) -> None:
-        """Run in slices, so that the changes that no one needs are dropped along the way."""
-        while not super().run_slice(until_us, _SLICE):
-            self._collect()
+        return self._engine.step()
 
     @explained()
     def inspect(self, node: str) -> Inspection:
@@ -264,22 +237,25 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         Raises:
             Refused: There is no such node ("unknown_node").
         """
-        inspection = super().inspect(checked("node", node, NodeId))
-        records = [change.fields for change in self.cluster_snapshot() if isinstance(change.fields, RecordState)]
+        inspection = self._engine.inspect(checked("node", node, NodeId))
+        records = [change.fields for change in self._engine.snapshot() if isinstance(change.fields, RecordState)]
         return with_values(inspection, [record for record in records if record.node == node])
+
+    def replicas_of(self, key: str) -> tuple[str, ...]:
+        """Return the nodes that answer reads of a key: its replicas."""
+        return self._engine.replicas_of(key)
+
+    def walk_ring(self, key: str) -> RingWalk:
+        """Return where a key is on the hash ring, and which nodes follow it."""
+        return self._engine.walk_ring(key)
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call, in order. Checks still see the whole run afterward."""
-        self._add_details()
-        self._collect()
-        changes = self._untaken
-        self._untaken = []
-        return changes
+        return self._run.with_details().take_changes()
 
     def snapshot(self) -> list[Change]:
         """Return the latest version of every existing entity."""
-        self._add_details()
-        return super().snapshot()
+        return self._run.with_details().simulation.snapshot()
 
     @explained(f'sim.get("node", "n1"). {_advice.READ}')
     def get(self, kind: str, entity: str) -> State | None:
@@ -287,102 +263,30 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         if kind not in _KINDS:
             reason = f"Expected one of {', '.join(_KINDS)}. {_advice.READ}"
             raise Refused("invalid", "kind", reason=reason)
-        if kind == "message":
-            self._add_details()
-        return super().get(kind, entity)
+        if kind in ("message", "operation", "coordination"):
+            self._run.with_details()
+        return self._engine.get(kind, entity)
 
     def digest(self) -> str:
         """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""
-        self._add_details()
-        return super().digest()
+        return self._run.with_details().simulation.digest()
 
     @explained()
     def run_slice(self, at_us: Us, work_max: int) -> bool:
         """Run the events that are due by ``at_us``, but at most ``work_max``. Return True if that was all of them."""
         # A replay couldn't stop in the middle of a moment.
-        self._add_details()
-        return super().run_slice(checked("at_us", at_us, int), checked("work_max", work_max, int))
+        simulation = self._run.with_details().simulation
+        return simulation.run_slice(checked("at_us", at_us, int), checked("work_max", work_max, int))
 
     def reroll(self, streams: Streams) -> None:
         """Continue with other random numbers. No log can repeat such a run."""
-        self._add_details()
-        super().reroll(streams)
+        self._run.with_details().simulation.reroll(streams)
         self._is_rerolled = True
 
     @explained()
     def fork(self) -> "Simulation":
         """Return an independent copy that continues from here. It has the same operations."""
-        return cast(Simulation, super().fork())
-
-    def _add_details(self) -> None:
-        """Replay the run with details, and keep them from now on."""
-        if self._journal.has_details:
-            return
-        now_us = self.now_us
-        copied, copied_us = self._copied_at or (0, 0)
-        moment_is_over = self.moment_is_over
-        self._begin(self.scenario, self.seed, has_details=True)
-        if self._copied_at:
-            self._replay(self._log[:copied], copied_us)
-            self.take_changes()
-        self._replay(self._log[copied:], now_us)
-        if moment_is_over:
-            super().run_until(now_us)
-
-    def _replay(self, log: list[Scripted], until_us: Us) -> None:
-        for entry in log:
-            super().run_until(entry.at_us)
-            self._execute(entry.command)
-        # What is due at the start, or right after a command, may not have run yet.
-        if until_us > self.now_us:
-            super().run_until(until_us)
-
-    def _operation_states(self) -> dict[str, OperationState]:
-        self._collect()
-        return self._operations
-
-    def _history(self) -> list[Operation]:
-        """Return what the clients saw."""
-        self._collect()
-        for change in self._checkable[self._recorded :]:
-            self._events += self._recorder.observe(change)
-        self._recorded = len(self._checkable)
-        return from_events(self._events)
-
-    def _is_stale(self, operation_id: str) -> bool | None:
-        self._collect()
-        for change in self._checkable[self._judged :]:
-            self._stale.update(read.operation.id for read in self._stale_reads.observe(change) if read.is_stale)
-        self._judged = len(self._checkable)
-        return operation_id in self._stale if self.settings.datatype == "register" else None
-
-    def _collect(self) -> None:
-        """Take the engine's new changes, and update the operations with them."""
-        journal = self._journal
-        if not journal.has_changes:
-            return
-        changes = journal.drain()
-        if journal.has_details:
-            self._untaken += changes
-        for change in changes:
-            state = change.fields
-            if type(state) is AnswerState:
-                if state.of == "operation":
-                    self._operations[change.id] = state.added_to(self._operations[change.id])
-            elif type(state) is OperationState:
-                self._operations[change.id] = state
-                self._checkable.append(change)
-                if state.outcome == "pending":
-                    self._pending[change.id] = None
-                else:
-                    self._pending.pop(change.id, None)
-            elif type(state) is ClusterState or (type(state) is NoteState and state.code == "purged"):
-                self._checkable.append(change)
-
-    def __getstate__(self) -> dict[str, object]:
-        # As in the engine, changes that weren't taken stay with the original.
-        self._collect()
-        return vars(self) | {"_untaken": [], "_copied_at": (len(self._log), self.now_us)}
+        return fork(self)
 
     def __setattr__(self, name: str, value: object) -> None:
         if name in SETTINGS:
@@ -409,7 +313,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         return as_text(*self._description())
 
     def _run_log(self) -> RunLog | None:
-        return None if self._is_rerolled else RunLog(self.scenario, self.seed, tuple(self._log), self.now_us)
+        return None if self._is_rerolled else RunLog(self.scenario, self.seed, tuple(self._run.log), self.now_us)
 
     def _summary(self) -> str:
         settings = self.settings
@@ -419,7 +323,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         return f"at {now_ms} ms: {counted(settings.nodes, 'node')}, {quorums}, {operations}"
 
     def _description(self) -> list[str | Table]:
-        operations = list(self._operation_states().values())
+        operations = list(self._run.operations().values())
         heading = f"The last {OPERATIONS_SHOWN} operations:" if len(operations) > OPERATIONS_SHOWN else "Operations:"
         return [
             f"Simulation {self._summary()}",
@@ -436,7 +340,7 @@ class Simulation(ShowsRun, engine.Simulation, ExplainsAttributes):
         return [f"Partition: {' | '.join(', '.join(group) for group in partition.groups)}"]
 
     def _node_rows(self) -> list[tuple[str, str, str]]:
-        snapshot = self.cluster_snapshot()
+        snapshot = self._engine.snapshot()
         nodes = {change.id: change.fields for change in snapshot if isinstance(change.fields, NodeState)}
         records = [change.fields for change in snapshot if isinstance(change.fields, RecordState)]
         # k2 comes before k10.
@@ -482,10 +386,6 @@ def _command_from(command: object) -> Command:
     else:
         reason = f"Expected a command, got {type(command).__name__}. For example, write {_APPLY}"
     raise Refused("invalid", "command", reason=reason)
-
-
-def _next_full_ms(at_us: Us) -> Us:
-    return (at_us // MS + 1) * MS
 
 
 def _describe(record: RecordState) -> str:

@@ -33,7 +33,7 @@ def test_rows_have_the_latency_and_say_which_reads_were_stale() -> None:
     times = {"invoked_us": 3000, "responded_us": 5000, "latency_ms": 2.0}
     result = {"value": None, "outcome": "ok", "code": "quorum_reached", "is_stale": True}
     assert sim.rows()[2] == {"id": "op3", "client": "B", "type": "read", "key": "x", **result, **times}
-    assert not sim._journal.has_details
+    assert not sim._run.cluster.has_details
     assert pd.DataFrame(sim.operations.values()).equals(pd.DataFrame(sim.rows()))
     assert pickle.loads(pickle.dumps(stale)).is_stale
 
@@ -53,7 +53,7 @@ def test_numpy_and_lists_give_the_same_run_as_plain_numbers_and_tuples() -> None
     sim.apply(qs.Write(*np.array(["C", "x", "apple"]), w=two))
     sim.run_until(np.int64(50_000))
     sim.run_until(4.1 * qs.SECOND)
-    assert repr(sim._log) == repr(plain._log) and (sim.now_us, sim.digest()) == (plain.now_us, plain.digest())
+    assert repr(sim._run.log) == repr(plain._run.log) and (sim.now_us, sim.digest()) == (plain.now_us, plain.digest())
 
 
 @pytest.mark.parametrize(
@@ -155,7 +155,7 @@ def test_check_agrees_with_find_and_needs_no_details(guarantee: Any, options: di
     sim = found.replay()
     verdict = qs.check(sim, guarantee)
     assert (verdict.word, verdict.code) == ("violated", found.verdict.code)
-    assert not sim._journal.has_details
+    assert not sim._run.cluster.has_details
 
 
 def test_a_write_that_loses_to_a_fast_clock_is_lost_even_if_no_one_reads_it() -> None:

@@ -42,7 +42,7 @@ def test_a_run_without_details_has_the_same_results(name: str) -> None:
     assert {name: (op.outcome, op.value, op.responded_us) for name, op in public.operations.items()} == results
     assert qs.check(public).history.operations == from_changes(changes)
     assert str(public) and qs.check(public, "convergence").word
-    assert not public._journal.has_details
+    assert not public._run.cluster.has_details
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -20,9 +20,9 @@ def verdict_of(guarantee: CheckedGuarantee, history: Sequence[Operation], simula
         case "monotonic_reads" | "read_your_writes":
             return sessions(history)[guarantee]
         case "stays_deleted":
-            return stays_deleted(history, simulation.cluster_snapshot(), simulation.replicas_of)
+            return stays_deleted(history, simulation.snapshot(), simulation.replicas_of)
         case "convergence":
-            return converged(simulation.cluster_snapshot(), simulation.replicas_of)
+            return converged(simulation.snapshot(), simulation.replicas_of)
         case "no_lost_writes" | "changes_count_once":
             return _keeps_writes(history, simulation)
 
@@ -40,7 +40,7 @@ def has_concurrent_values(settings: ClusterState) -> bool:
 def _keeps_writes(history: Sequence[Operation], simulation: Simulation) -> Verdict:
     """Check that acknowledged writes are on a disk. If the run ends with a read of all copies, check that read."""
     writes = [operation for operation in history if operation.writes]
-    snapshot = simulation.cluster_snapshot()
+    snapshot = simulation.snapshot()
     settings = next(change.fields for change in snapshot if isinstance(change.fields, ClusterState))
     if has_concurrent_values(settings):
         keys = {write.key for write in writes}
@@ -61,7 +61,7 @@ def _replaces(writes: Mapping[Version | None, Operation], stored: Version, lost:
 def _has_read_all_copies(read: Operation, simulation: Simulation, settings: ClusterState) -> bool:
     """Return True if a read has heard from every replica, or from the only leader."""
     if "follower_reads" in protocol_of(settings).settings:
-        nodes = [change.fields for change in simulation.cluster_snapshot() if isinstance(change.fields, NodeState)]
+        nodes = [change.fields for change in simulation.snapshot() if isinstance(change.fields, NodeState)]
         return not settings.follower_reads and sum(node.role == "leader" for node in nodes) == 1
 
     state = simulation.get("operation", read.id)

@@ -219,11 +219,6 @@ class Journal:
         self._settle()
         return self._world
 
-    @property
-    def has_changes(self) -> bool:
-        """Whether ``drain`` would return any."""
-        return bool(self.lines or self._settled)
-
     def drain(self) -> list[Change]:
         """Return the changes since the last call, in order."""
         self._settle()
