@@ -12,6 +12,9 @@ _CHOICES_LISTED = 12
 _SIMILARITY_MIN = 0.7
 _TYPO_SIMILARITY = 0.85
 
+# These look like one of our names, but mean something else.
+_NOT_TYPOS = ("speed",)
+
 # What other databases and libraries call our arguments and their values.
 _SYNONYMS = {
     "n": (
@@ -85,6 +88,8 @@ def nearest(name: object, choices: Iterable[str]) -> str | None:
     words = _words(str(name))
     if words in by_words:
         return by_words[words]
+    if words in _NOT_TYPOS:
+        return None
     for choice in choices:
         # The stage calls client A Ada.
         is_initial = choice.isupper() and choice == str(name)[:1]

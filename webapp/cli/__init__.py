@@ -80,15 +80,22 @@ def _exit_statuses() -> Iterator[None]:
         raise
     except BrokenPipeError:
         sys.exit(Status.PIPE_CLOSED)
+    except SystemExit as error:
+        _fail_if_from_protocol(error)
+        raise
     except Exception as error:
+        _fail_if_from_protocol(error)
         _report_crash(error)
 
 
-def _report_crash(error: Exception) -> NoReturn:
+def _fail_if_from_protocol(error: BaseException) -> None:
     # Only commands that load protocols have this module.
     plugins = sys.modules.get("webapp.server.jobs.plugins")
     if plugins and (place := plugins.where(error)):
         fail(f"the protocol failed in {place}: {type(error).__name__}: {error}", Status.CANNOT_RUN)
+
+
+def _report_crash(error: Exception) -> NoReturn:
     if isinstance(error, OSError):
         fail(f"couldn't finish: {error}", Status.CRASHED)
     traceback.print_exception(error)

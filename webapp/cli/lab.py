@@ -268,7 +268,7 @@ def _learner_files(path: Path, exercise_path: str | None) -> list[Path]:
 
 
 def _row_from_process(name: str | None, seconds: int, stopped: Event, file: Path) -> tuple[Status, dict[str, str]]:
-    """Check one file in a new process. If that crashes, takes too long, or is ``stopped``, the result is unknown."""
+    """Check one file in a new process. If that takes too long, or is ``stopped``, the result is unknown."""
     if stopped.is_set():
         return Status.INTERRUPTED, {}
     # The process gets none of our secrets, and an empty folder. With a fixed seed, sets have the same order each time.
@@ -291,7 +291,7 @@ def _row_from_process(name: str | None, seconds: int, stopped: Event, file: Path
             except subprocess.TimeoutExpired:
                 continue
             except ValueError:
-                return Status.CANNOT_RUN, _row_without_verdict(name, "no_verdict")
+                return Status.CANNOT_RUN, _row_without_verdict(name, "no_verdict") | {"result": "cannot_run"}
             return Status(status), row
     return Status.UNKNOWN, _row_without_verdict(name, "too_much")
 
@@ -311,9 +311,10 @@ def _row(file: Path, name: str, seconds: int) -> tuple[Status, dict[str, str]]:
         return Status.BAD_INPUT, _row_without_verdict(name, "unreadable", reason=str(error))
     problem = report.problem or next((outcome_of(result) for result in report.results if result.word != "ok"), None)
     lines = [mark.line for chart in report.charts for mark in chart.marks] + [getattr(problem, "line", 0)]
-    return _status_of(report), {
+    status = _status_of(report)
+    return status, {
         "exercise": Path(report.exercise.name).name,
-        "result": report.word,
+        "result": status.name.lower(),
         "checks_passed": str(sum(result.word == "ok" for result in report.results)),
         "checks": str(len(report.checks) or ""),
         "failed_check": report.failed.check.name if report.failed else "",

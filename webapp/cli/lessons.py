@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 import msgspec
 
-from webapp.cli.console import fail, warn
+from webapp.cli.console import fail, json_option, warn
 from webapp.cli.status import Status, overall, status_help
 from webapp.lessons import checking
 from webapp.lessons.experiment import BrokenLesson, LessonProblem
@@ -34,7 +34,10 @@ def new(name: str, folder: Path) -> None:
         number_and_slug(name)
     except BrokenLesson as broken:
         fail(f"{name!r}: {broken.problems[0].reason}")
-    folder.mkdir(parents=True, exist_ok=True)
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        fail(f"cannot create {folder}: {error.strerror}")
     files = [folder / f"{name}.{suffix}" for suffix in ("html", "yaml")]
     for path in files:
         if path.exists():
@@ -47,7 +50,8 @@ def new(name: str, folder: Path) -> None:
 @lessons.command(epilog=status_help(ok="all lessons are right, apart from warnings", violated="a lesson has a mistake"))
 @click.argument("paths", metavar="[FILE|FOLDER]...", nargs=-1, type=click.Path(exists=True, path_type=Path))
 @click.option("--write-hints", is_flag=True, help="Save each lesson's hints next to it, as NN-slug.hints.json.")
-def check(paths: tuple[Path, ...], write_hints: bool) -> None:
+@json_option
+def check(paths: tuple[Path, ...], write_hints: bool, as_json: bool) -> None:
     """Check lessons for mistakes. Their scripts, and all allowed moves, must give the results that the text claims.
 
     A lesson has two files, NN-slug.html and NN-slug.yaml. Name one of them, or a folder to check all lessons in it.
@@ -79,11 +83,14 @@ def check(paths: tuple[Path, ...], write_hints: bool) -> None:
         if not all(mistake.is_warning for mistake in mistakes):
             statuses.add(Status.VIOLATED)
         problems += mistakes
-        if is_ok:
+        if is_ok and not as_json:
             counts = f"Goals: {len(lesson.experiment.goals)}, numbers: {len(lesson.experiment.measures)}"
             if report.moves:
                 counts += f", moves: {report.moves}, endings: {report.endings}"
             click.echo(f"{file.stem}: OK. {counts}, digest: {lesson.run.digest}")
-    if problems:
+    if as_json:
+        for problem in problems:
+            click.echo(msgspec.json.encode(problem))
+    elif problems:
         click.echo("\n".join(map(str, problems)), err=True)
     sys.exit(overall(statuses))

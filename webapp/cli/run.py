@@ -383,7 +383,7 @@ def _save_log(counterexample: Counterexample, path: Path) -> None:
     try:
         path.write_bytes(b"".join(write_log(row, entries)))
     except OSError as error:
-        fail(f"Couldn't save the log: {error}")
+        fail(f"Couldn't save the log: {error}", Status.VIOLATED)
 
 
 def _save_counterexample_page(counterexample: Counterexample, path: Path) -> None:
@@ -398,7 +398,8 @@ def _save_page(path: Path, playable: Playable, verdict: ShownVerdict | None = No
     try:
         path.write_text(page, encoding="utf-8", newline="\n")
     except OSError as error:
-        fail(f"Couldn't save the page: {error}")
+        # As always, bad input doesn't hide a violation.
+        fail(f"Couldn't save the page: {error}", Status.VIOLATED if verdict else Status.BAD_INPUT)
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:

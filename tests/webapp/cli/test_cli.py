@@ -136,6 +136,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["run", "sleeping_node"], "Did you mean sleeping-node?"),
         (["staleness", "--trails", "5"], "Did you mean --trials?"),
         (["staleness", "--set", "sloppy=on"], "--set sloppy: The model only has"),
+        (["run", "rumor", "--speed", "2"], "Unknown option --speed. Choose from"),
         (["find", "-W", "1"], "Did you mean --w?"),
         (["find", "w=1"], "Did you mean --set w=1?"),
         (["find", "--read-repair", "off"], "Did you mean --set read_repair=VALUE?"),

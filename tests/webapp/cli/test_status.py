@@ -60,8 +60,11 @@ def run(arguments: str) -> Result:
         ("check ok --guarantee read_your_writes", 2),
         ("find --max-faults 0", 0),
         ("find --w 1 --r 1", 1),
+        ("find --w 1 --r 1 --log missing/found.jsonl", 1),
+        pytest.param("find --w 1 --r 1 --html missing/found.html", 1, marks=pytest.mark.slow),
         ("find --w 4", 2),
         ("find --set read_repair=blocking --max-runs 2", 3),
+        ("lessons check 22-empty.html", 2),
         ("lab check nothing", 2),
         pytest.param("lab check empty.py --exercise 1", 2, marks=pytest.mark.slow),
         pytest.param("lab check broken.py --exercise 1", 4, marks=pytest.mark.slow),
@@ -97,6 +100,15 @@ def test_check_confirms_what_find_has_found(guarantee: str, settings: str) -> No
 @pytest.mark.parametrize("path", ["nothing", "22-empty.html"])
 def test_a_missing_or_empty_lesson_is_bad_input(path: str) -> None:
     assert run(f"lessons check {path}").exit_code == 2
+
+
+def test_the_json_of_lessons_has_each_problem() -> None:
+    problem = json.loads(run("lessons check 22-empty.html --json").stdout.splitlines()[0])
+    assert problem["file"].startswith("22-empty.") and problem["reason"] and not problem["is_warning"]
+
+
+def test_a_folder_that_cannot_be_created_is_bad_input() -> None:
+    assert run("lessons new 22-mine --folder ok/lessons").exit_code == 2
 
 
 @pytest.mark.parametrize(
@@ -137,9 +149,10 @@ def test_our_own_crash_is_not_a_verdict(monkeypatch: pytest.MonkeyPatch, error: 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["run sleeping-node --digest", "find"])
-def test_a_protocol_that_crashes_is_not_a_verdict(command: str) -> None:
+@pytest.mark.parametrize("mistake", ["self.out.sned(", "__import__('sys').exit(0); self.out.send("])
+def test_a_protocol_that_crashes_is_not_a_verdict(command: str, mistake: str) -> None:
     code = CHAIN.read_text(encoding="utf-8")
-    Path("mine.py").write_text(code.replace(".out.send(", ".out.sned("), encoding="utf-8")
+    Path("mine.py").write_text(code.replace("self.out.send(", mistake), encoding="utf-8")
     arguments = [CONSOLE, *command.split(), "--protocol", "mine.py", "--set", "strategy=chain"]
     done = subprocess.run(arguments, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 4 and "mine.py, line" in done.stderr.splitlines()[-1], done.stderr
