@@ -85,10 +85,13 @@ class PlanPlayer(Generic[_Run]):
             replicas = self.replicas(number)
             recipients = partial(self.recipients, number)
             attempt = Attempt(name, reason, caveat, settings, self.cluster.clients, replicas, number, recipients)
-            runs = [run for plan in guarantees.known_violations(attempt) for run in self.play(number, plan)]
+            runs = []
+            for plan in guarantees.known_violations(attempt):
+                for run in self.play(number, plan):
+                    self.effort += run.effort
+                    runs.append(run)
             if not runs:
                 break
-            self.effort += sum(run.effort for run in runs)
             violations = [self._shrunk(run) for run in runs if run.is_violation]
             if violations:
                 return min(violations, key=lambda run: run.fault_count)

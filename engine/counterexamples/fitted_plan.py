@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeAlias
 
 from engine.checks.guarantees import card_rows
 from engine.cluster import first_settings
-from engine.counterexamples.attempts import KnownViolation, PlanPlayer, recipients_in
+from engine.counterexamples.attempts import EFFORT_MAX, KnownViolation, PlanPlayer, recipients_in
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
 from engine.counterexamples.trial import Trial
 from engine.kernel.network import Envelope
@@ -28,7 +28,7 @@ _ROWS: dict[CheckedGuarantee, tuple[Guarantee, ...]] = {
 # After this much effort, stop looking for a plan with fewer faults than those that have worked.
 COMPARING_EFFORT_MAX = 20_000
 # How long to look for a simpler run than a known violation. That's under a second.
-IMPROVING_EFFORT_MAX = 50_000
+IMPROVING_EFFORT_MAX = 35_000
 # The ways to stop a message, in order of preference. If it's sent again, one lasting delay replaces many losses.
 _ONE_MESSAGE: tuple[FaultKind, ...] = ("loss", "delay", "link_delay", "node_delay")
 _WHOLE_LINK: tuple[FaultKind, ...] = ("link_delay", "node_delay", "loss", "delay")
@@ -112,7 +112,8 @@ def _violations(space: SearchSpace) -> list[FittedTrial]:
     for fitter, (name, reason) in product(fitters, _weak_spots(space)):
         if run := fitter.best_run(name, reason):
             violations.append(run)
-        if violations and sum(fitter.effort for fitter in fitters) > COMPARING_EFFORT_MAX:
+        effort = sum(fitter.effort for fitter in fitters)
+        if effort >= (COMPARING_EFFORT_MAX if violations else EFFORT_MAX):
             break
     return violations
 
@@ -150,6 +151,8 @@ class _Fitter(PlanPlayer[FittedTrial]):
 
     def play(self, number: int, plan: Plan) -> Iterator[FittedTrial]:
         """Yield the runs of a plan, unless it doesn't fit the program, or an earlier one had the same faults."""
+        if self.effort >= EFFORT_MAX:
+            return  # The caller's settings can make every run very long.
         # The first operation often just writes an old value.
         if _LEFT_OUT in self._turns_of(plan)[1:]:
             return

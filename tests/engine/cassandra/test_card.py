@@ -159,7 +159,8 @@ def _shows_each_cross(settings: ClusterState) -> None:
     for name, promise in card_rows(settings).items():
         assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= ENGLISH.words.keys()
         if promise.holds == "no":
-            answer = break_guarantee(Claim(name, settings), lambda _: pytest.fail("It needs a search"))
+            assert Claim(name, settings).known_violation(), "It needs a search"
+            answer = break_guarantee(Claim(name, settings), print)
             assert answer.broken and sentences_of(answer.broken), promise
             assert not fixes(name, settings) or sentences_of(answer.fix.run)[-1].startswith("Same "), promise
 
