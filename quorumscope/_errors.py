@@ -42,9 +42,10 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
         @wraps(function)
         def call(*args: Any, **kwargs: Any) -> T:
             if kwargs:
-                for old in renamed.keys() & kwargs.keys():
-                    deprecated(f"{name}({old}=...)", f"{name}({renamed[old]}=...)", calls=1)
-                    kwargs[renamed[old]] = kwargs.pop(old)
+                for old, new in renamed.items():
+                    if old in kwargs and new not in kwargs:
+                        deprecated(f"{name}({old}=...)", f"{name}({new}=...)", calls=1)
+                        kwargs[new] = kwargs.pop(old)
             try:
                 return function(*args, **kwargs)
             except Refused as refused:

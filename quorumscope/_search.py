@@ -10,6 +10,7 @@ from engine import Refused, Scenario, counterexamples
 from engine.cluster.protocol import declared_settings
 from engine.counterexamples import RUNS_DEFAULT, SearchSpace
 from engine.counterexamples.space import FaultKind
+from engine.model.changes import ClusterState
 from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.guarantees import CheckedGuarantee
 from engine.model.settings import named
@@ -18,7 +19,7 @@ from quorumscope import _advice
 from quorumscope._checks import Verdict, history_of
 from quorumscope._errors import explain_refusal, explained
 from quorumscope._showing import RunLog, ShowsRun
-from quorumscope._simulation import Simulation, settings_from
+from quorumscope._simulation import Simulation, scenario_of, settings_from
 from quorumscope._text import Table
 from webapp.arguments import checked, checked_fields
 from webapp.histories.verdicts import violation_sentence
@@ -43,12 +44,15 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
         return _replay(self)
 
     def __repr__(self) -> str:
+        return f"<{self._summary()}>"
+
+    def _summary(self) -> str:
         faults = [f"{fault.kind} {fault.target}" for fault in self.faults]
         if len(faults) > _LISTED_FAULTS_MAX:
             faults[_LISTED_FAULTS_MAX - 1 :] = [f"and {len(faults) - _LISTED_FAULTS_MAX + 1} more"]
         fewest = "the fewest faults" if self.has_fewest_faults else "maybe not the fewest faults"
         details = f"{', '.join(faults)} ({fewest})" if faults else "no fault"
-        return f"<Counterexample with {details}: {self.verdict.sentence}>"
+        return f"Counterexample with {details}: {self.verdict.sentence}"
 
     def _run_log(self) -> RunLog | None:
         return self.verdict._run_log()
@@ -57,7 +61,7 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
         return self.verdict._shown_verdict()
 
     def _description(self) -> list[str | Table]:
-        return [repr(self)[1:-1], *self.replay()._description()]
+        return [self._summary(), *self.replay()._description()]
 
 
 class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, frozen=True):
@@ -103,8 +107,8 @@ def find(
     Finding none isn't a proof.
 
     Args:
-        scenario: A simulation, a scenario, or its name. Only its nodes and settings count. By default, there are three
-            nodes.
+        scenario: A simulation, a scenario, or its name. Only its nodes and settings count. By default, there are ``n``
+            nodes, or three.
         faults_max: The most faults in one run. By default, it is 3, except for known violations.
         runs_max: Give up after this many runs, with the status out_of_runs.
         guarantee: By default, linearizability. docs/reference/guarantees.md has the others.
@@ -156,23 +160,29 @@ def search(
 
 def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywords: dict[str, Any]) -> SearchSpace:
     """Return what the arguments of ``find`` ask for."""
-    if scenario is None:
-        space = SearchSpace()
-    elif isinstance(scenario, SearchSpace):
-        space = checked_fields(scenario)
-    else:
-        cluster = (scenario if isinstance(scenario, Simulation) else Simulation(scenario)).settings
-        defaults = named(Simulation(nodes=cluster.nodes).settings)
-        changed = {name: value for name, value in named(cluster).items() if value != defaults.get(name)}
-        quorums = {"n": cluster.n, "w": cluster.w, "r": cluster.r}
-        settings = {name: value for name, value in (changed | quorums).items() if name in declared_settings()}
-        space = SearchSpace(nodes=cluster.nodes, settings=combined(Configure(), settings))
-
     fields = [name for name in SearchSpace.__struct_fields__ if name != "settings"]
     options = {name: value for name, value in keywords.items() if name in fields and value is not None}
     others = {name: value for name, value in keywords.items() if name not in fields}
     settings = settings_from(others, ("faults_max", "runs_max", *fields))
+
+    if scenario is None:
+        space = SearchSpace(nodes=settings["n"]) if settings.get("n") else SearchSpace()
+    elif isinstance(scenario, SearchSpace):
+        space = checked_fields(scenario)
+    elif isinstance(scenario, Simulation):
+        space = SearchSpace(nodes=scenario.settings.nodes, settings=_chosen_settings(scenario.settings))
+    else:
+        scenario = scenario_of(scenario)
+        space = SearchSpace(nodes=scenario.nodes, settings=scenario.settings)
     return checked_fields(structs.replace(space, **options, settings=combined(space.settings, settings)))
+
+
+def _chosen_settings(cluster: ClusterState) -> Configure:
+    """Return the quorums, and the settings that aren't defaults. A search has its own defaults, such as the latency."""
+    defaults = named(Simulation(nodes=cluster.nodes).settings)
+    changed = {name: value for name, value in named(cluster).items() if value != defaults.get(name)}
+    chosen = changed | {"n": cluster.n, "w": cluster.w, "r": cluster.r}
+    return combined(Configure(), {name: value for name, value in chosen.items() if name in declared_settings()})
 
 
 def _results(space: SearchSpace, faults_max: int | None, runs_max: int) -> Iterator[SearchResult]:

@@ -17,18 +17,21 @@ class _ByNumber(dict[float, float]):
     """A dict whose keys are numbers. It also accepts them as text, which they were in version 2.0."""
 
     def __missing__(self, key: object) -> float:
-        if isinstance(key, str) and key in self:
-            deprecated(f"The key {key!r}", key, calls=1)
-            return self[float(key)]
-        raise KeyError(f"There's no estimate for {key}, only for {', '.join(map(str, self))}.")
+        if key not in self:
+            raise KeyError(f"There's no estimate for {key!r}, only for {', '.join(map(str, self))}.")
+        return self[self._number_of(key)]
 
     def __contains__(self, key: object) -> bool:
         return key in map(str, self) if isinstance(key, str) else super().__contains__(key)
 
     def get(self, key: Any, default: Any = None) -> Any:
-        if key not in self:
-            return default
-        return self[key]
+        return self[self._number_of(key)] if key in self else default
+
+    @staticmethod
+    def _number_of(key: Any) -> float:
+        if isinstance(key, str):
+            deprecated(f"The key {key!r}", key, calls=2)
+        return float(key)
 
 
 class Staleness(Struct, ExplainsAttributes, frozen=True):

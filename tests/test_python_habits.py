@@ -64,6 +64,8 @@ def test_numpy_and_lists_give_the_same_run_as_plain_numbers_and_tuples() -> None
         "qs.find(w=np.int64(1), r=1, faults=np.array(['crash']), faults_max=np.int64(1))",
         "qs.find(sim) and not qs.find(sim, w=3, r=3, faults_max=0)",
         "qs.find('leader-dies', follower_reads=True).counterexample.replay().settings.strategy == 'leader'",
+        "qs.find(n=5, w=1, r=1).counterexample.scenario.nodes == 5",
+        "qs.find('leader-dies', nodes=5, follower_reads=True).counterexample.replay().settings.n == 5",
         "sim.inspect('n1').values == {'x': 'apple'}",
         "repr(qs.Configure(w=1)) == 'Configure(w=1)'",
         "not hasattr(sim, 'write') and 'latency_ms' in dir(op)",
@@ -118,6 +120,7 @@ def test_a_first_guess_works(claim: str) -> None:
         ("op.latency", "Did you mean latency_ms?"),
         ("qs.check(sim).ok", "verdict.word"),
         ("qs.check(sim, 'linearizable')", "Did you mean linearizability?"),
+        ("qs.check(sim, guarantee='convergence', condition='one_winner')", "There's no argument condition."),
         ("qs.find(sim, 'convergence')", 'guarantee="convergence"'),
         ("qs.find(max_faults=1)", "Did you mean faults_max?"),
         ("qs.find(faults=['crashes'])", "Did you mean 'crash'?"),
@@ -216,6 +219,7 @@ def test_a_call_without_an_effect_warns(guess: str, advice: str) -> None:
         ("sim.check(qs.Heal()) is None", "Simulation.validate"),
         ("qs.staleness(profile='EVEN', trials=10).read_ms == 2", "latency="),
         ("qs.staleness('EVEN', trials=10).consistent_at['10'] == 1", "Write 10"),
+        ("qs.staleness('EVEN', trials=10).consistent_at.get('10') == 1", "Write 10"),
     ],
 )
 def test_an_old_spelling_works_and_names_the_new_one_at_the_callers_line(old: str, new: str) -> None:
