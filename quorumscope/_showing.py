@@ -1,6 +1,6 @@
 """Show a run: in a notebook, in a file, or in the sandbox. The picture comes from a replay, when it's asked for.
 
-So do the imports of rooms, templates, and browsers. Most programs never need them, and would start a third slower.
+Rooms, templates, and browsers are only imported then. Most programs never need them, and would start a third slower.
 """
 
 import os
@@ -131,7 +131,8 @@ class ShowsRun:
         from webapp.rooms.standalone import standalone_page
 
         rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
-        return standalone_page(log.playable(), self._shown_verdict(), rows)
+        verdict = self._shown_verdict()
+        return standalone_page(log.playable().record_with(verdict), log.until_us, verdict, rows)
 
     def _output(self) -> str:
         """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs."""

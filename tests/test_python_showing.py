@@ -16,7 +16,6 @@ from tests.support.shown_runs import stale_read
 from webapp.cli.run import find, run
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.run import LOG_MAX
-from webapp.rooms.standalone import CHANGES_MAX
 
 
 def unpacked(page: str) -> dict:
@@ -77,16 +76,19 @@ def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
 
 def test_a_search_result_shows_its_counterexample() -> None:
     result = qs.find(w=1, r=1)
-    assert result._repr_html_() == result.counterexample._repr_html_()
+    output = result._repr_html_()
+    assert output == result.counterexample._repr_html_()
     assert content_of(result)["boot"]["verdict"]["operation"] == result.counterexample.verdict.witness[0]
-    assert result.counterexample.verdict.sentence in html.fromstring(result._repr_html_()).text_content()
+    assert result.counterexample.verdict.sentence in html.fromstring(output).text_content()
 
 
 @pytest.mark.slow
-def test_a_long_run_shows_a_part_and_says_so() -> None:
+def test_a_long_run_shows_a_part_and_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+    changes_max = 1_000
+    monkeypatch.setattr("webapp.rooms.standalone.CHANGES_MAX", changes_max)
     sim = qs.Simulation(nodes=3, w=3, r=1, latency="EVEN")
     sim.apply(qs.Workload(rate=1000, read_share=0, keys=20))
-    sim.run_until(qs.SECOND)
+    sim.run_until(100 * qs.MS)
     for command in (qs.Configure(w=1), qs.Link("A", "n3", cut=True), qs.Write("A", "y", "fig")):
         sim.apply(command)
     sim.run()
@@ -94,9 +96,10 @@ def test_a_long_run_shows_a_part_and_says_so() -> None:
         sim.apply(command)
     sim.run()
     verdict = qs.check(sim)
-    first, later = part_of(sim), part_of(verdict)
-    assert CHANGES_MAX <= len(first["changes"]) < 1.1 * CHANGES_MAX
-    assert "This shows only 0 ms to" in content_of(sim)["body"]
+    content = content_of(sim)
+    first, later = content["boot"]["part"], part_of(verdict)
+    assert changes_max <= len(first["changes"]) < 1.1 * changes_max
+    assert "This shows only 0 ms to" in content["body"]
     assert first["to_us"] < later["from_us"] < sim.operations[verdict.witness[0]].responded_us <= later["to_us"]
 
     for number in range(LOG_MAX):

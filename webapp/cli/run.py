@@ -393,8 +393,9 @@ def _save_counterexample_page(counterexample: Counterexample, path: Path) -> Non
 
 
 def _save_page(path: Path, playable: Playable, verdict: ShownVerdict | None = None) -> None:
-    operations = list(operations_in(playable.record_with(verdict).changes).values())
-    page = standalone_page(playable, verdict, run_rows(operations[:_ROWS_SAVED]))
+    part = playable.record_with(verdict)
+    operations = list(operations_in(part.changes).values())
+    page = standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]))
     try:
         path.write_text(page, encoding="utf-8", newline="\n")
     except OSError as error:

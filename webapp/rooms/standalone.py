@@ -99,7 +99,11 @@ class Playable(Struct, frozen=True):
         return RunPart(keyframe, changes, from_us, run.now_us)
 
     def record_with(self, verdict: ShownVerdict | None) -> RunPart:
-        """Return a part that has the verdict. If none can be reached in time, return the first part."""
+        """Return a part that has the verdict. If none can be reached in time, return the first part.
+
+        Raises:
+            Refused: The log can't be replayed.
+        """
         first_part = self.record()
         if verdict is None or verdict.at_us <= first_part.to_us:
             return first_part
@@ -115,13 +119,12 @@ class Playable(Struct, frozen=True):
         return first_part
 
 
-def standalone_page(playable: Playable, verdict: ShownVerdict | None, table: Iterable[Sequence[str]]) -> str:
-    """Return the HTML of a page that plays a run. Raises Refused if the log can't be replayed.
+def standalone_page(part: RunPart, until_us: Us, verdict: ShownVerdict | None, table: Iterable[Sequence[str]]) -> str:
+    """Return the HTML of a page that plays a part of a run that ends at ``until_us``.
 
     Args:
         table: The rows to show where scripts can't run.
     """
-    part = playable.record_with(verdict)
     files = _files()
     boot = {
         "part": part,
@@ -129,7 +132,7 @@ def standalone_page(playable: Playable, verdict: ShownVerdict | None, table: Ite
         "protocols": described_protocols(),
         "words": {code: text for code, text in all_words(ENGLISH).items() if code.startswith(files.code_prefixes)},
     }
-    body = _render("parts/standalone_player", note=_note(part, playable.until_us, verdict))
+    body = _render("parts/standalone_player", note=_note(part, until_us, verdict))
     content = {"body": body, "styles": files.styles, "script": files.script, "boot": boot}
     packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
     return _render(
