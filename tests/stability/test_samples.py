@@ -45,12 +45,15 @@ def arguments(call: str) -> tuple[list[str], set[str]]:
     return re.findall(pattern, positional), set(re.findall(pattern, named))
 
 
-# By function: the new name of an argument. tests/test_python_habits.py calls them with the old one.
-RENAMED = {
-    "check": ("condition", "guarantee"),
-    "find": ("space", "scenario"),
-    "search": ("space", "scenario"),
-    "staleness": ("profile", "latency"),
+# The calls that are now written differently. tests/test_python_habits.py shows that the old names work, and warn.
+# None still limits the search to 3 faults, but lets a known violation have more.
+REWRITTEN = {
+    'check(subject, condition="linearizability")': 'check(subject, guarantee="linearizability")',
+    "find(space, faults_max=3, runs_max=20000)": "find(scenario=None, faults_max=None, runs_max=20000)",
+    "search(space, faults_max=3, runs_max=20000)": "search(scenario=None, faults_max=None, runs_max=20000)",
+    "staleness(profile, *, n=3, r=1, w=1, trials=1000000, seed=1, at_ms=(0, 10), progress=...)": (
+        'staleness(latency="LNKD-DISK", *, n=3, r=1, w=1, trials=1000000, seed=1, at_ms=(0, 10), progress=...)'
+    ),
 }
 
 
@@ -59,15 +62,10 @@ def test_every_call_of_the_python_api_still_works() -> None:
     for line in lines("api.txt"):
         name = line.partition("(")[0]
         thing = attrgetter(name)(quorumscope)
-        old = line.replace(*RENAMED[name]) if name in RENAMED else line
-        # None still means 3, but lets known violations have more faults.
-        old = old.replace("faults_max=3", "faults_max=None")
+        old = REWRITTEN.get(line, line)
         if "(" in old:
             new = reference.signature(name, thing)
             (old_positional, old_named), (positional, named) = arguments(old), arguments(new)
-            # An argument that was required may have got a default.
-            names = [each.partition("=")[0] for each in positional]
-            positional = [key if key in old_positional else each for key, each in zip(names, positional, strict=True)]
             added = {*positional, *named} - {*old_positional, *old_named}
             assert positional[: len(old_positional)] == old_positional, (old, new)
             assert old_named <= {*positional, *named}, (old, new)
