@@ -36,7 +36,9 @@ else:
             return importlib.import_module(f"quorumscope.{name}")
         from quorumscope._names import look_up
 
-        return look_up(name, globals(), is_import=sys._getframe(1).f_code.co_name == "_handle_fromlist")
+        # For `from quorumscope import name`, this function of importlib first asks whether the name exists.
+        is_import = sys._getframe(1).f_code.co_name == "_handle_fromlist"
+        return look_up(name, globals(), is_import=is_import)
 
     def __dir__() -> list[str]:
         from quorumscope import _api

@@ -177,9 +177,11 @@ def _choices(info: inspect.Type) -> list[str]:
 def _described(info: inspect.Type) -> str:
     """Describe the values of a type, as in "a whole number from 1 to 50"."""
     match info:
-        case inspect.Metadata(type=inspect.StrType(), extra_json_schema={"description": str(text)}) if text[:2] == "A ":
-            return "a" + text[1:-1].replace("`", "'")
         case inspect.Metadata():
+            description = (info.extra_json_schema or {}).get("description", "")
+            # Names describe themselves, as in "A node, such as `n1`."
+            if isinstance(info.type, inspect.StrType) and description.startswith("A "):
+                return f"a {description.removeprefix('A ').removesuffix('.')}".replace("`", "'")
             return _described(info.type)
         case inspect.UnionType():
             members = [member for member in info.types if not isinstance(member, inspect.NoneType)]

@@ -143,6 +143,7 @@ class Network:
         # Bound once, because these three are called for every message.
         self._pair = streams.pair
         self._push = schedule.push
+        # A deque without room drops each line, and does that faster than a function of ours could.
         self._write = journal.lines.append if journal.has_details else deque(maxlen=0).append
         self._use(self.profile)
 

@@ -279,7 +279,8 @@ class _Sweep:
                 self._stored_count += 1
                 if is_optional or must & bit:
                     self._store(explained, state, must & ~bit, may & ~bit, trail)
-                if not (must & unhideable | may) & bit:
+                done = (must & unhideable) | may
+                if not done & bit:
                     unexplained.setdefault((state, must), {})[may] = trail
         if unexplained:
             self._try_writes(unexplained, explained, bit, at_us)
@@ -311,7 +312,7 @@ class _Sweep:
         while queue:
             self.budget.spend(len(writes) * self._step_weight)
             state, must, may, trail = queue.popleft()
-            done = must & ~hideable | may
+            done = (must & ~hideable) | may
             # The operation that has ended, unless it's hidden.
             due = bit & ~must
             can_wait = hideable & ~due
@@ -332,7 +333,7 @@ class _Sweep:
                 new_may = may | may_bit
                 new_trail = self._continued(trail, place, new_must & ~must, at_us) if self.keeps_trails else None
 
-                took_effect = (new_must & ~hideable | new_may) & bit
+                took_effect = ((new_must & ~hideable) | new_may) & bit
                 # If the operation has only been hidden, that explains it, but it may also take effect after this write.
                 if took_effect or new_must & due:
                     self._store(explained, new_state, new_must & ~bit, new_may & ~bit, new_trail)
@@ -404,11 +405,9 @@ def _witness(
         needed_ids = {offending.id, *(operation.id for operation in chosen)}
         reduced_history = [op for op in prefix if op.id in needed_ids or op.writes]
         optional = frozenset(op.id for op in reduced_history if op.id not in needed_ids and op.end_us is not None)
+        useful = _without_useless_writes(reduced_history, optional)
         try:
-            return (
-                _Sweep(_without_useless_writes(reduced_history, optional), start, budget, optional).offending()
-                is not None
-            )
+            return _Sweep(useful, start, budget, optional).offending() is not None
         except OverBudget:
             return False
 
