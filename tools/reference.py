@@ -18,7 +18,7 @@ _PACKAGES = ("engine", "quorumscope", "webapp")
 _EMPTY = inspect.Parameter.empty
 # Only other modules of Quorumscope call these methods, or they're deprecated.
 _INTERNAL = {
-    "Simulation": "check cluster_snapshot",
+    "Simulation": "check",
     "_Operation": "asks_one options own_quorum",
     "Findings": "record",
     "HistoryError": "within at",
