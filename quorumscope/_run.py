@@ -4,17 +4,23 @@ It starts without *details*, which are the messages, the answers, and most notes
 its log.
 """
 
+from typing import NamedTuple
+
 import engine
 from engine import Scenario, Scripted
 from engine.checks import Operation
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
 from engine.model.changes import AnswerState, Change, ClusterState, NoteState, OperationState
-from engine.model.commands import Command
+from engine.model.commands import Command, Configure
 from engine.model.units import MS, Us
+from engine.protocols import BUILT_IN
+from quorumscope._interrupts import deferred_interrupt
 
 # The number of events or changes after which a long run is interrupted.
 _SLICE = 10_000
+# For a run with fewer events, deferring Ctrl+C would cost too much.
+_FIRST_SLICE = 100
 
 
 class ObservedCluster:
@@ -42,8 +48,14 @@ class ObservedCluster:
 
     def run_until(self, at_us: Us) -> None:
         """Run in slices, so that the changes that no one needs are dropped along the way."""
-        while not self.simulation.run_slice(at_us, _SLICE):
-            self.collect()
+        simulation = self.simulation
+        is_done = simulation.run_slice(at_us, _FIRST_SLICE)
+        while not is_done:
+            # After Ctrl+C, the run has to be one that a replay can repeat. So it stops between two moments.
+            with deferred_interrupt():
+                is_done = simulation.run_slice(at_us, _SLICE)
+                simulation.run_until(simulation.now_us)
+                self.collect()
 
     def collect(self) -> None:
         """Take the engine's new changes, and update the operations with them."""
@@ -96,6 +108,14 @@ class ObservedCluster:
         return vars(self) | {"_untaken": []}
 
 
+class _Position(NamedTuple):
+    """How far a run has come. What is due at the start, or right after a command, may not have run yet."""
+
+    commands: int
+    now_us: Us
+    moment_is_over: bool
+
+
 class LoggedRun:
     """A cluster and its accepted commands. With the scenario and the seed, they determine the run.
 
@@ -104,14 +124,16 @@ class LoggedRun:
     """
 
     def __init__(self, scenario: Scenario, seed: int) -> None:
-        self.cluster = ObservedCluster(scenario, seed, has_details=False)
+        commands = (scenario.settings, *(step.command for step in scenario.script))
+        self.cluster = ObservedCluster(scenario, seed, has_details=any(map(_selects_own_protocol, commands)))
         self.log: list[Scripted] = []
         self._scenario_ends_us = max([scenario.ends_us, *(step.at_us for step in scenario.script)])
-        # If this is a copy: the length of the log, and the time, when it was made.
-        self._copied_at: tuple[int, Us] | None = None
+        self._copied_at: _Position | None = None
 
     def apply(self, command: Command) -> None:
         """Run a command now, and log it. Raises Refused like the engine."""
+        if type(command) is Configure and _selects_own_protocol(command):
+            self.with_details()
         simulation = self.cluster.simulation
         # As in a room, a command comes after whatever is due at its time, such as the start of a script.
         now_us = simulation.now_us
@@ -142,28 +164,35 @@ class LoggedRun:
             return self.cluster
         original = self.cluster.simulation
         replayed = ObservedCluster(original.scenario, original.seed, has_details=True)
-        copied, copied_us = self._copied_at or (0, 0)
+        commands_done = 0
         if self._copied_at:
-            _replay(replayed.simulation, self.log[:copied], copied_us)
+            self._replay(replayed, commands_done, self._copied_at)
             replayed.take_changes()
-        _replay(replayed.simulation, self.log[copied:], original.now_us)
-        if original.moment_is_over:
-            replayed.run_until(original.now_us)
+            commands_done = self._copied_at.commands
+        self._replay(replayed, commands_done, self._position())
         replayed.collect()
         self.cluster = replayed
         return replayed
 
+    def _position(self) -> _Position:
+        simulation = self.cluster.simulation
+        return _Position(len(self.log), simulation.now_us, simulation.moment_is_over)
+
+    def _replay(self, cluster: ObservedCluster, commands_done: int, end: _Position) -> None:
+        simulation = cluster.simulation
+        for entry in self.log[commands_done : end.commands]:
+            simulation.run_until(entry.at_us)
+            simulation.apply(entry.command)
+        if end.now_us > simulation.now_us or end.moment_is_over:
+            simulation.run_until(end.now_us)
+
     def __getstate__(self) -> dict[str, object]:
-        return vars(self) | {"_copied_at": (len(self.log), self.cluster.simulation.now_us)}
+        return vars(self) | {"_copied_at": self._position()}
 
 
-def _replay(simulation: engine.Simulation, log: list[Scripted], until_us: Us) -> None:
-    for entry in log:
-        simulation.run_until(entry.at_us)
-        simulation.apply(entry.command)
-    # What is due at the start, or right after a command, may not have run yet.
-    if until_us > simulation.now_us:
-        simulation.run_until(until_us)
+def _selects_own_protocol(command: Command) -> bool:
+    """Return True if a command turns on a user's code. That isn't replayed: it may print, fail, or be defined again."""
+    return isinstance(command, Configure) and command.strategy not in (None, *BUILT_IN)
 
 
 def _next_full_ms(at_us: Us) -> Us:

@@ -1,6 +1,8 @@
 """A simulation for Python programs runs without details, and replays its log when someone asks for them."""
 
 import pickle
+import signal
+from collections.abc import Iterator
 from contextlib import suppress
 from random import Random
 
@@ -9,7 +11,11 @@ import pytest
 import engine
 import quorumscope as qs
 from engine.checks import from_changes
+from engine.cluster import PROTOCOLS
+from engine.cluster.cluster import Cluster
 from engine.model.changes import operations_in
+from engine.protocols.quorum import ClientFanOut
+from quorumscope import protocol
 
 NAMES = ["five-nodes", "coordinator", "leader-dies", "cassandra", "hinted-handoff"]
 
@@ -80,6 +86,77 @@ def test_an_operation_follows_its_simulation() -> None:
     assert (write.id, write.outcome, sim.in_progress) == ("op1", "pending", ["op1"])
     sim.run()
     assert (write.outcome, sim.in_progress) == ("ok", [])
-    assert sim.operations["op1"] == write
+    assert sim.operations["op1"] == write and not sim._run.cluster.has_details
     assert "op1" not in before
     assert sim.apply(qs.Crash("n1")) is None
+
+
+@pytest.mark.parametrize(("name", "kind"), [("five-nodes", "operation"), ("coordinator", "coordination")])
+def test_get_has_the_answers_that_came_late(name: str, kind: str) -> None:
+    public, detailed = side_by_side(name)
+    states = {change.id: change.fields for change in detailed.snapshot() if change.kind == kind}
+    assert states and {entity: public.get(kind, entity) for entity in states} == states
+
+
+def test_a_copy_lacks_the_changes_of_a_script_that_has_just_run() -> None:
+    sim = qs.Simulation(qs.Scenario(name="s", title="", claim="", script=(qs.Scripted(0, qs.Crash("n1")),)))
+    sim.run_until(0)
+    assert sim.fork().take_changes() == []
+
+
+@pytest.mark.parametrize("from_the_start", [True, False])
+def test_a_users_protocol_is_never_replayed(from_the_start: bool) -> None:
+    class Mine(ClientFanOut):
+        name = "mine"
+
+    protocol.register_protocol(Mine)
+    try:
+        sim = qs.Simulation(strategy="mine" if from_the_start else "client")
+        if not from_the_start:
+            sim.apply(qs.Configure(strategy="mine"))
+        sim.apply(qs.Write("A", "x", "apple"))
+    finally:
+        del PROTOCOLS["mine"]
+    assert any(change.kind == "message" for change in sim.take_changes())
+
+
+@pytest.fixture
+def ctrl_c_at_arrival(monkeypatch: pytest.MonkeyPatch) -> Iterator[set[int]]:
+    """Press Ctrl+C in the middle of an event, once for each of these numbers of a workload's operations."""
+    numbers: set[int] = set()
+    arrive = Cluster.arrive
+
+    def arrive_after_ctrl_c(cluster: Cluster) -> None:
+        if cluster.operations in numbers:
+            numbers.remove(cluster.operations)
+            signal.raise_signal(signal.SIGINT)
+        arrive(cluster)
+
+    monkeypatch.setattr(Cluster, "arrive", arrive_after_ctrl_c)
+    # A background job ignores SIGINT.
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    yield numbers
+    signal.signal(signal.SIGINT, previous)
+
+
+def test_a_long_run_can_continue_after_ctrl_c(ctrl_c_at_arrival: set[int]) -> None:
+    sim, undisturbed = qs.Simulation(), qs.Simulation()
+    sim.apply(qs.Workload(1000))
+    ctrl_c_at_arrival.add(100)
+    with pytest.raises(KeyboardInterrupt):
+        sim.run_until(5 * qs.SECOND)
+    sim.run_until(sim.now_us + 20 * qs.MS)
+    undisturbed.apply(qs.Workload(1000))
+    undisturbed.run_until(sim.now_us)
+    assert sim.rows() == undisturbed.rows()
+
+
+def test_ctrl_c_in_a_replay_changes_nothing(ctrl_c_at_arrival: set[int]) -> None:
+    sim = qs.Simulation()
+    sim.apply(qs.Workload(1000))
+    sim.run_until(50 * qs.MS)
+    rows = sim.rows()
+    ctrl_c_at_arrival.add(10)
+    with pytest.raises(KeyboardInterrupt):
+        sim.digest()
+    assert (sim.now_us, sim.rows()) == (50 * qs.MS, rows)

@@ -8,5 +8,8 @@ from engine.protocols.quorum import ClientFanOut, Coordinated
 for _protocol in (ClientFanOut, Coordinated, SingleLeader, Cassandra):
     register_protocol(_protocol)
 
+BUILT_IN = tuple(PROTOCOLS)
+"""Their names."""
+
 OWN_DEFAULTS = {setting.name: setting.default for protocol in PROTOCOLS.values() for setting in protocol.own_settings}
 """The defaults of their own settings. Unlike those in an operator's file, they only change with ENGINE_VERSION."""
