@@ -5,7 +5,6 @@ other. An actor has no link to itself: see ``Network.loopback``.
 """
 
 import re
-from collections import deque
 from collections.abc import Mapping
 from typing import ClassVar, Literal
 
@@ -143,8 +142,8 @@ class Network:
         # Bound once, because these three are called for every message.
         self._pair = streams.pair
         self._push = schedule.push
-        # A deque without room drops each line, and does that faster than a function of ours could.
-        self._write = journal.lines.append if journal.has_details else deque(maxlen=0).append
+        self._write = journal.lines.append
+        self._has_details = journal.has_details
         self._use(self.profile)
 
     def use(self, latency: str) -> None:
@@ -173,11 +172,12 @@ class Network:
         name = f"m{self._sent}"
         envelope = Envelope(name, source, target, body, now_us, due_us, slowdown)
         if len(self._in_flight) + len(self._held) >= MESSAGES_MAX:
-            self._write((now_us, envelope, "lost"))
+            self._record(envelope, "lost")
         else:
             self._in_flight[name] = envelope
             self._push(due_us, DELIVERY, envelope)
-            self._write((now_us, envelope, "in_flight"))
+            if self._has_details:
+                self._write((now_us, envelope, "in_flight"))
         if self.links.faulty and not is_copy and self._happens("duplicate", source, target):
             self.send(source, target, body, is_copy=True)
 
@@ -243,7 +243,8 @@ class Network:
             return False
         del self._in_flight[envelope.id]
         is_lost = self.links.faulty and self._is_lost(envelope)
-        self._write((self._schedule.now_us, envelope, "lost" if is_lost else fate))
+        if self._has_details:
+            self._write((self._schedule.now_us, envelope, "lost" if is_lost else fate))
         return not is_lost
 
     def _is_lost(self, envelope: Envelope) -> bool:
@@ -251,7 +252,8 @@ class Network:
         return self.links.is_cut(source, target, since_us=envelope.sent_us) or self._happens("loss", source, target)
 
     def _record(self, envelope: Envelope, fate: Fate) -> None:
-        self._write((self._schedule.now_us, envelope, fate))
+        if self._has_details:
+            self._write((self._schedule.now_us, envelope, fate))
 
     # Control by hand
 

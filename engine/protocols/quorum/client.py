@@ -187,6 +187,8 @@ class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
         self.ended(operation, operation.result, operation.tally.yes)
         if operation.type.writes or operation.code == "quorum_reached":
             self.learned(operation.key, operation.result)
+        if not self.out.has_details:
+            return
         if operation.code == "quorum_reached":
             self._note_success(operation)
         elif operation.code != "interrupted":

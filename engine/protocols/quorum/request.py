@@ -180,7 +180,8 @@ class QuorumRequest(MergingRole, Generic[Op]):
     def _announce(self, code: str, operation: Op, **facts: Fact) -> None:
         """Note that a phase begins, and send its request."""
         tally = operation.tally
-        self.note(code, operation, key=operation.key, **facts, asked=len(tally.asked), needed=tally.needed)
+        if self.out.has_details:
+            self.note(code, operation, key=operation.key, **facts, asked=len(tally.asked), needed=tally.needed)
         self.send_to(operation, tally.silent)
 
     def send_to(self, operation: Op, nodes: tuple[str, ...]) -> None:
@@ -206,8 +207,9 @@ class QuorumRequest(MergingRole, Generic[Op]):
         operation = self._add_answer(node, ack, "ack")
         if operation is None:
             return
-        code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
-        self.note(code, operation, node=node, have=operation.tally.have, needed=operation.tally.needed)
+        if self.out.has_details:
+            code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
+            self.note(code, operation, node=node, have=operation.tally.have, needed=operation.tally.needed)
         self._settle(operation)
 
     @handles(messages.GetReply)
