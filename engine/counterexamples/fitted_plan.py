@@ -28,7 +28,7 @@ _ROWS: dict[CheckedGuarantee, tuple[Guarantee, ...]] = {
 # After this much effort, stop looking for a plan with fewer faults than those that have worked.
 COMPARING_EFFORT_MAX = 20_000
 # How long to look for a simpler run than a known violation. That's under a second.
-IMPROVING_EFFORT_MAX = 35_000
+IMPROVING_EFFORT_MAX = 25_000
 # The ways to stop a message, in order of preference. If it's sent again, one lasting delay replaces many losses.
 _ONE_MESSAGE: tuple[FaultKind, ...] = ("loss", "delay", "link_delay", "node_delay")
 _WHOLE_LINK: tuple[FaultKind, ...] = ("link_delay", "node_delay", "loss", "delay")

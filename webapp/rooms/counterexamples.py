@@ -17,6 +17,8 @@ from webapp.server.jobs import Emit
 
 # Each fix takes a run to try, and the cheapest come first.
 FIXES_TRIED = 40
+# In a large cluster, a known violation has faults for most nodes. The limits of runs and time still hold.
+SHOWN_FAULTS_MAX = 1_000
 
 
 class ShownFix(Fix, frozen=True):
@@ -50,7 +52,7 @@ def break_guarantee(claim: Claim, emit: Emit[SearchProgress], database: Database
     Raises:
         Refused: The row has no such caveat ("invalid"), or the run is "too_long".
     """
-    result = search_in_time(claim, emit)
+    result = search_in_time(claim, emit, SHOWN_FAULTS_MAX)
     counterexample = result.counterexample
     if counterexample is None:
         return Demonstration(result.runs)

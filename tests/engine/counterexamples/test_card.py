@@ -230,6 +230,12 @@ def test_the_card_only_speaks_of_the_fewest_faults_if_the_search_can_tell() -> N
     assert break_guarantee(Claim("one_winner", cluster()), print).has_fewest_faults is None
 
 
+@pytest.mark.slow
+def test_a_large_cluster_gets_its_known_violation_however_many_faults_that_takes() -> None:
+    answer = break_guarantee(Claim("fresh_reads", cluster(22, w=11, r=11)), print)
+    assert sentences_of(answer.broken)[-1].startswith("That read is stale")
+
+
 def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     answer = break_guarantee(Claim("no_lost_writes", cluster(5, w=2, r=2)), print)
     assert sentences_of(answer.broken)[-2].startswith("B reads. To check every copy, this read uses r = 5.")
