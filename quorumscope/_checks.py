@@ -11,7 +11,8 @@ from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
-from engine.model.spelling import ExplainsAttributes, suggestion
+from engine.model.spelling import ExplainsAttributes, advice_on, nearest, suggestion
+from engine.model.topics import TOPICS
 from quorumscope import _advice
 from quorumscope._errors import explained
 from quorumscope._showing import RunLog, ShowsRun
@@ -92,7 +93,7 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
         return [self._summary(), Table(("Time", "Client", "Operation"), rows)]
 
 
-@explained('check(sim), or check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
+@explained('qs.check(sim), or qs.check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
 def check(subject: Simulation | History | Iterable[Operation], guarantee: Guarantee = "linearizability") -> Verdict:
     """Check a simulation as it is now, or a history.
 
@@ -133,12 +134,18 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
         'ok'
     """
     if guarantee not in GUARANTEES:
-        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, GUARANTEES)}")
+        instead = suggestion(guarantee, GUARANTEES)
+        if not nearest(guarantee, GUARANTEES):
+            instead = f"{instead} {advice_on(str(guarantee), TOPICS) or ''}".rstrip()
+        raise ValueError(f"guarantee: There's no {guarantee!r}. {instead}")
     history = history_of(subject)
     judgment = judge_guarantee(guarantee, history, subject._engine if isinstance(subject, Simulation) else None)
     verdict = judgment.verdict
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""
+    is_busy = isinstance(subject, Simulation) and subject.next_event_us is not None
+    if guarantee == "convergence" and verdict.word == "violated" and is_busy:
+        hint = f" {_advice.IN_FLIGHT}"
     return Verdict(
         *structs.astuple(verdict),
         sentence=sentence(f"check.{verdict.code}", verdict.facts) + hint,
@@ -161,8 +168,7 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
             return History("", operations)
     raise TypeError(
         f"Expected a Simulation, one History, or operations, got {type(subject).__name__}. For a run, write"
-        " check(sim). For a file, write:"
-        " [check(history) for history in read_histories(path)]"
+        ' qs.check(sim). For a file, write: [qs.check(history) for history in qs.read_histories("history.edn")]'
     )
 
 
@@ -196,7 +202,7 @@ def read_histories(path: str | os.PathLike[str], *, initial: WriteId | None = No
     return histories
 
 
-@explained('write_history(sim, "history.edn")')
+@explained('qs.write_history(sim, "history.edn")')
 def write_history(simulation: Simulation, path: str | os.PathLike[str]) -> None:
     """Save what the clients saw: as .json, or as .edn for Jepsen. This replaces the file.
 

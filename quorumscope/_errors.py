@@ -2,7 +2,7 @@
 
 import inspect
 import warnings
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import wraps
 from typing import Any, ParamSpec, TypeVar
 
@@ -10,22 +10,17 @@ from msgspec import Struct, structs
 
 from engine import Refused
 from engine.checks import HistoryError
-from engine.model.spelling import advice_on, example_call, wrong_call
-from webapp.arguments import message_of
+from engine.model.commands import COMMANDS
+from engine.model.spelling import advice_on, example_call, instead_of, wrong_call
+from engine.model.topics import PROCESSES, TOPICS
+from quorumscope import _advice
+from webapp.arguments import message_of, setting_with
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
-# The sentences of refusals are written for the page. By code, this is what a program can do about them.
-_REMEDIES = {
-    "no_leader_here": 'For one with a leader, write Simulation(strategy="leader").',
-    "time_runs_forward": "Times are microseconds since the start. To wait, write run_until(sim.now_us + 20 * MS).",
-    "too_many_pending": "To wait, call run().",
-    "unknown_client": "For more clients, write Simulation(clients=5), or apply AddClient().",
-    "unknown_message": "The IDs of messages are in take_changes().",
-    "unsupported": 'To choose another, write Simulation(strategy=...). For levels, choose "cassandra".',
-    "wrong_datatype": 'For another one, write Simulation(datatype=...), with "register", "counter", or "set".',
-}
+# The text in these arguments is the user's own, so it says nothing about what they're trying to do.
+_FREE_TEXT = ("expected", "client", "actor", "source", "target", "via", "keyspace", "command")
 
 
 def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[Callable[P, T]], Callable[P, T]]:
@@ -54,7 +49,9 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
                 raise
             except (TypeError, ValueError, HistoryError) as error:
                 if problem := wrong_call(function, args, kwargs):
-                    error.args = (f"{name}: {problem} For example, write {example or example_call(function)}.",)
+                    valid = f"A valid call is {example or example_call(function)}."
+                    misplaced = None if name == "apply" else _misplaced([*args, *kwargs.values()])
+                    error.args = (f"{name}: {problem} {misplaced or valid}",)
                 if problem or _is_raised_by_api(error):
                     error.__traceback__ = None
                 raise
@@ -67,18 +64,57 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
 def explain_refusal(refused: Refused, given: Mapping[str, object]) -> None:
     """Give a refusal its sentence as the message, unless an inner call has done that."""
     if len(refused.args) > 1:
-        remedy = _REMEDIES.get(refused.code)
-        if refused.code == "out_of_range" and refused.field in ("n", "w", "r"):
-            remedy = "There are at most as many replicas (n) as nodes, and w and r are at most n."
-        refused.args = (" ".join(filter(None, (message_of(refused, given), remedy))),)
+        refused.args = (" ".join(filter(None, (message_of(refused, given), _remedy(refused, given)))),)
     refused.__suppress_context__ = True
 
 
-def check_advice(names: Iterable[str], advice: Mapping[str, str]) -> None:
-    """Raise Refused("invalid") for a keyword that a table for ``advice_on`` lists."""
+def check_keywords(
+    names: Iterable[str], choices: Sequence[str], noun: str, topics: Mapping[str, str] = TOPICS, otherwise: str = ""
+) -> None:
+    """Raise Refused("invalid") for a keyword that isn't one of the choices. ``instead_of`` says what to write."""
     for name in names:
-        if text := advice_on(name, advice):
-            raise Refused("invalid", name, reason=f"Unknown setting. {text}")
+        if name not in choices:
+            raise Refused("invalid", name, reason=f"Unknown {noun}. {instead_of(name, choices, topics, otherwise)}")
+
+
+def _remedy(refused: Refused, given: Mapping[str, object]) -> str | None:
+    """Say what a program can do about a refusal, unless its own sentence does."""
+    field = refused.field or ""
+    if refused.code == "out_of_range" and field in ("n", "w", "r"):
+        return "There are at most as many replicas (n) as nodes, and w and r are at most n."
+    if refused.code in _advice.REMEDIES:
+        return _advice.REMEDIES[refused.code]
+    is_wrong_value = str(refused.facts.get("reason")).startswith("Expected") or refused.code.startswith("unknown_")
+    if not is_wrong_value or field not in given:
+        return None
+    if any(correction in message_of(refused, given) for correction in ("Did you mean", "Write '")):
+        return None
+    value = given[field]
+    if advice := next((text for fields, text in _advice.WRONG_VALUE.items() if field in fields.split()), None):
+        return advice
+    if isinstance(value, str) and field not in _FREE_TEXT:
+        return _meant_by(value, field)
+    return None if field == "operations" else _misplaced([value])
+
+
+def _meant_by(text: str, field: str) -> str | None:
+    """Say which other setting has a text among its choices, or else what to write for the text's topic."""
+    advice = advice_on(text, TOPICS)
+    if not advice and (owner := setting_with(text)) and owner[0] != field:
+        return f'That belongs to another setting. Write qs.Simulation({owner[0]}="{owner[1]}").'
+    return advice
+
+
+def _misplaced(values: Iterable[object]) -> str | None:
+    """Say what to do with a command or a process that was passed to something that doesn't take it."""
+    for value in values:
+        if isinstance(value, COMMANDS):
+            return f"To send a command, write sim.apply(qs.{value!r})."
+        if inspect.isgenerator(value) or inspect.iscoroutine(value) or inspect.isfunction(value):
+            return PROCESSES
+        if isinstance(value, list | tuple) and any(isinstance(item, COMMANDS) for item in value):
+            return "To send several commands, write: for command in commands: sim.apply(command)"
+    return None
 
 
 def deprecated(old: str, new: str, *, calls: int) -> None:

@@ -5,14 +5,14 @@ from typing import Any, get_args, get_type_hints
 from engine.model.outcomes import Refused
 from engine.model.spelling import nearest
 from quorumscope import _advice
-from quorumscope._errors import check_advice, explained
-from webapp.arguments import check_names, checked, checked_fields
+from quorumscope._errors import check_keywords, explained
+from webapp.arguments import checked, checked_fields
 from webapp.mycluster import assessment
 from webapp.mycluster.assessment import Assessment
 from webapp.mycluster.cluster import Choices, set_up
 
 
-@explained('assess(preset="cassandra", write_level="ONE")')
+@explained('qs.assess(preset="cassandra", write_level="ONE")')
 def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
     """Return a cluster's guarantees, the failures that it survives, and what its operations cost.
 
@@ -41,7 +41,6 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
     keyspace = checked("keyspace", keyspace, str | None)
     is_one_word = keyspace is not None and keyspace.isalpha()
     if is_one_word and (preset := nearest(keyspace, get_args(get_type_hints(Choices)["preset"]))):
-        raise Refused("invalid", "keyspace", reason=f'Expected CQL. For the preset, write assess(preset="{preset}")')
-    check_advice(choices, _advice.ASSESS)
-    check_names(choices, Choices.__struct_fields__, "argument")
+        raise Refused("invalid", "keyspace", reason=f'Expected CQL. For the preset, write qs.assess(preset="{preset}")')
+    check_keywords(choices, Choices.__struct_fields__, "argument", _advice.ASSESS)
     return assessment.assess(set_up(checked_fields(Choices(**choices)), keyspace))

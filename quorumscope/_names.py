@@ -1,17 +1,21 @@
 """Look up the names of the package: the public ones, those of earlier versions, and unknown ones."""
 
 from engine.counterexamples import SearchSpace
-from engine.model.spelling import advice_on, suggestion
-from quorumscope import _advice, _api, protocol
+from engine.model.spelling import instead_of
+from engine.model.topics import OVERVIEW
+from quorumscope import _api, protocol
 from quorumscope._errors import deprecated
 
 # By old name: the object, and what to write instead.
 _OLD: dict[str, tuple[object, str]] = {
-    "SearchSpace": (SearchSpace, "its fields and settings as keywords of find, as in find(nodes=3, w=1),"),
+    "SearchSpace": (SearchSpace, "its fields and settings as keywords of find, as in qs.find(nodes=3, w=1),"),
     **{name: (getattr(protocol, name), f"quorumscope.protocol.{name}") for name in protocol.__all__},
     # These two are also the first guesses of people who only want a cluster.
-    "Client": (protocol.Client, "Simulation(clients=3) for a cluster, or quorumscope.protocol.Client for a protocol,"),
-    "Node": (protocol.Node, "Simulation(nodes=3) for a cluster, or quorumscope.protocol.Node for a protocol,"),
+    "Client": (
+        protocol.Client,
+        "qs.Simulation(clients=3) for a cluster, or quorumscope.protocol.Client for a protocol,",
+    ),
+    "Node": (protocol.Node, "qs.Simulation(nodes=3) for a cluster, or quorumscope.protocol.Node for a protocol,"),
 }
 
 
@@ -37,5 +41,5 @@ def look_up(name: str, namespace: dict[str, object], *, is_import: bool) -> obje
         if not is_import and not isinstance(name, _StarredName):
             deprecated(f"quorumscope.{name}", instead, calls=2)
         return thing
-    instead = advice_on(name, _advice.PACKAGE) or suggestion(name, _api.__all__)
+    instead = instead_of(name, _api.__all__, otherwise=OVERVIEW)
     raise (ImportError if is_import else AttributeError)(f"quorumscope has no {name}. {instead}")

@@ -9,6 +9,7 @@ from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
 from engine.model.spelling import ExplainsAttributes
+from engine.model.topics import PROCESSES, ROWS
 from engine.model.units import MS, Us
 from quorumscope import _advice
 from quorumscope._run import LoggedRun
@@ -84,6 +85,9 @@ class LiveOperation(ExplainsAttributes):
     def __dir__(self) -> list[str]:
         return [*_FIELDS, "state"]
 
+    def __await__(self) -> NoReturn:
+        raise TypeError(PROCESSES)
+
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, LiveOperation) or self.id != other.id:
             return False
@@ -135,14 +139,14 @@ class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
         return self._count
 
     def _instead_of(self, name: str) -> str:
-        return f"It's like a dict by ID. {_advice.ROWS}"
+        return f"It's like a dict by ID. {ROWS}"
 
     def __call__(self) -> NoReturn:
         raise TypeError("Write sim.operations without parentheses, or sim.rows().")
 
     def __array__(self, *_: object, **__: object) -> NoReturn:
         # Otherwise, pandas would silently make a table of the IDs.
-        raise TypeError(_advice.ROWS)
+        raise TypeError(ROWS)
 
     def __repr__(self) -> str:
         shown = [repr(self[f"op{number}"]) for number in range(1, min(self._count, _OPERATIONS_SHOWN) + 1)]

@@ -88,7 +88,7 @@ class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, f
         return self.counterexample is not None
 
 
-@explained("find(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
+@explained("qs.find(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
 def find(
     scenario: Simulation | Scenario | str | None = None,
     faults_max: int | None = None,
@@ -137,7 +137,7 @@ def find(
     return deque(search(scenario, faults_max, runs_max, **options, **settings), maxlen=1)[0]
 
 
-@explained("search(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
+@explained("qs.search(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
 def search(
     scenario: Simulation | Scenario | str | None = None,
     faults_max: int | None = None,

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, structs
 
 from engine import ENGINE_VERSION, Refused, Scenario, Scripted
+from engine.model.topics import IMAGES
 from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
@@ -71,16 +72,18 @@ class ShowsRun:
         elif not self._open_in_browser():
             print(as_text(*self._description()))
 
-    @explained('save_html("run.html")')
+    @explained('sim.save_html("run.html")')
     def save_html(self, path: str | os.PathLike[str]) -> None:
         """Save that player as one file, which works offline.
 
         This replaces the file.
 
         Raises:
-            ValueError: There is no run, as in the verdict of a history file.
+            ValueError: The name has another ending than .html, or there is no run, as in the verdict of a history file.
             OSError: The file can't be written.
         """
+        if Path(path).suffix.casefold() not in ("", ".html", ".htm"):
+            raise ValueError(f"{path}: the name has to end in .html. {IMAGES}")
         Path(path).write_text(self._page(self._required_log()), encoding="utf-8", newline="\n")
 
     @explained()

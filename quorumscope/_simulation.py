@@ -3,7 +3,7 @@
 import warnings
 from collections.abc import Mapping
 from string import ascii_uppercase
-from typing import Annotated, Any, cast, overload
+from typing import TYPE_CHECKING, Annotated, Any, cast, overload
 
 from msgspec import Meta, structs
 
@@ -24,17 +24,18 @@ from engine.model.changes import (
 from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, combined
 from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
-from engine.model.spelling import ExplainsAttributes, advice_on, example_call
+from engine.model.spelling import ExplainsAttributes, example_call, instead_of
+from engine.model.topics import APPLY, CHECK, OVERVIEW, READ, ROWS
 from engine.model.units import MS, Us
 from engine.model.values import NodeId
 from quorumscope import _advice
-from quorumscope._errors import check_advice, deprecated, explained
+from quorumscope._errors import check_keywords, deprecated, explained
 from quorumscope._inspection import Inspection, with_values
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._run import LoggedRun
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._text import Table, as_text
-from webapp.arguments import check_names, checked, checked_fields, checked_settings
+from webapp.arguments import checked, checked_fields, checked_settings
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
 
@@ -45,8 +46,6 @@ KEYS_SHOWN = 5
 _KINDS = [state.kind for state in STATES]
 
 _PLAIN_TYPES = frozenset((str, int, type(None)))
-
-_APPLY = 'sim.apply(qs.Write("A", "x", "apple"))'
 
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
@@ -86,7 +85,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
         ('ok', 'apple')
     """
 
-    @explained("Simulation(nodes=3, w=2, r=2)")
+    @explained("qs.Simulation(nodes=3, w=2, r=2)")
     def __init__(
         self,
         scenario: Scenario | str = _EMPTY,
@@ -163,7 +162,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def apply(self, command: OperationCommand) -> LiveOperation: ...
     @overload
     def apply(self, command: Command) -> LiveOperation | None: ...
-    @explained(_APPLY)
+    @explained(APPLY)
     def apply(self, command: Command) -> LiveOperation | None:
         """Run a command now, without advancing the clock. If it starts an operation, return that.
 
@@ -192,7 +191,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def check(self, command: Command) -> None:
         """The old name of ``validate``. To check consistency, use ``quorumscope.check``."""
         if isinstance(command, str):
-            raise Refused("invalid", "command", reason=_advice.CHECK)
+            raise Refused("invalid", "command", reason=CHECK)
         deprecated("Simulation.check", "Simulation.validate", calls=2)
         self._engine.check(_command_from(command))
 
@@ -257,11 +256,11 @@ class Simulation(ShowsRun, ExplainsAttributes):
         """Return the latest version of every existing entity."""
         return self._run.with_details().simulation.snapshot()
 
-    @explained(f'sim.get("node", "n1"). {_advice.READ}')
+    @explained(f'sim.get("node", "n1"). {READ.removesuffix(".")}')
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
         if kind not in _KINDS:
-            reason = f"Expected one of {', '.join(_KINDS)}. {_advice.READ}"
+            reason = f"Expected one of {', '.join(_KINDS)}. {READ}"
             raise Refused("invalid", "kind", reason=reason)
         if kind in ("message", "operation", "coordination"):
             self._run.with_details()
@@ -291,20 +290,38 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def __setattr__(self, name: str, value: object) -> None:
         if name in SETTINGS:
             raise AttributeError(f"To change a setting, write sim.apply(qs.Configure({name}={value!r})).")
+        is_new = not name.startswith("_") and name not in ("scenario", "seed") and not hasattr(self, name)
+        if is_new and type(self) is Simulation:
+            warnings.warn(f"Setting {name} has no effect on the run. {self._instead_of(name)}", stacklevel=2)
         super().__setattr__(name, value)
 
     def _instead_of(self, name: str) -> str:
         if name in declared_settings():
             return f"Write sim.settings.{name}."
-        commands = {
-            f"{command.__name__.casefold()} {command.__struct_config__.tag}": (
-                f"Write sim.apply(qs.{example_call(command)})."
+        public = [other for other in dir(self) if not other.startswith("_")]
+        return instead_of(name, public, otherwise=OVERVIEW)
+
+    # Otherwise, type checkers would accept these uses.
+    if not TYPE_CHECKING:
+
+        def __len__(self) -> int:
+            raise TypeError(f"A Simulation has no length. Write len(sim.operations), or sim.settings.nodes. {ROWS}")
+
+        def __bool__(self) -> bool:
+            return True
+
+        def __getitem__(self, key: object, value: object = None) -> None:
+            raise TypeError(
+                f"A Simulation has no items. To write a key, write {APPLY}. {READ} For a node's data, write"
+                f' sim.inspect("n1").values. {ROWS}'
             )
-            for command in COMMANDS
-        }
-        # A name such as crash_node or get_latencies is known by one of its words.
-        found = (advice_on(word, commands | _advice.SIMULATION) for word in (name, *name.split("_")))
-        return next(filter(None, found), None) or super()._instead_of(name)
+
+        __setitem__ = __getitem__
+
+        def __enter__(self, *_: object) -> None:
+            raise TypeError("A Simulation needs no closing. Write sim = qs.Simulation(nodes=3).")
+
+        __exit__ = __enter__
 
     def __repr__(self) -> str:
         return f"<Simulation {self._summary()}>"
@@ -323,14 +340,21 @@ class Simulation(ShowsRun, ExplainsAttributes):
         return f"at {now_ms} ms: {counted(settings.nodes, 'node')}, {quorums}, {operations}"
 
     def _description(self) -> list[str | Table]:
-        operations = list(self._run.operations().values())
+        operations = list(self._run.operations())
         heading = f"The last {OPERATIONS_SHOWN} operations:" if len(operations) > OPERATIONS_SHOWN else "Operations:"
         return [
             f"Simulation {self._summary()}",
             Table(("Node", "Status", "Stores"), self._node_rows()),
             *self._partition(),
             *([heading] if operations else []),
-            Table(("Time", "Client", "Operation", "Outcome"), run_rows(operations[-OPERATIONS_SHOWN:])),
+            Table(("Time", "Client", "Operation", "Outcome"), self._operation_rows(operations[-OPERATIONS_SHOWN:])),
+        ]
+
+    def _operation_rows(self, ids: list[str]) -> list[tuple[str, ...]]:
+        states = [self._run.operations()[operation_id] for operation_id in ids]
+        return [
+            (*cells, f"{outcome}, but stale" if self._run.cluster.is_stale(operation_id) else outcome)
+            for operation_id, (*cells, outcome) in zip(ids, run_rows(states), strict=True)
         ]
 
     def _partition(self) -> list[str]:
@@ -369,9 +393,7 @@ def scenario_of(scenario: object) -> Scenario:
 
 def settings_from(keywords: Mapping[str, object], other_arguments: tuple[str, ...]) -> dict[str, Any]:
     """Convert keywords to settings. An unknown one may be a typo of the function's other arguments. Raises Refused."""
-    declared = declared_settings()
-    check_advice(keywords.keys() - declared.keys(), _advice.SETTINGS)
-    check_names(keywords, (*other_arguments, *declared), "setting")
+    check_keywords(keywords, (*other_arguments, *declared_settings()), "setting", otherwise=_advice.MAIN_SETTINGS)
     return checked_settings(keywords)
 
 
@@ -381,10 +403,8 @@ def _command_from(command: object) -> Command:
         return checked_fields(command)
     if isinstance(command, type) and command in COMMANDS:
         reason = f"Expected a command, such as {example_call(cast(type, command))} with its parentheses"
-    elif isinstance(command, list | tuple):
-        reason = "Expected one command. For several, write: for command in commands: sim.apply(command)"
     else:
-        reason = f"Expected a command, got {type(command).__name__}. For example, write {_APPLY}"
+        reason = f"Expected a command, got {type(command).__name__}. For example, write {APPLY}"
     raise Refused("invalid", "command", reason=reason)
 
 

@@ -58,10 +58,11 @@ class Staleness(Struct, ExplainsAttributes, frozen=True):
         shares = [f"{at_ms:g} ms: {share:.1%}" for at_ms, share in self.consistent_at.items()]
         if len(shares) > 4:
             shares[2:-1] = ["..."]
-        return f"<Staleness consistent_at {', '.join(shares)}; t_visibility_ms={self.t_visibility_ms:.1f}>"
+        nearly_all = f"99.9% of reads see a write after {self.t_visibility_ms:.1f} ms (t_visibility_ms)"
+        return f"<Staleness consistent_at {', '.join(shares)}; {nearly_all}>"
 
 
-@explained('staleness("LNKD-DISK", n=3, w=1, r=1)', renamed={"profile": "latency"})
+@explained('qs.staleness("LNKD-DISK", n=3, w=1, r=1)', renamed={"profile": "latency"})
 def staleness(
     latency: str | Profile = "LNKD-DISK",
     *,
@@ -95,7 +96,9 @@ def staleness(
         (0.4, 0.9)
     """
     if isinstance(latency, Simulation):
-        reason = "This is a model, as in staleness(n=3, w=1, r=1). For a run's stale reads, see is_stale in sim.rows()"
+        reason = (
+            "This is a model, as in qs.staleness(n=3, w=1, r=1). For a run's stale reads, see is_stale in sim.rows()"
+        )
         raise Refused("invalid", "latency", reason=reason)
     if not isinstance(latency, Profile) and checked("latency", latency, str) not in PROFILES:
         raise Refused("unknown_latency", "latency", profiles=", ".join(PROFILES))

@@ -1,7 +1,10 @@
 """What people try in Python without the docs either works, or the error says what to write instead."""
 
 import pickle
+import re
 import traceback
+from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -9,7 +12,10 @@ import pandas as pd
 import pytest
 
 import quorumscope as qs
-from quorumscope import protocol
+from engine.model import topics
+from engine.model.commands import COMMANDS
+from engine.model.spelling import advice_on
+from quorumscope import _advice, protocol
 
 
 def evaluated(expression: str) -> Any:
@@ -33,6 +39,7 @@ def test_rows_have_the_latency_and_say_which_reads_were_stale() -> None:
     times = {"invoked_us": 3000, "responded_us": 5000, "latency_ms": 2.0}
     result = {"value": None, "outcome": "ok", "code": "quorum_reached", "is_stale": True}
     assert sim.rows()[2] == {"id": "op3", "client": "B", "type": "read", "key": "x", **result, **times}
+    assert [line.endswith("OK, but stale") for line in str(sim).splitlines()[-3:]] == [False, False, True]
     assert not sim._run.cluster.has_details
     assert pd.DataFrame(sim.operations.values()).equals(pd.DataFrame(sim.rows()))
     assert pickle.loads(pickle.dumps(stale)).is_stale
@@ -101,7 +108,7 @@ def test_a_first_guess_works(claim: str) -> None:
         ("sim.apply([qs.Heal()])", "for command in commands"),
         ("sim.run(until=5)", "sim.run_until("),
         ("sim.run_untill", "Did you mean run_until?"),
-        ("sim.crash_node", 'sim.apply(qs.Crash(node="n1"))'),
+        ("sim.crash_node", 'sim.apply(qs.Crash("n1"))'),
         ("sim.add_node", "sim.apply(qs.AddNode())"),
         ("sim.get('A', 'x')", "qs.Read("),
         ("sim.to_dataframe", "sim.rows()"),
@@ -127,6 +134,43 @@ def test_a_first_guess_works(claim: str) -> None:
         ("qs.staleness('disk')", "Did you mean LNKD-DISK"),
         ("qs.assess('riak')", 'preset="riak"'),
         ("qs.lab.check(qs.lab.Node)", "%%writefile"),
+        # A topic is found by any word of a name, wherever the name appears.
+        ("sim.set_latency", "qs.Slow("),
+        ("qs.SetLatency", "qs.Slow("),
+        ("qs.Link('n1', 'n2', latency=200)", "qs.Slow("),
+        ("qs.Simulation(clock_skew=5)", "qs.Skew("),
+        ("qs.Simulation(conflict='vector_clock')", 'versions="vector"'),
+        ("qs.Simulation(leader='A')", 'strategy="leader"'),
+        ("qs.find_counterexample", "qs.find("),
+        ("qs.availability", "qs.assess("),
+        ("qs.assess(nodes=5, w=3)", "write_level="),
+        ("qs.check(sim, 'serializable')", "no transactions"),
+        ("sim.is_converged", '"convergence"'),
+        ("sim.url", "sim.link()"),
+        ("sim.process", "no processes"),
+        ("sim.get_rows", "did you mean rows?"),
+        ("sim.save", "no images"),
+        ("sim.save_html('run.png')", "no images"),
+        # What fits no topic gets an overview.
+        ("qs.xyzzy", topics.OVERVIEW),
+        ("sim.xyzzy", topics.OVERVIEW),
+        ("qs.Simulation(xyzzy=1)", "The main ones are"),
+        # A value that belongs elsewhere
+        ("qs.Simulation(nodes=['tokyo', 'paris'])", "nodes=3"),
+        ("qs.Simulation(w='quorum')", 'write_level="QUORUM"'),
+        ("qs.Simulation(latency=(5, 50))", "qs.Slow("),
+        ("qs.Simulation(strategy='blocking')", 'qs.Simulation(read_repair="blocking")'),
+        ("qs.Simulation(versions='lww')", 'versions="clock"'),
+        ("qs.Simulation(datacenters=[{'name': 'us', 'n': 1, 'racks': [['n1']]}])", "nodes=4"),
+        ("sim.run(qs.Workload(rate=50))", "sim.apply(qs.Workload(rate=50))"),
+        ("sim.run_until(qs.Heal())", "sim.apply(qs.Heal())"),
+        ("sim.apply(step for step in ())", "no processes"),
+        ("sim.apply(qs.Crash('B'))", "are clients"),
+        # Python's own operators
+        ("len(sim)", "len(sim.operations)"),
+        ("sim['x']", "qs.Read("),
+        ("sim.settings['w']", "sim.settings.w"),
+        ("qs.SCENARIOS['leader_dies']", "Did you mean leader-dies?"),
     ],
 )
 def test_an_error_says_what_to_write_and_has_a_short_traceback(guess: str, advice: str) -> None:
@@ -182,6 +226,60 @@ def test_a_counter_is_only_checked_after_a_read_of_all_replicas() -> None:
     assert qs.check(sim, "changes_count_once")
 
 
+def calls_in(text: str) -> Iterator[str]:
+    """Yield the code in a text. Each piece starts with a known name, and ends at a space outside of brackets."""
+    end = 0
+    for start in re.finditer(r"(\w+ = )?(\[|\b(print|list)\(|\b(qs|sim|op|verdict|pandas)\.(?=\w))", text):
+        if start.start() < end:
+            continue
+        end = start.end()
+        while end < len(text) and (text[end] != " " or is_open(text[start.start() : end])):
+            end += 1
+        yield text[start.start() : end].rstrip(".,:")
+
+
+def is_open(code: str) -> bool:
+    return sum(map(code.count, "([")) > sum(map(code.count, ")]"))
+
+
+def all_advice() -> list[str]:
+    tables = [topics.TOPICS, *(table for name, table in vars(_advice).items() if name.isupper())]
+    texts = [text for table in tables for text in (table.values() if isinstance(table, dict) else [table])]
+    return sorted({*texts, topics.OVERVIEW})
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", all_advice(), ids=lambda text: text[:40])
+def test_each_suggested_call_can_be_pasted(text: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(qs.Simulation, "_open_in_browser", lambda _: True)
+    sim = qs.Simulation(nodes=3, w=1, r=1)
+    op = sim.apply(qs.Write("A", "x", "apple"))
+    sim.run()
+    names = {"qs": qs, "pandas": pd, "sim": sim, "op": op, "verdict": qs.check(sim)}
+    assert not re.search(r"(?<![.\w])(MS|SECOND|[A-Z]\w+\(|run_until\()", text)
+    for call in calls_in(text.replace("help(qs", "print(qs")):
+        exec(call, names)
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_each_command_has_a_topic(command: Any) -> None:
+    assert advice_on(command.__name__, topics.TOPICS) or hasattr(qs.Simulation, command.__name__.casefold())
+
+
+def test_a_violation_of_convergence_says_if_messages_may_still_arrive() -> None:
+    sim = qs.Simulation(nodes=3, w=1, r=1)
+    sim.apply(qs.Write("A", "x", "apple"))
+    sim.run()
+    assert "in flight" in qs.check(sim, "convergence").sentence and not sim._run.cluster.has_details
+    sim.run_until(sim.now_us + qs.SECOND)
+    assert qs.check(sim, "convergence")
+    sim.apply(qs.Wipe("n3"))
+    sim.run_until(sim.now_us + qs.SECOND)
+    verdict = qs.check(sim, "convergence")
+    assert verdict.word == "violated" and "in flight" not in verdict.sentence
+
+
 def test_a_wrong_import_says_what_to_write() -> None:
     with pytest.raises(ImportError, match="Simulation"):
         exec("from quorumscope import Cluster", {})
@@ -197,6 +295,7 @@ def test_an_error_in_the_users_own_code_keeps_its_traceback() -> None:
     ("guess", "advice"),
     [
         ("sim.apply(qs.Workload(rate=100)), sim.run()", "run_until"),
+        ("setattr(sim, 'loss', 0.1)", "qs.Link"),
         ("qs.Simulation(write_level='ONE')", 'strategy="cassandra"'),
         ("qs.Simulation(strategy='cassandra', w=1)", "write_level"),
     ],

@@ -85,22 +85,25 @@ def checked_fields(struct: S) -> S:
     return structs.replace(struct, **changes)
 
 
-def check_names(names: Iterable[str], choices: Iterable[str], noun: str) -> None:
-    """Raise Refused("invalid") for a name that isn't one of the choices."""
-    choices = list(choices)
-    for name in names:
-        if name not in choices:
-            raise Refused("invalid", name, reason=f"Unknown {noun}. {suggestion(name, choices)}")
-
-
 def checked_settings(values: Mapping[str, object], *, strict: bool = True) -> dict[str, Any]:
     """Convert each setting to its type. None stands for the default. Raises Refused("invalid")."""
     declared = declared_settings()
-    check_names(values, declared, "setting")
+    for name in values:
+        if name not in declared:
+            raise Refused("invalid", name, reason=f"Unknown setting. {suggestion(name, declared)}")
     return {
         name: None if value is None else checked(name, value, declared[name], strict=strict)
         for name, value in values.items()
     }
+
+
+def setting_with(text: str) -> tuple[str, str] | None:
+    """Return a setting that has a text among its choices, and its spelling there."""
+    for name, kind in declared_settings().items():
+        for choice in _NAMED.get(name) or _choices(inspect.type_info(kind)):
+            if choice.casefold() == text.casefold():
+                return name, choice
+    return None
 
 
 def message_of(refused: Refused, given: Mapping[str, object]) -> str:
@@ -156,7 +159,7 @@ def _mismatch(name: str, value: object, kind: Any, *, is_python: bool) -> str:
     if expected.startswith("a list") and name in EXAMPLES:
         return f"{reason} For example, write {name}={EXAMPLES[name]}."
     if name.endswith("_us"):
-        return f"{reason} Times are in microseconds, as in 2.5 * MS or 2.5 * SECOND."
+        return f"{reason} Times are in microseconds, as in 2.5 * qs.MS or 2.5 * qs.SECOND."
     if expected.startswith("text") and isinstance(value, int | float):
         return f"{reason} Write {str(value)!r}."
     return reason

@@ -56,7 +56,7 @@ class Scenario(
     goals: Annotated[tuple[Goal, ...], Meta(max_length=GOALS_MAX)] = ()
     measures: Annotated[tuple[Measure, ...], Meta(max_length=GOALS_MAX)] = ()
 
-    _advice = {"run play show": "First make a simulation of it: sim = Simulation(scenario)."}
+    _advice = {"run play show": "First make a simulation of it: sim = qs.Simulation(scenario)."}
 
     def __repr__(self) -> str:
         return f"<Scenario {self.name}: {self.title}, nodes={self.nodes}, script of {len(self.script)}>"

@@ -1,11 +1,14 @@
 """Say what was probably meant by an unknown name or a wrong call, in Python and on the command line."""
 
 import inspect
+import re
 from collections.abc import Callable, Iterable, Mapping
 from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from msgspec import StructMeta
+
+from engine.model.topics import TOPICS
 
 # More choices than this are only listed if there's nothing to suggest.
 _CHOICES_LISTED = 12
@@ -30,8 +33,9 @@ _SYNONYMS = {
     ),
     "w": ("write quorum", "acks", "quorum"),
     "r": ("read quorum",),
-    "nodes": ("n nodes", "size", "servers"),
-    "seed": ("random state", "rng"),
+    "nodes": ("n nodes", "num nodes", "node count", "cluster size", "size", "servers"),
+    "clients": ("n clients", "num clients", "concurrency"),
+    "seed": ("random state", "random seed", "rng"),
     "level": ("consistency", "consistency level", "cl"),
     "write_level": ("consistency", "consistency level", "cl", "write consistency", "write cl"),
     "read_level": ("read consistency", "read cl"),
@@ -51,12 +55,6 @@ _SYNONYMS = {
     "read_share": ("reads", "read ratio", "read fraction"),
 }
 
-# Arguments that people expect of commands, for ``advice_on``.
-_ARGUMENT_ADVICE = {
-    "at at_us time after": "A command runs when you apply it. To get to that time, first call run_until(20 * MS).",
-    "duration until": "To let time pass, call run_until(20 * MS).",
-}
-
 # Values for the examples in error messages.
 EXAMPLES = {
     "client": '"A"',
@@ -68,41 +66,49 @@ EXAMPLES = {
     "target": '"n1"',
     "message": '"m1"',
     "groups": '[["A", "n1"], ["B", "n2", "n3"]]',
-    "datacenters": '[{"name": "us", "n": 3, "racks": [["n1", "n2", "n3"]]}]',
-    "operations": '[Write("A", "x", "apple"), Read("B", "x")]',
+    "operations": '[qs.Write("A", "x", "apple"), qs.Read("B", "x")]',
     "faults": '["crash", "loss"]',
-    "script": '[Scripted(20 * MS, Crash("n1"))]',
+    "script": '[qs.Scripted(20 * qs.MS, qs.Crash("n1"))]',
+    "command": 'qs.Crash("n1")',
+    "name": '"mine"',
+    "title": '"My scenario"',
+    "claim": '"A write survives a crash."',
+    "path": '"history.edn"',
     "at_ms": "[0, 10]",
     "rate": "100",
     "factor": "10",
-    "at_us": "20 * MS",
-    "skew_us": "20 * MS",
-    "duration_us": "3600 * SECOND",
+    "at_us": "20 * qs.MS",
+    "skew_us": "20 * qs.MS",
+    "duration_us": "3600 * qs.SECOND",
 }
 
 
 def nearest(name: object, choices: Iterable[str]) -> str | None:
     """Return the choice that was probably meant, or None. Case, hyphens, and underscores don't count."""
-    choices = list(choices)
     by_words = {_words(choice): choice for choice in choices}
     words = _words(str(name))
-    if words in by_words:
-        return by_words[words]
+    if same := _same(str(name), by_words.values()):
+        return same
     if words in _NOT_TYPOS:
         return None
-    for choice in choices:
+    related = [other for other in by_words if _are_related(words, other)]
+    matches = get_close_matches(words, related, 1, 0) or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
+    return by_words[matches[0]] if matches else None
+
+
+def _same(name: str, choices: Iterable[str]) -> str | None:
+    """Return the choice of which a name is another spelling, a synonym, or a small typo."""
+    by_words = {_words(choice): choice for choice in choices}
+    words = _words(name)
+    if words in by_words or words in _NOT_TYPOS:
+        return by_words.get(words)
+    for choice in by_words.values():
         # The stage calls client A Ada.
-        is_initial = choice.isupper() and choice == str(name)[:1]
+        is_initial = choice.isupper() and choice == name[:1]
         if is_initial or words in _SYNONYMS.get(_words(choice).replace(" ", "_"), ()):
             return choice
-    # A name may lack its unit, as timeout does, or have another word, as get_rows does.
-    related = [other for other in by_words if _contains(other, words) or _contains(words, other)]
-    matches = (
-        get_close_matches(words, by_words, 1, _TYPO_SIMILARITY)
-        or get_close_matches(words, related, 1, 0)
-        or get_close_matches(words, by_words, 1, _SIMILARITY_MIN)
-    )
-    return by_words[matches[0]] if matches else None
+    typos = get_close_matches(words, by_words, 1, _TYPO_SIMILARITY)
+    return by_words[typos[0]] if typos else None
 
 
 def suggestion(name: object, choices: Iterable[str]) -> str:
@@ -116,16 +122,45 @@ def suggestion(name: object, choices: Iterable[str]) -> str:
     return f"{question} {listed}" if 1 < len(choices) <= _CHOICES_LISTED else question
 
 
-def advice_on(name: str, advice: Mapping[str, str]) -> str | None:
-    """Look a name up in a table whose keys each list several names, with spaces between them."""
-    return next((text for names, text in advice.items() if name.casefold() in names.split()), None)
+def advice_on(name: str, topics: Mapping[str, str]) -> str | None:
+    """Look a name up in a table like ``TOPICS``: as a whole, or else by its words, as in set_latency or SetLatency."""
+    words = _words(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name)).split()
+    return _first_topic(["_".join(words)], topics) or _first_topic(words, topics)
+
+
+def instead_of(name: str, choices: Iterable[str], topics: Mapping[str, str] = TOPICS, otherwise: str = "") -> str:
+    """Say what to write in Python instead of an unknown name.
+
+    That's a choice that was clearly meant, or else the name's topic, or else a choice that's only similar. If nothing
+    fits, it's ``otherwise``, or by default the list of choices.
+    """
+    choices = list(choices)
+    advice = advice_on(name, topics) or ""
+    if same := _same(name, choices):
+        shows_use = re.search(rf"\b{same}=", advice)
+        return f"Did you mean {same}? {advice}" if shows_use else f"Did you mean {same}?"
+    # A name may lack its unit, as timeout does.
+    if with_unit := next((choice for choice in choices if choice in (f"{name}_us", f"{name}_ms")), None):
+        return f"Did you mean {with_unit}?" + (" Times are in microseconds." if with_unit.endswith("_us") else "")
+    intended = nearest(name, choices)
+    if not advice:
+        return suggestion(name, choices) if intended or (choices and not otherwise) else otherwise
+    if intended and _are_related(_words(name), _words(intended)) and intended.casefold() not in advice.casefold():
+        return f"{advice} Or did you mean {intended}?"
+    return advice
+
+
+def _first_topic(words: list[str], topics: Mapping[str, str]) -> str | None:
+    forms = {form for word in words for form in (word, word.removesuffix("s"), word.removesuffix("es"))}
+    return next((text for listed, text in topics.items() if not forms.isdisjoint(listed.split())), None)
 
 
 def example_call(function: Callable[..., object]) -> str:
-    """Return a call with the required arguments, such as ``Crash(node="n1")``."""
+    """Return a call with the required arguments, such as ``qs.Crash(node="n1")`` or ``sim.inspect(node="n1")``."""
     required = [parameter.name for parameter in _parameters(function) if parameter.default is parameter.empty]
     arguments = ", ".join(f"{name}={EXAMPLES.get(name, '...')}" for name in required)
-    return f"{function.__name__}({arguments})"
+    owner = "sim" if "." in function.__qualname__ else "qs"
+    return f"{owner}.{function.__name__}({arguments})"
 
 
 def wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs: Mapping[str, object]) -> str:
@@ -135,8 +170,7 @@ def wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs
     takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in signature.parameters.values())
     for name in kwargs:
         if name not in names and not takes_any:
-            instead = advice_on(name, _ARGUMENT_ADVICE) or (suggestion(name, names) if names else "")
-            return f"There's no argument {name}. {instead}".rstrip()
+            return f"There's no argument {name}. {instead_of(name, names)}".rstrip()
     try:
         signature.bind(*args, **kwargs)
     except TypeError as error:
@@ -155,7 +189,7 @@ class ExplainsCalls(StructMeta):
             except TypeError as error:
                 problem = wrong_call(cls, args, kwargs) or f"{error}."
                 has_example = not example_call(cls).endswith("()") or not cls.__struct_fields__
-                example = f" For example, write {example_call(cls)}." if has_example else ""
+                example = f" A valid call is {example_call(cls)}." if has_example else ""
                 error.args = (f"{cls.__name__}: {problem}{example}",)
                 # A notebook then only shows the caller's line.
                 error.__traceback__ = None
@@ -166,12 +200,12 @@ class ExplainsAttributes:
     """A base for objects that users explore. For an unknown attribute, the error says what to write instead."""
 
     __slots__ = ()
-    # For ``advice_on``.
+    # For ``instead_of``.
     _advice: ClassVar[Mapping[str, str]] = {}
 
     def _instead_of(self, name: str) -> str:
         public = [other for other in dir(self) if not other.startswith("_")]
-        return advice_on(name, self._advice) or suggestion(name, public)
+        return instead_of(name, public, self._advice)
 
     # Otherwise, type checkers would accept any name.
     if not TYPE_CHECKING:
@@ -198,5 +232,6 @@ def _words(name: str) -> str:
     return name.casefold().replace("-", " ").replace("_", " ").strip()
 
 
-def _contains(words: str, part: str) -> bool:
-    return f" {part} " in f" {words} "
+def _are_related(words: str, others: str) -> bool:
+    """Return True if one name is a part of the other, as timeout is of timeout_us, and rows is of get_rows."""
+    return f" {words} " in f" {others} " or f" {others} " in f" {words} "
