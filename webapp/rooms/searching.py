@@ -3,10 +3,10 @@
 import time
 from typing import Annotated, Literal
 
-from msgspec import Meta, Struct, structs
+from msgspec import Meta, Struct
 
 from engine.checks import Verdict
-from engine.counterexamples import Claim, InjectedFault, SearchResult, SearchSpace, search
+from engine.counterexamples import Claim, InjectedFault, SearchResult, SearchSpace, find, search
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import log_of
 from webapp.server.jobs import Emit, Job
@@ -65,7 +65,7 @@ def search_in_time(
 ) -> SearchResult:
     """Search, and emit the progress from time to time.
 
-    At the limit of runs or seconds, the status is out_of_runs.
+    At the limit of runs or seconds, the status is out_of_runs, unless there's a known violation.
 
     Raises:
         Refused: The search space is invalid, or its runs would be too long.
@@ -77,7 +77,9 @@ def search_in_time(
     while result.status == "searching":
         now_s = time.monotonic()
         if now_s - start_s >= SEARCH_S_MAX:
-            return structs.replace(result, status="out_of_runs")
+            known = find(target, faults_max, runs_max=0)
+            status = "found" if known.counterexample else "out_of_runs"
+            return SearchResult(status, result.runs, result.depth, known.counterexample)
         if now_s - reported_s >= PROGRESS_EVERY_S:
             reported_s = now_s
             emit(SearchProgress(result.runs, result.depth))

@@ -28,6 +28,8 @@ def test_a_search_stops_at_its_limits(server: Server, monkeypatch: pytest.Monkey
     monkeypatch.setattr("webapp.rooms.searching.SEARCH_S_MAX", 0)
     late = search_in_time(SearchSpace(settings=Configure(read_repair="blocking")), print)
     assert (late.status, late.runs) == ("out_of_runs", 1)
+    known = search_in_time(SearchSpace(settings=Configure(w=1, r=1)), print, needs_fewest=True)
+    assert known.status == "found" and known.counterexample and not known.counterexample.has_fewest_faults
 
 
 def test_a_search_reports_progress_and_ends_when_its_client_leaves(server: Server) -> None:
