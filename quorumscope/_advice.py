@@ -4,10 +4,8 @@ from engine.model.topics import DATACENTERS, LATENCY, LEVELS, ROWS, WAIT
 
 ENDLESS_WORKLOAD = f"run() doesn't wait for a workload, which never ends. Write {WAIT}."
 IN_FLIGHT = f"Messages may still be in flight. To let them arrive, write {WAIT}, and check again."
-MAIN_SETTINGS = (
-    "The main ones are nodes, clients, seed, n, w, r, latency, strategy, versions, read_repair, sloppy, and timeout_us."
-    ' help(qs.Configure) has all. Faults are commands, as in sim.apply(qs.Crash("n1")).'
-)
+MAIN_SETTINGS = "nodes, seed, n, w, r, latency, strategy, versions, read_repair, sloppy, timeout_us"
+OTHER_SETTINGS = 'help(qs.Configure) has the others. Faults are commands, as in sim.apply(qs.Crash("n1")).'
 
 # By argument: what to add if its value is wrong.
 WRONG_VALUE = {
@@ -15,6 +13,9 @@ WRONG_VALUE = {
     "clients": "Clients are always called A, B, and so on. Give their number, as in clients=3.",
     "node": "For several nodes, apply a command for each.",
     "key value": "Convert anything else to a short text with str.",
+    "seed": "For example, write seed=7. The same seed gives the same run.",
+    "message": 'To lose a share of all messages on a link, write sim.apply(qs.Link("A", "n1", loss=0.1)).',
+    "keyspace": 'This takes CQL, or a preset, as in qs.assess(preset="dynamo"). For a simulation, write qs.find(sim).',
     "w r": LEVELS,
     "latency": LATENCY,
     "datacenters": DATACENTERS,
@@ -26,7 +27,9 @@ REMEDIES = {
     "nodes_without_rack": DATACENTERS,
     "time_runs_forward": f"Times are microseconds since the start. To wait, write {WAIT}.",
     "too_many_pending": "To wait, call sim.run().",
-    "unknown_client": "For more clients, write qs.Simulation(clients=5), or sim.apply(qs.AddClient()).",
+    "unknown_client": (
+        'For more clients, write qs.Simulation(clients=5), or sim.apply(qs.AddClient()). To pick a node, add via="n1".'
+    ),
     "unknown_message": "The IDs of messages are in sim.take_changes().",
     "unknown_node": "Letters, such as A and B, are clients, not nodes.",
     "unsupported": 'Choose another strategy. For levels, write qs.Simulation(strategy="cassandra").',
@@ -61,6 +64,17 @@ VERDICT = {
 }
 
 INSPECTION = {"data store storage state get items records": 'The data is a dict: write sim.inspect("n1").values.'}
+
+COUNTEREXAMPLE = {
+    "plot draw visualize render": "To watch it, call its show().",
+    "history operation op row step trace run sim simulation": "Its replay() returns a simulation, which has rows().",
+}
+
+STALENESS = {
+    "probability p stale fresh consistent plot curve dataframe": (
+        "Its consistent_at is a dict from ms after a write to the chance of a fresh read. You can plot that."
+    ),
+}
 
 SEARCH_RESULT = {
     "found ok success": "Write `if result:`, or result.status.",

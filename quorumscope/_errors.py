@@ -20,7 +20,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 # The text in these arguments is the user's own, so it says nothing about what they're trying to do.
-_FREE_TEXT = ("expected", "client", "actor", "source", "target", "via", "keyspace", "command")
+_FREE_TEXT = ("expected", "client", "actor", "source", "target", "via", "command")
 
 
 def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[Callable[P, T]], Callable[P, T]]:

@@ -39,6 +39,8 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
 
     verdict: Verdict
 
+    _advice = _advice.COUNTEREXAMPLE
+
     def replay(self) -> Simulation:
         """Return the run at its end."""
         return _replay(self)

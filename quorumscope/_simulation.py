@@ -393,7 +393,11 @@ def scenario_of(scenario: object) -> Scenario:
 
 def settings_from(keywords: Mapping[str, object], other_arguments: tuple[str, ...]) -> dict[str, Any]:
     """Convert keywords to settings. An unknown one may be a typo of the function's other arguments. Raises Refused."""
-    check_keywords(keywords, (*other_arguments, *declared_settings()), "setting", otherwise=_advice.MAIN_SETTINGS)
+    declared = declared_settings()
+    # No help lists the settings that a protocol from a file has added.
+    listed = ", ".join([_advice.MAIN_SETTINGS, *(name for name in declared if name not in SETTINGS)])
+    overview = f"Choose from {listed}. {_advice.OTHER_SETTINGS}"
+    check_keywords(keywords, (*other_arguments, *declared), "setting", otherwise=overview)
     return checked_settings(keywords)
 
 

@@ -195,7 +195,7 @@ def test_a_check_refuses_what_it_cannot_judge() -> None:
     with pytest.raises(ValueError, match="version vectors"):
         qs.check(played("siblings"), "monotonic_reads")
     for wrong in ("history.edn", "", Path("history.edn"), [history], None):
-        with pytest.raises(TypeError, match="in qs.read_histories"):
+        with pytest.raises(TypeError, match=r"in qs\.read_histories"):
             qs.check(wrong)
 
 

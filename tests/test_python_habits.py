@@ -151,10 +151,13 @@ def test_a_first_guess_works(claim: str) -> None:
         ("sim.get_rows", "did you mean rows?"),
         ("sim.save", "no images"),
         ("sim.save_html('run.png')", "no images"),
+        ("qs.Simulation(sloppy_quorum=True)", "sloppy=True"),
+        ("qs.Workload(100, clients=4)", "Choose from rate"),
+        ("sim.undo", "sim.fork()"),
         # What fits no topic gets an overview.
         ("qs.xyzzy", topics.OVERVIEW),
         ("sim.xyzzy", topics.OVERVIEW),
-        ("qs.Simulation(xyzzy=1)", "The main ones are"),
+        ("qs.Simulation(xyzzy=1)", "help(qs.Configure) has the others"),
         # A value that belongs elsewhere
         ("qs.Simulation(nodes=['tokyo', 'paris'])", "nodes=3"),
         ("qs.Simulation(w='quorum')", 'write_level="QUORUM"'),

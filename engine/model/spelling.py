@@ -30,6 +30,7 @@ _SYNONYMS = {
         "copies",
         "num replicas",
         "n replicas",
+        "replica count",
     ),
     "w": ("write quorum", "acks", "quorum"),
     "r": ("read quorum",),
@@ -42,6 +43,8 @@ _SYNONYMS = {
     "strategy": ("protocol", "mode", "leader", "algorithm"),
     "client": ("leaderless", "dynamo"),
     "versions": ("vector clocks", "version vectors", "lww", "conflict resolution"),
+    "linearizability": ("strong", "strong consistency", "atomic", "stale read", "stale reads"),
+    "expected": ("old", "old value", "compare"),
     "no_lost_writes": ("durability", "durable"),
     "convergence": ("eventual", "eventual consistency"),
     "sloppy": ("hinted handoff", "hints"),
@@ -52,7 +55,7 @@ _SYNONYMS = {
     "runs_max": ("max runs", "runs"),
     "via": ("node", "coordinator"),
     "loss": ("drop", "drop rate", "p", "probability"),
-    "read_share": ("reads", "read ratio", "read fraction"),
+    "read_share": ("reads", "read ratio", "read fraction", "write ratio", "write share"),
 }
 
 # Values for the examples in error messages.
@@ -145,7 +148,9 @@ def instead_of(name: str, choices: Iterable[str], topics: Mapping[str, str] = TO
     intended = nearest(name, choices)
     if not advice:
         return suggestion(name, choices) if intended or (choices and not otherwise) else otherwise
-    if intended and _are_related(_words(name), _words(intended)) and intended.casefold() not in advice.casefold():
+    # Many names start with get, and few have to do with our method of that name.
+    is_related = intended not in (None, "get") and _are_related(_words(name), _words(str(intended)))
+    if is_related and str(intended).casefold() not in advice.casefold():
         return f"{advice} Or did you mean {intended}?"
     return advice
 
@@ -170,7 +175,11 @@ def wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs
     takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in signature.parameters.values())
     for name in kwargs:
         if name not in names and not takes_any:
-            return f"There's no argument {name}. {instead_of(name, names)}".rstrip()
+            instead = instead_of(name, names)
+            # A topic is only a guess, so it mustn't hide the real arguments.
+            if 0 < len(names) <= _CHOICES_LISTED and not instead.startswith(("Did you mean", "Choose from")):
+                instead = f"Choose from {', '.join(names)}. {instead}"
+            return f"There's no argument {name}. {instead}".rstrip()
     try:
         signature.bind(*args, **kwargs)
     except TypeError as error:

@@ -12,6 +12,7 @@ LEVELS = (
 LATENCY = (
     'Latencies come from a profile, as in qs.Simulation(latency="WAN"), and not from your own numbers or function.'
     ' With "EVEN", each message takes 1 ms, so sim.apply(qs.Slow("n1", factor=200)) makes those of n1 take 200 ms.'
+    " The measured ones are in sim.rows()."
 )
 DATACENTERS = (
     "Data centers list all nodes, so give their number, too: qs.Simulation(nodes=4, datacenters=["
@@ -32,7 +33,7 @@ OVERVIEW = (
 TOPICS = {
     # Results
     "latencies read_latency write_latency percentile p50 p99 throughput stats statistics metric score": ROWS,
-    "stale staleness": f"{ROWS} For a model's estimate, write qs.staleness(n=3, w=1, r=1, trials=10_000).",
+    "stale staleness pbs wars": f"{ROWS} For a model's estimate, write qs.staleness(n=3, w=1, r=1, trials=10_000).",
     "converged converge convergence eventual diverged divergence agree in_sync synced": (
         f'To see whether all replicas agree, let messages arrive with {WAIT}, and write qs.check(sim, "convergence").'
     ),
@@ -58,7 +59,8 @@ TOPICS = {
     "skew drift offset": (
         'To set a clock ahead, write sim = qs.Simulation(versions="clock"), and sim.apply(qs.Skew("A", qs.SECOND)).'
     ),
-    "latency delay slow lag jitter rtt bandwidth": LATENCY,
+    "delay": f"To apply a command later, first write {WAIT}. {LATENCY}",
+    "latency slow lag jitter rtt bandwidth": LATENCY,
     "loss lossy lose drop packet unreliable flaky": 'To lose messages, write sim.apply(qs.Link("A", "n1", loss=0.1)).',
     "heal reconnect rejoin unpartition": "To end all faults of the network, write sim.apply(qs.Heal()).",
     "partition isolate split netsplit disconnect cut": (
@@ -81,6 +83,13 @@ TOPICS = {
     "conflict resolution resolver vector vclock sibling lww last_write_wins lamport": (
         'Versions decide conflicts. Write qs.Simulation(versions="vector") to keep concurrent values, or'
         ' qs.Simulation(versions="clock") to let the last write win.'
+    ),
+    "sloppy hint hinted handoff": (
+        "For sloppy quorums with hinted handoff, write sim = qs.Simulation(nodes=5, n=3, sloppy=True). To see the hints"
+        ' of a node, write sim.inspect("n1").hints.'
+    ),
+    "ring preference token hash shard owner placement": (
+        'To spread keys over a ring, write sim = qs.Simulation(nodes=5, n=3). sim.replicas_of("x") says where a key is.'
     ),
     "quorum majority level one all local_one consistency": f"{LEVELS} {CHECK}",
     "datacenter dc region zone rack": DATACENTERS,
@@ -131,7 +140,7 @@ TOPICS = {
         ' sim.apply(qs.Restart("n1")).'
     ),
     "timeout": f"To let time pass, write {WAIT}. For how long clients wait, write qs.Simulation(timeout_us=qs.SECOND).",
-    "skip skip_time": "To move all clocks ahead at once, write sim.apply(qs.SkipTime(3600 * qs.SECOND)).",
+    "skip skip_time": "To move all clocks ahead, write sim.apply(qs.SkipTime(3600 * qs.SECOND)).",
     "peek next": "sim.next_event_us is the time of the next event, and sim.step() goes there.",
     "run advance wait sleep tick until start play fit idle settle flush drain": (
         f"To wait for the operations in progress, write sim.run(). To let time pass, write {WAIT}."
@@ -143,8 +152,11 @@ TOPICS = {
     "add_node remove_node add_replica remove_replica join leave bootstrap decommission scale resize": (
         'To change the size, write sim.apply(qs.AddNode()), or sim.apply(qs.RemoveNode("n1")).'
     ),
-    "node replica state status value key data store": (
-        'The nodes are n1, n2, and so on. Write print(sim), sim.inspect("n1").values, or sim.settings.nodes.'
+    "initial preload populate": f"A cluster starts empty. To fill it, write {APPLY}, and then sim.run().",
+    "pending outstanding inflight": "sim.in_progress has the IDs of the operations without an outcome.",
+    "node n1 n2 n3 replica state status value key data store": (
+        "The nodes of qs.Simulation(nodes=3) are n1, n2, and n3. To see what they store, write print(sim), or"
+        ' sim.inspect("n1").values. Their number is sim.settings.nodes.'
     ),
     "add_client new_client": "Write sim.apply(qs.AddClient()), or qs.Simulation(clients=3).",
     "client session connect connection cursor host port contact ping": (
@@ -156,7 +168,10 @@ TOPICS = {
     "close shutdown quit verbose debug summary describe report info": (
         "A simulation needs no closing, and logs nothing. To see its state, write print(sim)."
     ),
-    "copy clone": "For a copy that continues on its own, write sim.fork().",
+    "copy clone undo rewind back rollback restore checkpoint replay": (
+        "Time only runs forward. To come back to a moment, keep a copy of it: saved = sim.fork()."
+    ),
+    "serve launch gui ui dashboard": "To watch a run, write sim.show(). For the whole site, run `quorumscope serve`.",
     "reset clear flushall flushdb": (
         "Make a new qs.Simulation(seed=1). With the same arguments, it starts the same way."
     ),
