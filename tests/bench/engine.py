@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Callable, Sequence
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 
 import msgspec
@@ -42,11 +43,16 @@ def cluster(nodes: int = 5, **settings: object) -> Scenario:
     return Scenario(name="bench", title="", claim="", nodes=nodes, settings=Configure(**usual))
 
 
+def operation_of(number: int) -> Write | Read:
+    """Return two writes, then two reads, and so on."""
+    return Write("A", "x", str(number)) if number % 4 < 2 else Read("A", "x")
+
+
 def ours(operations: int, drain: bool = False) -> Simulation:
     """Run a client's operations one after another, with w = r = 3 of 5."""
     sim = Simulation(cluster(), seed=1)
     for operation in range(operations):
-        sim.apply(Write("A", "x", str(operation)) if operation % 4 < 2 else Read("A", "x"))
+        sim.apply(operation_of(operation))
         sim.run_until(sim.now_us + 200_000)
         if drain:
             msgspec.json.encode(sim.take_changes())
@@ -57,7 +63,7 @@ def public(operations: int) -> qs.Simulation:
     """Run the same operations with the guide's loop, and read each result."""
     sim = qs.Simulation(nodes=5, w=3, r=3, latency="LNKD-SSD")
     for number in range(operations):
-        operation = sim.apply(qs.Write("A", "x", str(number)) if number % 4 < 2 else qs.Read("A", "x"))
+        operation = sim.apply(operation_of(number))
         sim.run()
         if operation.outcome != "ok" or operation.value is None:
             raise SystemExit(f"An operation has failed: {operation}")
@@ -112,6 +118,26 @@ def sizes_of_changes() -> None:
         sim.run_until(200_000)
         size_kb = len(msgspec.json.encode(sim.take_changes())) / 1000
         print(f"  {nodes:2} nodes: {size_kb:4.0f} kB, or {size_kb / nodes:.1f} for each")
+
+
+def profile(operations: int) -> None:
+    """Print where the time goes on the path with JSON."""
+    sim = Simulation(cluster(), seed=1)
+    parts = dict.fromkeys(("simulating", "making changes, the snapshot, and the digest", "encoding"), 0.0)
+    for number in range(operations):
+        times = [time.perf_counter()]
+        sim.apply(operation_of(number))
+        sim.run_until(sim.now_us + 200_000)
+        times.append(time.perf_counter())
+        changes = sim.take_changes()
+        times.append(time.perf_counter())
+        msgspec.json.encode(changes)
+        times.append(time.perf_counter())
+        for name, (start, end) in zip(parts, pairwise(times), strict=True):
+            parts[name] += end - start
+    print("the path with JSON")
+    for name, took in parts.items():
+        print(f"  {took / sum(parts.values()):3.0%} {name}")
 
 
 def seconds_with_json(checkout: Path, operations: int) -> float:
@@ -176,6 +202,7 @@ def main() -> None:
     compare(OPERATIONS // shrink)
     if arguments.baseline:
         compare_with(arguments.baseline, OPERATIONS // shrink)
+    profile(OPERATIONS // shrink)
     growth([size // shrink for size in LOOP_SIZES])
     sizes_of_changes()
     replays([size // shrink for size in SIZES])
