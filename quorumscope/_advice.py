@@ -1,6 +1,6 @@
 """Advice that only fits one object or argument. The tables are like ``TOPICS``, which has the general advice."""
 
-from engine.model.topics import DATACENTERS, LATENCY, LEVELS, ROWS, WAIT
+from quorumscope._topics import DATACENTERS, LATENCY, LEVELS, ROWS, WAIT
 
 ENDLESS_WORKLOAD = f"run() doesn't wait for a workload, which never ends. Write {WAIT}."
 IN_FLIGHT = f"Messages may still be in flight. To let them arrive, write {WAIT}, and check again."

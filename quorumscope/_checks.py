@@ -12,12 +12,12 @@ from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
 from engine.model.spelling import ExplainsAttributes, advice_on, nearest, suggestion
-from engine.model.topics import TOPICS
 from quorumscope import _advice
 from quorumscope._errors import explained
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_text
+from quorumscope._topics import TOPICS
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
 from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee

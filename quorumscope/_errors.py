@@ -12,8 +12,8 @@ from engine import Refused
 from engine.checks import HistoryError
 from engine.model.commands import COMMANDS
 from engine.model.spelling import advice_on, example_call, instead_of, wrong_call
-from engine.model.topics import PROCESSES, TOPICS
 from quorumscope import _advice
+from quorumscope._topics import PROCESSES, TOPICS
 from webapp.arguments import message_of, setting_with
 
 P = ParamSpec("P")
@@ -48,7 +48,7 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
                 refused.__traceback__ = None
                 raise
             except (TypeError, ValueError, HistoryError) as error:
-                if problem := wrong_call(function, args, kwargs):
+                if problem := wrong_call(function, args, kwargs, TOPICS):
                     valid = f"A valid call is {example or example_call(function)}."
                     misplaced = None if name == "apply" else _misplaced([*args, *kwargs.values()])
                     error.args = (f"{name}: {problem} {misplaced or valid}",)

@@ -9,10 +9,10 @@ from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
 from engine.model.spelling import ExplainsAttributes
-from engine.model.topics import PROCESSES, ROWS
 from engine.model.units import MS, Us
 from quorumscope import _advice
 from quorumscope._run import LoggedRun
+from quorumscope._topics import PROCESSES, ROWS
 from webapp.histories.verdicts import run_rows
 
 # The fields that each answer changes.

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, structs
 
 from engine import ENGINE_VERSION, Refused, Scenario, Scripted
-from engine.model.topics import IMAGES
 from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
+from quorumscope._topics import IMAGES
 from webapp.i18n.catalog import explain
 from webapp.rooms.scenarios import entries_of, text_of
 from webapp.store.log_store import RoomRow

@@ -25,7 +25,6 @@ from engine.model.commands import COMMANDS, Command, OperationCommand, Workload,
 from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.spelling import ExplainsAttributes, example_call, instead_of
-from engine.model.topics import APPLY, CHECK, OVERVIEW, READ, ROWS
 from engine.model.units import MS, Us
 from engine.model.values import NodeId
 from quorumscope import _advice
@@ -35,6 +34,7 @@ from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._run import LoggedRun
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._text import Table, as_text
+from quorumscope._topics import APPLY, CHECK, OVERVIEW, READ, ROWS, TOPICS
 from webapp.arguments import checked, checked_fields, checked_settings
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
@@ -299,7 +299,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
         if name in declared_settings():
             return f"Write sim.settings.{name}."
         public = [other for other in dir(self) if not other.startswith("_")]
-        return instead_of(name, public, otherwise=OVERVIEW)
+        return instead_of(name, public, TOPICS, otherwise=OVERVIEW)
 
     # Otherwise, type checkers would accept these uses.
     if not TYPE_CHECKING:

@@ -12,10 +12,10 @@ import pandas as pd
 import pytest
 
 import quorumscope as qs
-from engine.model import topics
 from engine.model.commands import COMMANDS
 from engine.model.spelling import advice_on
 from quorumscope import _advice, protocol
+from quorumscope import _topics as topics
 
 
 def evaluated(expression: str) -> Any:

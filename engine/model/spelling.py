@@ -8,8 +8,6 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from msgspec import StructMeta
 
-from engine.model.topics import TOPICS
-
 # More choices than this are only listed if there's nothing to suggest.
 _CHOICES_LISTED = 12
 _SIMILARITY_MIN = 0.7
@@ -17,6 +15,14 @@ _TYPO_SIMILARITY = 0.85
 
 # These look like one of our names, but mean something else.
 _NOT_TYPOS = ("speed",)
+
+# Arguments that people expect a command to have, and what to write instead.
+_NOT_IN_COMMANDS = {
+    "latency delay": 'For slower messages, write sim.apply(qs.Slow("n1", factor=200)).',
+    "at time when after start duration until for": (
+        "A command takes effect now. To wait before the next one, write sim.run_until(sim.now_us + qs.SECOND)."
+    ),
+}
 
 # What other databases and libraries call our arguments and their values.
 _SYNONYMS = {
@@ -126,12 +132,15 @@ def suggestion(name: object, choices: Iterable[str]) -> str:
 
 
 def advice_on(name: str, topics: Mapping[str, str]) -> str | None:
-    """Look a name up in a table like ``TOPICS``: as a whole, or else by its words, as in set_latency or SetLatency."""
+    """Look a name up: as a whole, or else by its words, as in set_latency or SetLatency.
+
+    Each key of ``topics`` lists words, with spaces between them. The first one that fits wins.
+    """
     words = _words(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name)).split()
     return _first_topic(["_".join(words)], topics) or _first_topic(words, topics)
 
 
-def instead_of(name: str, choices: Iterable[str], topics: Mapping[str, str] = TOPICS, otherwise: str = "") -> str:
+def instead_of(name: str, choices: Iterable[str], topics: Mapping[str, str], otherwise: str = "") -> str:
     """Say what to write in Python instead of an unknown name.
 
     That's a choice that was clearly meant, or else the name's topic, or else a choice that's only similar. If nothing
@@ -168,14 +177,19 @@ def example_call(function: Callable[..., object]) -> str:
     return f"{owner}.{function.__name__}({arguments})"
 
 
-def wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs: Mapping[str, object]) -> str:
+def wrong_call(
+    function: Callable[..., object],
+    args: tuple[object, ...],
+    kwargs: Mapping[str, object],
+    topics: Mapping[str, str],
+) -> str:
     """Say why arguments don't fit a function's signature. Return "" if they do."""
     signature = inspect.signature(function)
     names = [parameter.name for parameter in _parameters(function)]
     takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in signature.parameters.values())
     for name in kwargs:
         if name not in names and not takes_any:
-            instead = instead_of(name, names)
+            instead = instead_of(name, names, topics)
             # A topic is only a guess, so it mustn't hide the real arguments.
             if 0 < len(names) <= _CHOICES_LISTED and not instead.startswith(("Did you mean", "Choose from")):
                 instead = f"Choose from {', '.join(names)}. {instead}"
@@ -196,7 +210,7 @@ class ExplainsCalls(StructMeta):
             try:
                 return StructMeta.__call__(cls, *args, **kwargs)
             except TypeError as error:
-                problem = wrong_call(cls, args, kwargs) or f"{error}."
+                problem = wrong_call(cls, args, kwargs, _NOT_IN_COMMANDS) or f"{error}."
                 has_example = not example_call(cls).endswith("()") or not cls.__struct_fields__
                 example = f" A valid call is {example_call(cls)}." if has_example else ""
                 error.args = (f"{cls.__name__}: {problem}{example}",)
