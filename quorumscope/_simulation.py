@@ -191,7 +191,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def check(self, command: Command) -> None:
         """The old name of ``validate``. To check consistency, use ``quorumscope.check``."""
         if isinstance(command, str):
-            raise Refused("invalid", "command", reason=CHECK)
+            raise Refused("invalid", reason=CHECK)
         deprecated("Simulation.check", "Simulation.validate", calls=2)
         self._engine.check(_command_from(command))
 
@@ -297,7 +297,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
 
     def _instead_of(self, name: str) -> str:
         if name in declared_settings():
-            return f"Write sim.settings.{name}."
+            return f"Write sim.settings.{name}." + (f" {ROWS}" if name == "latency" else "")
         public = [other for other in dir(self) if not other.startswith("_")]
         return instead_of(name, public, TOPICS, otherwise=OVERVIEW)
 

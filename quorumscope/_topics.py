@@ -11,8 +11,8 @@ LEVELS = (
 )
 LATENCY = (
     'Latencies come from a profile, as in qs.Simulation(latency="WAN"), and not from your own numbers or function.'
-    ' With "EVEN", each message takes 1 ms, so sim.apply(qs.Slow("n1", factor=200)) makes those of n1 take 200 ms.'
-    " The measured ones are in sim.rows()."
+    ' With "EVEN", each message takes 1 ms, so sim.apply(qs.Slow("n1", factor=20)) makes those of n1 take 20 ms.'
+    " How long operations took is in sim.rows()."
 )
 DATACENTERS = (
     "Data centers list all nodes, so give their number, too: qs.Simulation(nodes=4, datacenters=["
@@ -55,13 +55,17 @@ TOPICS = {
     "url share permalink": "For a link that opens the run in the sandbox, write sim.link().",
     "edn jepsen load": 'Write qs.write_history(sim, "history.edn"), and qs.read_histories("history.edn").',
     "plot draw visualize render display animate show diagram timeline": "To watch the run, write sim.show().",
+    "explain why describe summary report": "Write print(sim), and for a verdict, print(qs.check(sim)).",
     # Faults
     "skew drift offset": (
         'To set a clock ahead, write sim = qs.Simulation(versions="clock"), and sim.apply(qs.Skew("A", qs.SECOND)).'
     ),
     "delay": f"To apply a command later, first write {WAIT}. {LATENCY}",
     "latency slow lag jitter rtt bandwidth": LATENCY,
-    "loss lossy lose drop packet unreliable flaky": 'To lose messages, write sim.apply(qs.Link("A", "n1", loss=0.1)).',
+    "loss lossy lose drop packet unreliable flaky": (
+        'To lose a share of the messages from A to n1, write sim.apply(qs.Link("A", "n1", loss=0.1)). For a whole'
+        " network, do that for each pair, in both directions."
+    ),
     "heal reconnect rejoin unpartition": "To end all faults of the network, write sim.apply(qs.Heal()).",
     "partition isolate split netsplit disconnect cut": (
         'To split the network, write sim.apply(qs.Partition([["A", "n1"], ["B", "n2", "n3"]])).'
@@ -120,7 +124,8 @@ TOPICS = {
     "message event log trace": (
         'For a table of what happened to messages, write pandas.DataFrame({"at_us": c.at_us, "id": c.id,'
         ' "source": c.fields.source, "target": c.fields.target, "fate": c.fields.fate}'
-        ' for c in sim.take_changes() if c.kind == "message" and c.fields). Other kinds have the other events.'
+        ' for c in sim.take_changes() if c.kind == "message" and c.fields).'
+        " Each message has a row for its start, and one for its end."
     ),
     "dataframe df pandas frame csv json dict numpy table history result op": ROWS,
     "save export html dump": f'{IMAGES} To save the operations, write qs.write_history(sim, "history.edn").',

@@ -18,7 +18,7 @@ _NOT_TYPOS = ("speed",)
 
 # Arguments that people expect a command to have, and what to write instead.
 _NOT_IN_COMMANDS = {
-    "latency delay": 'For slower messages, write sim.apply(qs.Slow("n1", factor=200)).',
+    "latency delay": 'For slower messages, write sim.apply(qs.Slow("n1", factor=20)).',
     "at time when after start duration until for": (
         "A command takes effect now. To wait before the next one, write sim.run_until(sim.now_us + qs.SECOND)."
     ),
