@@ -55,6 +55,7 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     in_progress: int = 0
     # The run as it was checked. Its simulation may have continued since.
     _log: RunLog | None = None
+    _guarantee: Guarantee = "linearizability"
 
     _advice = _advice.VERDICT
 
@@ -81,7 +82,7 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     def _shown_verdict(self) -> "ShownVerdict":
         from webapp.rooms.standalone import shown_verdict
 
-        return shown_verdict(self, self.history.operations, self._required_log().until_us)
+        return shown_verdict(self, self._guarantee, self.history.operations, self._required_log().until_us)
 
     def _summary(self) -> str:
         waiting = f", {self.in_progress} still in progress" if self.in_progress else ""
@@ -153,6 +154,7 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
         notes=tuple(map(note_sentence, judgment.notes)),
         in_progress=in_progress,
         _log=subject._run_log() if isinstance(subject, Simulation) else None,
+        _guarantee=guarantee,
     )
 
 

@@ -60,7 +60,10 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
         return self.verdict._run_log()
 
     def _shown_verdict(self) -> "ShownVerdict":
-        return self.verdict._shown_verdict()
+        from webapp.rooms.standalone import shown_counterexample
+
+        verdict = self.verdict
+        return shown_counterexample(self, verdict._guarantee, verdict.history.operations, self._required_log().until_us)
 
     def _description(self) -> list[str | Table]:
         return [self._summary(), *self.replay()._description()]
@@ -190,19 +193,25 @@ def _chosen_settings(cluster: ClusterState) -> Configure:
 def _results(space: SearchSpace, faults_max: int | None, runs_max: int) -> Iterator[SearchResult]:
     try:
         for result in counterexamples.search(space, faults_max, runs_max):
-            counterexample = _with_sentence(result.counterexample) if result.counterexample else None
+            counterexample = _with_sentence(result.counterexample, space.guarantee) if result.counterexample else None
             yield SearchResult(result.status, result.runs, result.depth, counterexample)
     except Refused as refused:
         explain_refusal(refused, named(space.settings))
         raise
 
 
-def _with_sentence(run: counterexamples.Counterexample) -> Counterexample:
+def _with_sentence(run: counterexamples.Counterexample, guarantee: CheckedGuarantee) -> Counterexample:
     """Return the engine's counterexample with a verdict that can describe itself."""
     sentence = violation_sentence(run.verdict)
     replayed = _replay(run)
     history = history_of(replayed)
-    verdict = Verdict(*structs.astuple(run.verdict), sentence=sentence, history=history, _log=replayed._run_log())
+    verdict = Verdict(
+        *structs.astuple(run.verdict),
+        sentence=sentence,
+        history=history,
+        _log=replayed._run_log(),
+        _guarantee=guarantee,
+    )
     return Counterexample(run.scenario, run.seed, run.faults, verdict, run.has_fewest_faults)
 
 

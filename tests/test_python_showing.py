@@ -5,6 +5,7 @@ import gzip
 import json
 import pickle
 from pathlib import Path
+from typing import get_args
 
 import msgspec
 import pytest
@@ -12,10 +13,12 @@ from click.testing import CliRunner
 from lxml import html
 
 import quorumscope as qs
+from engine.counterexamples.space import FaultKind
 from tests.support.shown_runs import stale_read
 from webapp.cli.run import find, run
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.run import LOG_MAX
+from webapp.rooms.standalone import _FAULT_PHRASES
 
 
 def unpacked(page: str) -> dict:
@@ -80,6 +83,44 @@ def test_a_search_result_shows_its_counterexample() -> None:
     assert output == result.counterexample._repr_html_()
     assert content_of(result)["boot"]["verdict"]["operation"] == result.counterexample.verdict.witness[0]
     assert result.counterexample.verdict.sentence in html.fromstring(output).text_content()
+
+
+def test_a_verdict_names_its_word_and_its_guarantee(tmp_path: Path) -> None:
+    assert content_of(qs.check(stale_read(), "convergence"))["boot"]["verdict"]["headline"] == "Violated: convergence"
+    path = tmp_path / "run.html"
+    qs.check(stale_read(), "read_your_writes").save_html(path)
+    assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"]["headline"] == "OK: read your writes"
+
+
+@pytest.mark.parametrize(
+    ("options", "faults"),
+    [
+        ({"w": 1, "r": 1}, "It took 1 fault: n2 crashed. The search has ruled out a run with fewer faults."),
+        ({"w": 1, "r": 1, "faults": ["loss"]}, "1 message got lost."),
+        pytest.param({"nodes": 9, "w": 4, "r": 4}, "Fewer faults may be enough.", marks=pytest.mark.slow),
+    ],
+)
+def test_a_counterexample_names_its_faults(options: dict, faults: str) -> None:
+    shown = content_of(qs.find(**options))["boot"]["verdict"]
+    assert shown["headline"] == "Violated: linearizability"
+    assert faults in shown["faults"]
+
+
+def test_every_kind_of_fault_has_a_phrase() -> None:
+    assert set(_FAULT_PHRASES) == set(get_args(FaultKind))
+
+
+@pytest.mark.long
+def test_a_violation_after_more_work_than_a_room_allows_is_still_shown() -> None:
+    sim = qs.Simulation(nodes=3, w=2, r=2, latency="EVEN")
+    sim.apply(qs.Workload(rate=1000, read_share=0, keys=20))
+    sim.run_until(12 * qs.SECOND)
+    cut = qs.Partition((("A", "n1"), ("B", "n2", "n3")))
+    for command in qs.Configure(w=1, r=1), cut, qs.Write("A", "y", "fig"), qs.Read("B", "y"):
+        sim.apply(command)
+        sim.run()
+    boot = content_of(qs.check(sim))["boot"]
+    assert 0 < boot["part"]["from_us"] < boot["verdict"]["at_us"] <= boot["part"]["to_us"]
 
 
 @pytest.mark.slow

@@ -104,6 +104,8 @@ def test_a_saved_page_is_accessible_and_has_a_table_without_scripts(
     qs.check(stale_read()).save_html(path)
     page.goto(path.as_uri())
     expect(page.locator("#verdict")).to_contain_text("Ben read cart and got nothing")
+    expect(page.locator("#verdict")).to_contain_text("Violated: linearizability")
+    expect(page.locator(".frame-title")).to_contain_text("3 nodes, client strategy n = 3, w = 1, r = 1")
     expect(page.locator("g.node").first).to_contain_text("plum")
     check_accessible(page)
     with browser.new_context(java_script_enabled=False) as context:

@@ -58,7 +58,17 @@ test("a switch only says that the nodes keep their data if they have some", asyn
   await says(30, /^Now one leader/, /All nodes keep their data\.$/);
 });
 
-test("a write says who will miss it, and a node that restarts says what it missed", async () => {
+test("a node that's down isn't said to miss a write that's still in flight", async () => {
+  const { says } = await openRun(20, [
+    [1, crash("n5")],
+    [2, write("apple")],
+    [2.5, restart("n5")],
+  ]);
+  await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down\. The write is OK as soon as/);
+  await says(19, "Ada’s write of apple v1 is OK", /acknowledged it/);
+});
+
+test("a write says who is down, and a node that restarts says what it missed", async () => {
   const { page, says } = await openRun(40, [
     [1, crash("n5")],
     [2, write("apple")],
@@ -69,8 +79,8 @@ test("a write says who will miss it, and a node that restarts says what it misse
     [31, { type: "restart_all" }],
   ]);
   await says(1, "n5 is down", /4 nodes are up, enough for a write quorum/);
-  await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down and will miss it\. .* 3 nodes acknowledge it\.$/);
-  await says(3.5, "Ada can’t connect to n5", /^n5 is down and will miss it/);
+  await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down\. .* 3 nodes acknowledge it\.$/);
+  await says(3.5, "Ada can’t connect to n5", /^n5 is down\./);
   await says(9, "Ada’s write of apple v1 is OK", /^n1, n2, and n4 acknowledged it, and 3 is enough\.$/);
   await says(10, "n5 is back, but it missed apple v1", /^Ada’s write was OK without it\. Press Gossip/);
   await says(21, "n1 is back, but it lost its data", /^n1 and n5 are still behind\.$/);

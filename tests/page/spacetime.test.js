@@ -18,7 +18,8 @@ import { openPage, runAt, textOf, until } from "../support/page/page.js";
 import { timelineOf, useDocument } from "../support/page/runs.js";
 
 const document = useDocument();
-const { Diagram, drawAll } = await import("../../static/js/draw/spacetime/diagram.js");
+const { Diagram, drawAll, drawRuler } = await import("../../static/js/draw/spacetime/diagram.js");
+const { violationCaption } = await import("../../static/js/draw/spacetime/violation.js");
 const { CROWD, HAIRS, MessageMarks } = await import("../../static/js/draw/spacetime/messages.js");
 
 const shownAt = (timeline, at_us) => ({
@@ -292,6 +293,16 @@ test("a read that misses a delete isn't said to miss a write", async () => {
   );
   const svg = drawAll(shownAt(page.app.timeline, 30_000), 0);
   assert.equal(textOf(svg.querySelector(".st-violation")), "Misses an earlier delete");
+  const { headline } = violationCaption(shownAt(page.app.timeline, 30_000));
+  assert.deepEqual(headline, ["Ben misses an earlier delete"]);
+});
+
+test("the axis marks a shortened wait, also in a frame", () => {
+  const scale = new TimeScale(0);
+  scale.extend([timelineOf("partition")]);
+  const layer = document.createElementNS("http://www.w3.org/2000/svg", "g");
+  drawRuler(layer, scale, 0, scale.width, true);
+  assert.ok(layer.querySelector(".st-break"));
 });
 
 test("the silence before an election is marked as a timeout", async () => {

@@ -6,7 +6,7 @@ import { openPage, runAt, textOf, until } from "../support/page/page.js";
 
 /**
  * Open a run after everything has happened, and show its operations.
- * @param {string} scenario
+ * @param {string | undefined} scenario by default, an empty cluster
  * @param {[number, object][]} [commands]
  */
 async function ended(scenario, commands = []) {
@@ -23,6 +23,46 @@ async function ended(scenario, commands = []) {
 function textIn(page, id, part) {
   return page.text(`#operations [data-operation=${id}] ${part}`);
 }
+
+test("answers after the outcome don't look counted", async () => {
+  const page = await ended(undefined, [
+    [0, { type: "configure", w: 2, r: 1 }],
+    [0, { type: "write", client: "A", key: "x", value: "apple" }],
+    [200, { type: "read", client: "B", key: "x" }],
+  ]);
+  const counted = (id) => page.all(`#operations [data-operation=${id}] .answer:not(.uncounted)`);
+  assert.equal(counted("op1").length, 2);
+  assert.deepEqual(counted("op2").map(textOf), [textIn(page, "op2", ".winner")]);
+  assert.equal(textIn(page, "op2", ".surplus"), "+4 not counted");
+});
+
+test("an operation that finds no leader went through no node, and shows what each one said", async () => {
+  const page = await ended(undefined, [
+    [0, { type: "configure", strategy: "leader" }],
+    [10, { type: "crash", node: "n1" }],
+    [20, { type: "read", client: "A", key: "x" }],
+  ]);
+  assert.match(textIn(page, "op1", ".meter"), /^n1: down, request refused\s*n\d: not the leader$/);
+  assert.equal(textIn(page, "op1", ".through"), "");
+  await page.shows("#stage .client[data-client=A]", "No result");
+});
+
+test("a counter's parts are named by their writers, and a node that lacks one says so", async () => {
+  const groups = [
+    ["A", "n1"],
+    ["B", "n2", "n3", "n4", "n5"],
+  ];
+  const page = await ended(undefined, [
+    [0, { type: "configure", datatype: "counter", latency: "EVEN" }],
+    [0, { type: "partition", groups }],
+    [1, { type: "increment", client: "A", key: "x" }],
+    [1, { type: "increment", client: "B", key: "x" }],
+    [20, { type: "read", client: "B", key: "x" }],
+  ]);
+  assert.equal(textIn(page, "op3", ".means"), "1, made of 1 from Ben");
+  assert.match(textIn(page, "op3", ".answers"), /n2: 1/);
+  await page.shows("#stage [data-node=n2]", "incomplete");
+});
 
 test("a stale read is explained by its quorums", async () => {
   const page = await ended("just-misses");

@@ -73,7 +73,7 @@ from webapp.rooms import replay
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
-from webapp.rooms.standalone import Playable, ShownVerdict, shown_verdict, standalone_page
+from webapp.rooms.standalone import Playable, ShownVerdict, shown_counterexample, standalone_page
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -338,7 +338,7 @@ def find(
     if result.counterexample and log:
         _save_log(result.counterexample, log)
     if result.counterexample and html:
-        _save_counterexample_page(result.counterexample, html)
+        _save_counterexample_page(result.counterexample, space.guarantee, html)
     sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
@@ -386,9 +386,9 @@ def _save_log(counterexample: Counterexample, path: Path) -> None:
         fail(f"Couldn't save the log: {error}", Status.VIOLATED)
 
 
-def _save_counterexample_page(counterexample: Counterexample, path: Path) -> None:
+def _save_counterexample_page(counterexample: Counterexample, guarantee: str, path: Path) -> None:
     row, entries = log_of(counterexample.scenario, counterexample.seed)
-    verdict = shown_verdict(counterexample.verdict, from_changes(replay.stream(row, entries)), row.clock_us)
+    verdict = shown_counterexample(counterexample, guarantee, from_changes(replay.stream(row, entries)), row.clock_us)
     _save_page(path, Playable(row, entries, row.clock_us, partial(Run, row)), verdict)
 
 

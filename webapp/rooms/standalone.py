@@ -7,6 +7,7 @@ import base64
 import gzip
 import hashlib
 import re
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from pathlib import Path
@@ -14,19 +15,20 @@ from pathlib import Path
 import jinja2
 import msgspec
 from markupsafe import Markup
-from msgspec import Struct
+from msgspec import Struct, structs
 
-from engine import Refused
 from engine.checks import Operation, Verdict
 from engine.checks.records import DISK_VIOLATIONS
+from engine.counterexamples import Counterexample
+from engine.counterexamples.space import FaultKind
 from engine.model.changes import Change
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
 from webapp.bundles import PREFIX_OF_CODE, bundles_of
-from webapp.i18n.catalog import ENGLISH, all_words
+from webapp.i18n.catalog import ENGLISH, all_words, counted
 from webapp.paths import STATIC, TEMPLATES
 from webapp.rooms.replay import replay, stream
-from webapp.rooms.run import WORK_MAX, Run
+from webapp.rooms.run import Run
 from webapp.server.jobs.plugins import described_protocols
 from webapp.store.log_store import Entry, RoomRow
 
@@ -37,33 +39,83 @@ _FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
 # Other alphabets use the system's font.
 _LATIN_FONT = "inter-latin-wght-normal.woff2"
 
+_FAULT_PHRASES: dict[FaultKind, str] = {
+    "loss": "{messages} got lost",
+    "delay": "{messages} got delayed",
+    "link_delay": "{links} stalled",
+    "node_delay": "messages to {receivers} stalled",
+    "crash": "{targets} crashed",
+    "partition": "a partition cut off {targets}",
+    "reroute": "a client turned to {targets}",
+    "skew": "the clock ran ahead on {targets}",
+    "wipe": "the disk was wiped on {targets}",
+}
+
 
 class ShownVerdict(Struct, frozen=True):
     """What a check has found. The page opens at its moment.
 
     Attributes:
+        headline: The verdict's word, and the guarantee.
+        faults: What a search did to cause the violation.
         operation: The operation that commits the violation, if there is one.
         starts_us: Where the page may start if the run is too long for it. The earliest that fits is best.
     """
 
+    headline: str
     sentence: Sentence
     at_us: Us
     operation: str | None = None
     starts_us: tuple[Us, ...] = ()
+    faults: str = ""
 
 
-def shown_verdict(verdict: Verdict, operations: Iterable[Operation], checked_us: Us) -> ShownVerdict:
+def shown_verdict(verdict: Verdict, guarantee: str, operations: Iterable[Operation], checked_us: Us) -> ShownVerdict:
     """Return where to look for a verdict's reason: the end of the offending operation, or the moment of the check."""
-    # In a counterexample, siblings are a violation.
-    reason = "several_values" if verdict.code == "siblings" else verdict.code
-    sentence = Sentence(f"check.{reason}", verdict.facts)
+    word = "OK" if verdict.word == "ok" else verdict.word.capitalize()
+    headline = f"{word}: {guarantee.replace('_', ' ')}"
+    sentence = Sentence(f"check.{verdict.code}", verdict.facts)
     witness = {operation.id: operation for operation in operations if operation.id in verdict.witness}
     if not witness or verdict.code in DISK_VIOLATIONS:
-        return ShownVerdict(sentence, checked_us, starts_us=(checked_us,))
+        return ShownVerdict(headline, sentence, checked_us, starts_us=(checked_us,))
     offender = witness[verdict.witness[0]]
     first_us = min(operation.start_us for operation in witness.values())
     at_us = checked_us if offender.end_us is None else offender.end_us
-    return ShownVerdict(sentence, at_us, offender.id, (first_us, offender.start_us))
+    return ShownVerdict(headline, sentence, at_us, offender.id, (first_us, offender.start_us))
+
+
+def shown_counterexample(
+    found: Counterexample, guarantee: str, operations: Iterable[Operation], checked_us: Us
+) -> ShownVerdict:
+    """Return its verdict with its faults. Here, siblings are a violation."""
+    verdict = found.verdict
+    if verdict.code == "siblings":
+        verdict = structs.replace(verdict, word="violated", code="several_values")
+    return structs.replace(shown_verdict(verdict, guarantee, operations, checked_us), faults=_faults_text(found))
+
+
+def _faults_text(found: Counterexample) -> str:
+    if not found.faults:
+        return "It took no fault."
+    targets_by_kind: dict[FaultKind, list[str]] = defaultdict(list)
+    for fault in found.faults:
+        targets_by_kind[fault.kind].append(fault.target)
+    phrases = "; ".join(_fault_phrase(kind, targets) for kind, targets in targets_by_kind.items())
+    fewest = ENGLISH.words["guarantees.fewest" if found.has_fewest_faults else "guarantees.maybe_fewer"]
+    return f"It took {counted(len(found.faults), 'fault')}: {phrases}. {fewest}"
+
+
+def _fault_phrase(kind: FaultKind, targets: Sequence[str]) -> str:
+    """Name nodes and clients, but only count messages, whose IDs aren't on the stage."""
+    count = len(targets)
+    # A partition's target may be several nodes.
+    names = dict.fromkeys(name for target in targets for name in target.split())
+    return _FAULT_PHRASES[kind].format(
+        targets=", ".join(names),
+        messages=counted(count, "message"),
+        links=counted(count, "link"),
+        receivers=counted(count, "receiver"),
+    )
 
 
 class RunPart(Struct, frozen=True):
@@ -84,11 +136,11 @@ class Playable(Struct, frozen=True):
     new_run: Callable[[], Run]
 
     def record(self, from_us: Us = 0) -> RunPart:
-        """Replay as much as a page holds. Raises Refused("too_long") if it takes too long to get to ``from_us``."""
+        """Replay as much as a page holds. The time it takes to get to ``from_us`` grows with the run."""
         run = self.new_run()
         keyframe: list[Change] = []
         if from_us:
-            replay(self.row, self.entries, from_us, work_max=WORK_MAX, run=run)
+            replay(self.row, self.entries, from_us, run=run)
             keyframe, _ = run.present()
         changes: list[Change] = []
         for change in stream(self.row, self.entries[run.seq :], self.until_us, run):
@@ -99,7 +151,7 @@ class Playable(Struct, frozen=True):
         return RunPart(keyframe, changes, from_us, run.now_us)
 
     def record_with(self, verdict: ShownVerdict | None) -> RunPart:
-        """Return a part that has the verdict. If none can be reached in time, return the first part.
+        """Return a part that has the verdict. If none has, return the first part.
 
         Raises:
             Refused: The log can't be replayed.
@@ -110,10 +162,7 @@ class Playable(Struct, frozen=True):
         # If the run stays as busy as at its start, this puts the verdict in the middle.
         centered_us = verdict.at_us - first_part.to_us // 2
         for start_us in sorted({centered_us, *verdict.starts_us}):
-            try:
-                part = self.record(max(0, start_us - 1))
-            except Refused:
-                break
+            part = self.record(max(0, start_us - 1))
             if verdict.at_us <= part.to_us:
                 return part
         return first_part

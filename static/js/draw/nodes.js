@@ -11,7 +11,7 @@
  *   first one that fits is drawn; path: its icon
  */
 import { guard, nothing, repeat, svg } from "lit";
-import { highestName, leads } from "../lib/protocols.js";
+import { highestName, leads, sendsParts } from "../lib/protocols.js";
 import { duration, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
@@ -301,6 +301,9 @@ function statusOf(node, picture) {
   if (values.length > 1) return newTag("split", t("node.sibling_count", {}, values.length), t("node.siblings"));
   if (standing === "was_deleted") return newTag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
   if (standing === "aside") return newTag(standing, t("node.aside"), t("node.aside_short"));
+  // Nodes with the same sum may each lack a change that a third one has.
+  if (standing === "differs" && sendsParts(picture.cluster))
+    return newTag(standing, t("node.incomplete"), t("node.incomplete_short"));
   if (standing !== "newest") return newTag(standing, t(`node.${standing}`));
   const name = highestName(picture.cluster);
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));

@@ -403,7 +403,7 @@ function aboutDetour({ line }, { id }) {
 
 /** Say which replicas an operation has asked, and what it waits for. @param {Picture} picture @param {Operation} operation @returns {Draft} */
 function describeFanOut(picture, operation) {
-  const { nodes, cluster, hidesThreshold } = picture;
+  const { nodes, cluster } = picture;
   const { by, counted, holders, needed, level } = operation;
   const facts = factsOf(operation);
   const asked = idsWhere(nodes, ({ id }) => operation.asked.includes(id));
@@ -415,17 +415,16 @@ function describeFanOut(picture, operation) {
   const asksAll = asked.length === nodes.length && asked.length > 2;
   const includesOwnDisk = isStoring && asksAll && by !== null && !isLeaderCopying && !level;
   const awaited = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
-  const downCode = isStoring && !hidesThreshold ? "caption.will_miss" : "caption.down";
   const waiting = t(waitingCode(picture, operation, isLeaderCopying), facts, needed ?? 0);
   const refusing = idsWhere(awaited, (node) => isDown(node) && hasRefused(picture, operation, node.id));
   if (refusing.length && !aboutDetour(picture, operation)) {
-    const sentences = [aboutNodes(downCode, refusing), waiting];
+    const sentences = [aboutNodes("caption.down", refusing), waiting];
     return { code: "caption.refused", sentences, facts: { nodes: nodeNames(refusing) } };
   }
 
   const remark =
     aboutDetour(picture, operation) ||
-    aboutNodes(downCode, idsWhere(awaited, isDown)) ||
+    aboutNodes("caption.down", idsWhere(awaited, isDown)) ||
     (includesOwnDisk && t("caption.own_disk"));
   return {
     code: fanOutCode(picture, operation, isLeaderCopying),

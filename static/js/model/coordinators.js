@@ -152,6 +152,20 @@ export function repliesTo(timeline, id, { via, invoked_us, responded_us }, at_us
   }));
 }
 
+/**
+ * Return the nodes that have told the client of a finished operation that they aren't the leader.
+ * @param {Timeline} timeline @param {string} id @param {OperationState} state @returns {string[]}
+ */
+export function redirectorsOf(timeline, id, { invoked_us, responded_us }) {
+  const until_us = responded_us ?? invoked_us;
+  return timeline
+    .flightsBetween(invoked_us, until_us)
+    .filter((flight) => flight.until_us <= until_us)
+    .flatMap(({ versions }) => versions.at(-1)?.fields ?? [])
+    .filter(({ operation, code, fate }) => operation === id && code === "not_leader" && fate === "delivered")
+    .map(({ source }) => source);
+}
+
 /** Return true if the cluster has had a transaction. @param {Scene} scene */
 export function runsPaxos({ cluster, operations }) {
   const isSerial = (/** @type {OperationState} */ { type, level }) =>

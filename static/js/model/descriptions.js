@@ -47,9 +47,14 @@ export function valuesOf({ value, siblings }) {
  * @param {NonNullable<OperationState["parts"]>} parts
  */
 export function partsText(parts) {
-  // In a set, the name of the item follows that of the writer.
-  return parts.map(({ value, version }) => `${version.writer.split(" ")[0]}: ${dataText(value)}`).join(" · ");
+  return parts.map((part) => `${writerOf(part)}: ${dataText(part.value)}`).join(" · ");
 }
+
+/**
+ * Return who wrote a part. In a set's versions, the name of the item follows that of the writer.
+ * @param {NonNullable<OperationState["parts"]>[number]} part
+ */
+export const writerOf = ({ version }) => version.writer.split(" ")[0];
 
 /**
  * Return what a read found, as a fact for a text. If it found only tombstones, that's one ∅, which picks a variant.

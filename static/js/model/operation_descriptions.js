@@ -4,8 +4,8 @@
  * @import { Answer, ClusterState, OperationState } from "../wire.js"
  * @import { QuorumRequest } from "./quorums.js"
  */
-import { hasText, milliseconds, t } from "../lib/words.js";
-import { foundBy, partsText } from "./descriptions.js";
+import { clientName, dataText, hasText, listed, milliseconds, t } from "../lib/words.js";
+import { foundBy, writerOf } from "./descriptions.js";
 import { reads, typeOf, writes } from "./operations.js";
 import { versionLabel } from "./values.js";
 
@@ -32,8 +32,14 @@ function answersOfRound(type, round) {
 }
 
 /** Name the level, the coordinator, and how many attempts the operation took. @param {OperationState} state */
-export function routeText({ via, attempt, level }) {
-  const parts = [level, via && t("operation.via", { node: via }), attempt > 1 && t("operation.attempt", { attempt })];
+export function routeText({ via, attempt, level, code }) {
+  // If no node took the operation, `via` is only the last one that was asked.
+  const wasTaken = via && !["no_leader", "all_refused"].includes(code);
+  const parts = [
+    level,
+    wasTaken && t("operation.via", { node: via }),
+    attempt > 1 && t("operation.attempt", { attempt }),
+  ];
   return parts.filter(Boolean).join(" · ");
 }
 
@@ -77,9 +83,12 @@ function readResultText(state, winner, cluster) {
   const { value, version, siblings } = state;
   if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
-  if (state.parts) return t("operation.got_merged", { value: value ?? "", parts: partsText(state.parts) });
+  if (state.parts) return t("operation.got_merged", { value: value ?? "", parts: listed(state.parts.map(partText)) });
   return t("operation.got", { value: value ?? "", version: versionLabel(version, cluster), winner: winner ?? "" });
 }
+
+/** @param {NonNullable<OperationState["parts"]>[number]} part of a counter or a set */
+const partText = (part) => t("operation.part", { part: dataText(part.value), writer: clientName(writerOf(part)) });
 
 /**
  * @param {OperationState} state
@@ -99,9 +108,11 @@ export function costText(state, messages, trips, isLed) {
 /** Return what follows a node's name to show its answer: a version, or a symbol. @param {Answer | undefined} answer @param {ClusterState} cluster */
 export function answerSign(answer, cluster) {
   if (!answer) return "";
-  if (answer.reply_kind === "value")
-    return answer.version ? ` ${versionLabel(answer.version, cluster) || answer.value}` : " –";
-  return { ack: " ✓", stale: " !", refused: " ×" }[answer.reply_kind];
+  if (answer.reply_kind !== "value") return { ack: " ✓", stale: " !", refused: " ×" }[answer.reply_kind];
+  if (!answer.version) return " –";
+  const version = versionLabel(answer.version, cluster);
+  // Without the colon, a sum would look like a part of the node's name.
+  return version ? ` ${version}` : `: ${answer.value}`;
 }
 
 /** @param {string} node @param {Answer | undefined} answer @param {ClusterState} cluster */

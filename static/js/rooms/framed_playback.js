@@ -15,12 +15,17 @@ import { Playback } from "./playback.js";
 import { TimeControl } from "./time/time.js";
 import { Views } from "./views.js";
 
-/** Return a title such as "n = 3, w = 1, r = 1". Without quorums, name the protocol. @param {ClusterState} cluster */
-export function quorumsTitle(cluster) {
+/** Return a text such as "n = 3, w = 1, r = 1"; "": there are no quorums. @param {ClusterState} cluster */
+export function quorumSizes(cluster) {
   const sizes = { ...cluster, r: readQuorumOf(cluster) };
-  const quorums = quorumsOf(cluster).map((name) => `${name} = ${sizes[name]}`);
-  return quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy);
+  return quorumsOf(cluster)
+    .map((name) => `${name} = ${sizes[name]}`)
+    .join(", ");
 }
+
+/** Name the quorums, or else the protocol. @param {ClusterState} cluster */
+export const quorumsTitle = (cluster) =>
+  quorumSizes(cluster) || textOr(`strategy.${cluster.strategy}`, cluster.strategy);
 
 export class FramedPlayback extends Playback {
   /**

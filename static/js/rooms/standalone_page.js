@@ -3,10 +3,11 @@
  * what a check has found, or else at the end.
  *
  * @import { Protocol } from "../lib/protocols.js"
+ * @import { Scene } from "../model/scene.js"
  * @import { Change, Sentence } from "../wire.js"
  *
  * @typedef {{ keyframe: Change[], changes: Change[], from_us: number, to_us: number }} RunPart
- * @typedef {{ sentence: Sentence, at_us: number, operation: string | null }} ShownVerdict
+ * @typedef {{ headline: string, sentence: Sentence, faults: string, at_us: number, operation: string | null }} ShownVerdict
  */
 import "../compatibility/polyfills.js";
 import { startAnnouncer } from "../lib/announcer.js";
@@ -15,7 +16,7 @@ import { useProtocols } from "../lib/protocols.js";
 import { t, useWords, withClientNames } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { OperationCards } from "./analysis/operations.js";
-import { FramedPlayback, quorumsTitle } from "./framed_playback.js";
+import { FramedPlayback, quorumSizes } from "./framed_playback.js";
 
 /** @type {{ part: RunPart, verdict: ShownVerdict | null, protocols: Protocol[], words: Record<string, string> }} */
 const { part, verdict, protocols, words } = /** @type {any} */ (window).quorumscopeBoot;
@@ -32,7 +33,7 @@ timeline.append(changes);
 const playback = new FramedPlayback(byId("main"));
 const { app, frame } = playback;
 app.add(new OperationCards(app));
-app.add({ draw: ({ scene }) => frame.showTitle(quorumsTitle(scene.cluster)) });
+app.add({ draw: ({ scene }) => frame.showTitle(titleOf(scene)) });
 // The stage shows one key. It stays with that of the last operation that was selected.
 app.selection.onChange((thing) => useKeyOf(thing?.id));
 frame.part("legend").toggleAttribute("open", true);
@@ -41,11 +42,18 @@ useKeyOf(timeline.invoked.at(-1));
 playback.show({ timeline }, { from_us, to_us }, to_us);
 if (verdict) showVerdict(verdict);
 
+/** Return two lines, such as "3 nodes, leader strategy" and "w = 2". @param {Scene} scene */
+function titleOf({ nodes, cluster }) {
+  const size = t("frame.cluster", { strategy: cluster.strategy }, nodes.length);
+  return [size, quorumSizes(cluster)].filter(Boolean).join("\n");
+}
+
 /** @param {ShownVerdict} verdict */
-function showVerdict({ sentence: { code, facts }, at_us, operation }) {
-  const paragraph = byId("verdict");
-  setText(paragraph, t(code, withClientNames(facts)));
-  paragraph.hidden = false;
+function showVerdict({ headline, sentence: { code, facts }, faults, at_us, operation }) {
+  setText(byId("verdict-headline"), headline);
+  setText(byId("verdict-reason"), t(code, withClientNames(facts)));
+  setText(byId("verdict-faults"), faults);
+  byId("verdict").hidden = false;
   if (at_us > to_us) return;
   if ("key" in facts) app.key = String(facts.key);
   playback.play({ from_us: at_us, until_us: at_us, operation });

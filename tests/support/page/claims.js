@@ -319,7 +319,6 @@ const CLAIMS = {
   "caption.start.used": ({ count }, seen) => seen.nodes.length === Number(count),
   "caption.down": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.refused": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
-  "caption.will_miss": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.behind": ({ nodes }, seen) => (nodes ? seen.are(nodes, seen.ids(isBehind)) : !seen.ids(isBehind).length),
   "caption.earlier.pending": earlier("in progress"),
   "caption.earlier.ok": earlier("OK"),

@@ -135,11 +135,11 @@ export class Diagram {
 }
 
 /**
- * Draw the axis, in milliseconds. In a frame, it has fewer ticks, and no break marks.
+ * Draw the axis, in milliseconds. In a frame, it has fewer ticks.
  * @param {SVGGElement} layer @param {TimeScale} scale @param {number} from @param {number} to
  */
 export function drawRuler(layer, scale, from, to, isFramed = false) {
-  const breaks = isFramed ? [] : scale.breaks(from, to);
+  const breaks = scale.breaks(from, to);
   const base = RULER - 8;
   layer.replaceChildren(
     mark("path", { class: "st-axis", d: `M${px(from)} ${RULER - 0.5}H${px(to)}` }),

@@ -5,16 +5,25 @@
  * @import { Shown } from "../../model/picture_types.js"
  * @import { OperationState, VerdictState } from "../../wire.js"
  */
-import { listed, t, textOr, variantOf, withClientNames } from "../../lib/words.js";
+import { hasText, listed, t, textOr, variantOf, withClientNames } from "../../lib/words.js";
 import { CHIP, caption } from "../../model/caption.js";
 import { reads } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { valuesOf } from "../../model/values.js";
 
-/** Name a violation in a few words. @param {VerdictState} verdict */
-export const violationName = ({ code, facts }) =>
-  textOr(variantOf(`spacetime.violation.${code.replace(/_(initial|by_read)$/, "")}`, facts), t("spacetime.violation"));
+/** @param {VerdictState} verdict */
+const kindOf = ({ code }) => code.replace(/_(initial|by_read)$/, "");
+
+/** Name a violation in a few words, next to its operation. @param {VerdictState} verdict */
+export const violationName = (verdict) =>
+  textOr(variantOf(`spacetime.violation.${kindOf(verdict)}`, verdict.facts), t("spacetime.violation"));
+
+/** Name a violation away from its operation. That takes a subject, if the name has none. @param {VerdictState} verdict */
+function violationHeadline(verdict) {
+  const code = `spacetime.headline.${kindOf(verdict)}`;
+  return hasText(code) ? t(code, withClientNames(verdict.facts)) : violationName(verdict);
+}
 
 /**
  * Return the operations that prove a violation, starting with the one that commits it. If another had ended before it
@@ -44,7 +53,7 @@ export function violationCaption(shown, isExplained = false) {
   if (inversion) return inversion;
   if (isExplained) return null;
   const detail = t(`check.${verdict.code}`, withClientNames(verdict.facts));
-  return { headline: [violationName(verdict)], detail, staleRead: null };
+  return { headline: [violationHeadline(verdict)], detail, staleRead: null };
 }
 
 /**

@@ -12,6 +12,7 @@ import { byId, isFolded } from "../../lib/dom.js";
 import { hasLeaderQuorum } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
+import { redirectorsOf } from "../../model/coordinators.js";
 import { outcomeName, outcomeOf, staleText, what } from "../../model/descriptions.js";
 import {
   answerSign,
@@ -22,6 +23,7 @@ import {
   outcomeExplanation,
   routeText,
 } from "../../model/operation_descriptions.js";
+import { describeOperation } from "../../model/operation_pictures.js";
 import { holds, reads } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { inOrder, isCounted, requestOf, winnerOf } from "../../model/quorums.js";
@@ -67,7 +69,16 @@ export class OperationCards {
     const request = requestOf(timeline, id, state, at_us);
     const winner = winnerOf(state, request);
     const isSelected = selection.is("operation", id);
-    const counts = isCounted(state, request, cluster) ? countText(state, request) : "";
+    const { replies } = describeOperation(view, id, state, toValue);
+    // A reply beyond the quorum can still give a read its value.
+    const uncounted = replies
+      .filter(({ node, status }) => status === "late" && node !== winner)
+      .map(({ node }) => node);
+    const foundNoLeader = state.code === "no_leader";
+    const hasCount = isCounted(state, request, cluster) && !foundNoLeader;
+    const counts = hasCount ? countText(state, request) : "";
+    const surplus = uncounted.length ? t("operation.uncounted", { answers: uncounted.length }) : "";
+    const chips = foundNoLeader ? refusals(view, id, state) : answers(view, state, request, winner, uncounted);
     const price = costText(
       state,
       messagesOf(timeline, id, state, at_us),
@@ -96,7 +107,7 @@ export class OperationCards {
       <div class="head"><button class="what" type="button"
         aria-pressed=${isSelected}>${what(state)}</button><span class="chip round outlined outcome">${outcomeName(outcome, state)}</span></div>
       ${staleNotice}
-      <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
+      <div class="meter"><span class="answers">${chips}</span><span class="count">${counts}</span><span class="surplus">${surplus}</span></div>
       <p class="through">${routeText(state)}</p>
       <ul class="siblings">${siblingChips}</ul>
       <p class="means">${meaningText(state, request, winner, holders, cluster)}</p>
@@ -121,16 +132,32 @@ function entries({ scene, timeline, at_us, selection }) {
  * @param {OperationState} state
  * @param {QuorumRequest} request
  * @param {string | null} winner
+ * @param {string[]} uncounted the nodes whose answers did nothing for the outcome
  */
-function answers(view, { type, value }, { asked, answers, round }, winner) {
+function answers(view, { type, value }, { asked, answers, round }, winner, uncounted) {
   return [...asked].sort(inOrder).map((node) => {
     const replies = answers.filter((reply) => reply.node === node);
     // A read shows the value that the node returned, even if another round followed.
     const valueReply = reads(type) ? replies.find((reply) => reply.reply_kind === "value") : undefined;
     const answer = valueReply ?? replies.findLast((reply) => reply.round === round);
-    const text = answerText(node, answer, view.scene.cluster);
+    const isUncounted = uncounted.includes(node);
+    const said = answerText(node, answer, view.scene.cluster);
+    const text = isUncounted ? t("operation.answer.uncounted", { answer: said }) : said;
     const nodeValue = answer?.reply_kind === "ack" ? value : answer?.value;
-    return html`<span class="chip small outlined answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
+    return html`<span class="chip small outlined answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""} ${isUncounted ? "uncounted" : ""}" role="img"
       data-color=${colorOf(nodeValue ? pictureOf(view).toValue(nodeValue, null) : null)} title=${text} aria-label=${text}>${node}${answerSign(answer, view.scene.cluster)}</span>`;
+  });
+}
+
+/**
+ * Return a box for each node that has turned a client away while it looked for the leader.
+ * @param {View} view @param {string} id @param {OperationState} state
+ */
+function refusals({ timeline }, id, state) {
+  const down = state.answers.filter(({ reply_kind }) => reply_kind === "refused").map(({ node }) => node);
+  const nodes = new Set([...down, ...redirectorsOf(timeline, id, state)]);
+  return [...nodes].sort(inOrder).map((node) => {
+    const text = t(down.includes(node) ? "operation.answer.refused" : "operation.answer.not_leader", { node });
+    return html`<span class="chip small outlined answer refused">${text}</span>`;
   });
 }
