@@ -37,6 +37,7 @@ REASONS: dict[str, tuple[str, ...]] = {
     "too_large": ("key", "megabytes"),
     "no_answers": (),
     "siblings": ("key", "reader", "count"),
+    "several_values": ("key", "reader"),
     "session": (),
     "maybe_purged": ("key", "client", "operation"),
     "no_versions": ("key", "client", "operation"),
