@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def deferred_interrupt() -> Iterator[None]:
-    """Raise KeyboardInterrupt only after the block. A second Ctrl+C raises it at once, in case the block never ends."""
+    """Raise KeyboardInterrupt only after the block. A second Ctrl+C raises it immediately."""
     is_main_thread = threading.current_thread() is threading.main_thread()
     if not is_main_thread or signal.getsignal(signal.SIGINT) is not signal.default_int_handler:
         yield

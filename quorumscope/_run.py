@@ -109,7 +109,7 @@ class ObservedCluster:
 
 
 class _Position(NamedTuple):
-    """How far a run has come. What is due at the start, or right after a command, may not have run yet."""
+    """How far a run has come. Events at its start, or right after a command, may not have run yet."""
 
     commands: int
     now_us: Us
