@@ -1,4 +1,4 @@
-/** The part of the monkey (monkey.py) that runs in the page. It only looks; all input comes from the browser. */
+/** The part of the monkey (monkey.py) that runs in the page. All input comes from the browser. */
 {
   const CONTROLS = `a[href], button, input, select, textarea, summary, [tabindex], [role=switch], [role=button],
     [data-switch], g.node, g.client, g.message, .stage > svg, .spacetime svg`;
@@ -12,6 +12,22 @@
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
   const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+
+  // Drawing takes most of the time. So the page draws when the monkey looks, and otherwise seldom.
+  const FRAME_MS = 400;
+  const requestFrame = requestAnimationFrame.bind(window);
+  const waiting = [];
+  let frameTimer = 0;
+  function drawFrame() {
+    clearTimeout(frameTimer);
+    for (const draw of waiting.splice(0)) requestFrame(draw);
+    return new Promise(requestFrame);
+  }
+  window.requestAnimationFrame = (draw) => {
+    if (waiting.push(draw) === 1) frameTimer = setTimeout(drawFrame, FRAME_MS);
+  };
+  // This replaces what pages.py does for other tests.
+  window.drawsLessOften = true;
 
   /** Return the texts on the screen that no person should see. */
   function rawTexts() {
@@ -91,7 +107,7 @@
       for (;;) {
         let stuck = document.readyState === "complete" ? "" : "it doesn't load";
         if (isOnline) stuck ||= await connectionFault();
-        await new Promise((done) => requestAnimationFrame(done));
+        await drawFrame();
         controls = usableControls(paths);
         if (!controls.length) stuck ||= "it has no usable control";
         if (!stuck || performance.now() > end_ms) {
