@@ -86,14 +86,22 @@ export function openPage(boot, where, onRoom) {
     for (const event of ["keydown", "click"])
       document.querySelector("main")?.addEventListener(event, () => connection.want(), { capture: true });
   }
-  // After an update of the site, the parts that load on demand have other addresses.
-  addEventListener("unhandledrejection", ({ reason }) => {
-    if (reason instanceof TypeError && /import/i.test(reason.message)) toast(t("link.no_part"));
-  });
+  addEventListener("unhandledrejection", reportMissingPart);
   // For exploring in the browser's console.
   Object.assign(window, { quorumscope: app });
   startHeader();
   return app;
+}
+
+/**
+ * A part that loads on demand can't load while the network is down, or after an update of the site has moved it.
+ * @param {PromiseRejectionEvent} event
+ */
+function reportMissingPart(event) {
+  const { reason } = event;
+  if (!(reason instanceof TypeError && /import/i.test(reason.message))) return;
+  event.preventDefault();
+  toast(t("link.no_part"));
 }
 
 /** Show a toast for each exception in a protocol's code, in either cluster. @param {Frame} frame */

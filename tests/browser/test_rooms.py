@@ -1,11 +1,11 @@
-"""An open page survives a crash of the server (tests/page/sandbox.test.js tests rooms with several viewers)."""
+"""An open page survives outages (tests/page/sandbox.test.js tests rooms with several viewers)."""
 
 import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal
 from tests.support.browser.sandbox import act, card, toggle, until_versions
-from tests.support.server import StartServer
+from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
 
@@ -78,3 +78,14 @@ def test_a_room_survives_sigkill(own_server: StartServer, open_page: Open) -> No
     act(page, "A", "write", "plum")
     expect(card(page, "op4")).to_have_attribute("data-outcome", "ok")
     expect(card(newcomer, "op4")).to_have_attribute("data-outcome", "ok")
+
+
+def test_a_part_that_cant_load_says_so_and_the_page_goes_on(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+    page.context.set_offline(True)
+    page.keyboard.press("?")
+    expect(page.get_by_text("Couldn’t load this part of the page.").first).to_be_attached()
+    page.keyboard.press("Escape")
+    page.context.set_offline(False)
+    toggle(page, "n3")
+    expect(page.locator("#stage g.node[data-node=n3]")).to_have_attribute("data-status", "down")
