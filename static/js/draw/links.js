@@ -255,8 +255,8 @@ export function drawTrails(drawing) {
   const trails = picture.trails.map((trail) => {
     const route = routeOf(drawing, trail.source, trail.target);
     const isToCoordinator = picture.coordinators && route?.band === "lane";
-    // No area says that a node has refused gossip.
-    const isSaidByAreas = areAreasEnough && !isToCoordinator && trail.operation !== null;
+    // No area says that a node has refused a request.
+    const isSaidByAreas = areAreasEnough && !isToCoordinator && !trail.isRefused;
     if (!route || isSaidByAreas) return nothing;
     if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), drawing);
     const isLost = trail.lostAt !== null;

@@ -174,6 +174,9 @@ ONCE_WRONG = {
         steps=[Slow("n2", 50), Crash("n4"), Write("B", "x", "v20", via="n1", ttl_us=5 * MS), 10 * MS],
         seed=639,
     ),
+    "a refused request among many nodes": Script(
+        nodes=8, settings={}, steps=[Write("A", "x", "apple"), 10 * MS, Crash("n4"), Read("B", "x"), 10 * MS]
+    ),
     "a hint for a key that the first node doesn't show": Script(
         nodes=3,
         settings={
