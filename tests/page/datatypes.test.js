@@ -41,6 +41,16 @@ test("an item has one color in its changes and in the set, and no sign after a v
   assert.equal(colorIn("[data-node=n1]"), colorIn(".client[data-client=B]"));
 });
 
+test("the requests of an increment have its color", async () => {
+  const counter = [0, { type: "configure", datatype: "counter", latency: "EVEN" }];
+  const page = await openPage(
+    await runAt(0.5, [counter, [0, { type: "increment", client: "B", key: "x", amount: 2 }]]),
+  );
+  await page.shows("#stage .client[data-client=B]", /\+2/);
+  const colorIn = (selector) => page.one(`#stage ${selector} [data-color]`).dataset.color;
+  assert.equal(colorIn("[data-message=m1] >"), colorIn(".client[data-client=B]"));
+});
+
 test("if clients write whole sets, the caption doesn't call that a change", async () => {
   const siblings = [0, { type: "configure", datatype: "set", merge: "siblings", latency: "EVEN" }];
   const page = await openPage(await runAt(4, [siblings, CRDT_CART[1]]));

@@ -90,7 +90,8 @@ function writtenValueContents(timeline, message, write, { toValue }) {
   if (type === "put_request" && version && sendsParts(cluster)) {
     // A counter's part is the sum of its writer, which may have more than this increment.
     const part = typeOf(write.type).datatype === "counter" ? `${version.writer}: ${message.value}` : value;
-    return { ...words(message), value: toValue(part, null) };
+    // It has the color of its change, like the client's card and the acknowledgments.
+    return { ...words(message), value: { ...toValue(value, null), text: part } };
   }
   return null;
 }
