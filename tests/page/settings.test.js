@@ -177,6 +177,7 @@ test("a workload runs until it's stopped", async () => {
   assert.ok(page.scene.operations.every(([, { type }]) => type === "read"));
   await page.fill("#load-reads", "0");
   await until(() => page.scene.workload?.read_share === 0);
+  await until(() => page.scene.operations.some(([, { value }]) => /^\d+ sold$/.test(value)));
   await page.press("#load-run", "Stop");
   await until(() => page.scene.workload === null);
 });

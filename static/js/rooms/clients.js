@@ -422,6 +422,8 @@ export class WorkloadControls {
       rate,
       read_share: Number(this.reads.value) / 100,
       keys: Number(this.keys.value),
+      // Next to its version, a value such as "w48" would look like another one.
+      value: "# sold",
     });
     // A lesson sets its own speed.
     if (!answer || "error" in answer || introduced) return;
