@@ -277,6 +277,8 @@ test("the operations that prove a violation are marked", async () => {
   assert.deepEqual(marked, ["op3", "op4"]);
   assert.ok(marked.every((id) => page.scene.verdict.witness.includes(id)));
   assert.equal(textOf(svg.querySelector(".st-violation")), "Later read, older value");
+  const inOrder = [...svg.querySelectorAll(".st-bracket, .st-stored, .st-says, .st-op")];
+  assert.ok(inOrder[0].matches(".st-bracket"), "its line passes behind all text");
 });
 
 test("a read that misses a delete isn't said to miss a write", async () => {

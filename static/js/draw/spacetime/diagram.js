@@ -44,9 +44,10 @@ export class Diagram {
     this.reach = layer.appendChild(mark("path", { class: "st-reach" }));
     // Lines pass behind all text.
     const lines = addLayer();
+    const violationLine = addLayer();
     this.conditions = new ConditionMarks(bands, addLayer(), `st-down-${diagrams}`);
     this.messages = new MessageMarks(lines, addLayer());
-    this.operations = new OperationMarks(addLayer());
+    this.operations = new OperationMarks(violationLine, addLayer());
     /** @type {Lanes} */
     this.lanes = layLanes(timeline, new Map(), 0, 0);
     /** @type {LaneEvent | null} */

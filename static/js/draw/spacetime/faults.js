@@ -188,9 +188,9 @@ function outageShapes({ from, to, label }, lane, stripes, viewport) {
   const showsCrash = isDown && viewport.isFramed && from > viewport.scale.x(viewport.scale.time(0));
   if (showsCrash && lane.gap >= SIZE + CRASH_OVERHANG) return [...shapes, ...crashShapes(from, lane, viewport)];
 
-  const left = textStart(from, to, viewport) + 5;
   const wordings = [t(`spacetime.${label}`, { node: lane.id }), t(`spacetime.is_${label}`)];
-  return [...shapes, ...bandText(`st-outage ${label}`, wordings, lane, left, to)];
+  const left = uncrossedStart(textStart(from, to, viewport), to, textWidth(wordings[0], lane) + 5, lane, viewport);
+  return [...shapes, ...bandText(`st-outage ${label}`, wordings, lane, left + 5, to)];
 }
 
 /** Return the mark of a crash, with its words above it. @param {number} x @param {Lane} lane @param {Viewport} viewport @returns {Shape[]} */
@@ -209,6 +209,9 @@ function crashShapes(x, lane, { visibleTo }) {
 /** Return the font size in a lane's band. @param {Lane} lane */
 const bandLetter = ({ half }) => (half > 8 ? 13 : 11);
 
+/** Return the room that a text needs in a lane's band. @param {string} text @param {Lane} lane */
+const textWidth = (text, lane) => widthOf(text, 600) * bandLetter(lane) + 4;
+
 /**
  * Return the first wording that fits into a band between two positions, if any.
  * @param {string} name its CSS class @param {string[]} wordings @param {Lane} lane
@@ -217,7 +220,7 @@ const bandLetter = ({ half }) => (half > 8 ? 13 : 11);
 function bandText(name, wordings, lane, left, right, attributes = {}) {
   const { y, half } = lane;
   const size = bandLetter(lane);
-  const text = wordings.find((wording) => widthOf(wording, 600) * size <= right - left - 4);
+  const text = wordings.find((wording) => textWidth(wording, lane) <= right - left);
   if (!text || 2 * half < TEXT_HEIGHT) return [];
   return [["text", { class: name, x: px(left), y: px(y + size * 0.36), "font-size": size, ...attributes }, text]];
 }
@@ -263,8 +266,7 @@ function valueBands(lane, outages, viewport) {
     }
     const nextOutage = outages.find((outage) => outage.from > left);
     const right = Math.min(to, nextOutage?.from ?? to);
-    const nameWidth = SHAPE_WIDTH + widthOf(label, 600) * bandLetter(lane) + 4;
-    left = uncrossedStart(left, Math.min(right, viewport.visibleTo), nameWidth, crossingsAt(viewport.arrows, lane.y));
+    left = uncrossedStart(left, right, SHAPE_WIDTH + textWidth(label, lane), lane, viewport);
 
     const shape = shapeOf(value?.style ?? "none");
     if (right - left > 18)
@@ -280,12 +282,13 @@ function valueBands(lane, outages, viewport) {
 
 /**
  * Return where the first stretch of a band starts that's wide enough, and that no arrow crosses. If there's none, it's `left`.
- * @param {number} left @param {number} right @param {number} width @param {number[]} crossings from left to right
+ * @param {number} left @param {number} right @param {number} width @param {Lane} lane @param {Viewport} viewport
  */
-function uncrossedStart(left, right, width, crossings) {
+function uncrossedStart(left, right, width, lane, { arrows, visibleTo }) {
+  const crossings = crossingsAt(arrows, lane.y);
   const starts = [left, ...crossings.filter((x) => left < x && x < right).map((x) => x + ARROW_CLEARANCE)];
   const isFree = (/** @type {number} */ start) =>
-    start + width <= right && !crossings.some((x) => start < x && x < start + width);
+    start + width <= Math.min(right, visibleTo) && !crossings.some((x) => start < x && x < start + width);
   return starts.find(isFree) ?? left;
 }
 

@@ -97,8 +97,9 @@ export class Boxes {
 }
 
 export class OperationMarks {
-  /** @param {SVGGElement} layer */
-  constructor(layer) {
+  /** @param {SVGGElement} under the layer for lines, below all text @param {SVGGElement} layer */
+  constructor(under, layer) {
+    this.lines = new Marks(under);
     this.marks = new Marks(layer);
   }
 
@@ -121,6 +122,7 @@ export class OperationMarks {
       const hadEnded = other && endOf(other.versions) <= offender.from_us;
       this.bracket(offender, hadEnded ? other : undefined, viewport);
     }
+    this.lines.end();
     this.marks.end();
   }
 
@@ -166,28 +168,29 @@ export class OperationMarks {
     const to = frameOf(offender, viewport);
     const from = earlier && frameOf(earlier, viewport);
     const text = viewport.violation ? violationName(viewport.violation) : "";
-    this.marks.show("violation", JSON.stringify([to, from, text]), () => {
-      const { size, height, distance } = to.height < 30 || viewport.isTight ? BRACKET.low : BRACKET.full;
-      const name = pill("fail", text, { size, weight: 600, height, path: ICONS.no });
-      const outerEdge = (/** @type {Box} */ frame) => center(frame).y + (outward * frame.height) / 2;
-      const frameEnd = to.x + to.width;
-      // The arrow is near the end, so that the name fits between the two operations.
-      const x = from ? Math.max(center(to).x, frameEnd - 18) : center(to).x;
-      const y = outerEdge(frameOf({ ...offender, row: lane.rows - 1 }, viewport)) + outward * distance;
-      const tipY = outerEdge(to) + outward * 3;
-      const arrow = `M${px(x)} ${px(y)}V${px(tipY)}m-5 ${outward * 6}l5 ${outward * -6}l5 ${outward * 6}`;
+    const { size, height, distance } = to.height < 30 || viewport.isTight ? BRACKET.low : BRACKET.full;
+    const name = pill("fail", text, { size, weight: 600, height, path: ICONS.no });
+    const outerEdge = (/** @type {Box} */ frame) => center(frame).y + (outward * frame.height) / 2;
+    const frameEnd = to.x + to.width;
+    // The arrow is near the end, so that the name fits between the two operations.
+    const x = from ? Math.max(center(to).x, frameEnd - 18) : center(to).x;
+    const y = outerEdge(frameOf({ ...offender, row: lane.rows - 1 }, viewport)) + outward * distance;
+    const tipY = outerEdge(to) + outward * 3;
+    const arrow = `M${px(x)} ${px(y)}V${px(tipY)}m-5 ${outward * 6}l5 ${outward * -6}l5 ${outward * 6}`;
 
-      const isSameLane = earlier && laneOf(earlier, viewport) === lane;
-      let start = { x, y };
-      if (from && isSameLane) start = { x: Math.min(center(from).x, from.x + 18), y: outerEdge(from) };
-      else if (from) start = { x: from.x + from.width, y: center(from).y };
-      const line = from ? `M${px(start.x)} ${px(start.y)}V${px(y)}H${px(x)}` : "";
+    const isSameLane = earlier && laneOf(earlier, viewport) === lane;
+    let start = { x, y };
+    if (from && isSameLane) start = { x: Math.min(center(from).x, from.x + 18), y: outerEdge(from) };
+    else if (from) start = { x: from.x + from.width, y: center(from).y };
+    const line = from ? `M${px(start.x)} ${px(start.y)}V${px(y)}H${px(x)}` : "";
 
-      const middle = Math.max((start.x + x) / 2, x - name.width);
-      const nameX = Math.max(Math.min(middle, frameEnd - name.width / 2), name.width / 2);
-      return svg`<g class="st-violation"><path class=${isSameLane ? "" : "ended"} d=${line}></path><path d=${arrow}></path>
-        ${name.draw({ x: nameX, y })}</g>`;
-    });
+    const middle = Math.max((start.x + x) / 2, x - name.width);
+    const nameX = Math.max(Math.min(middle, frameEnd - name.width / 2), name.width / 2);
+    const signature = JSON.stringify([to, from, text]);
+    const drawLine = () => svg`<g class="st-bracket"><path class=${isSameLane ? "" : "ended"} d=${line}></path></g>`;
+    const drawName = () => svg`<g class="st-violation"><path d=${arrow}></path>${name.draw({ x: nameX, y })}</g>`;
+    this.lines.show("violation", signature, drawLine);
+    this.marks.show("violation", signature, drawName);
   }
 }
 
