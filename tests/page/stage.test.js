@@ -1,6 +1,8 @@
 /** The stage: what each mark says, and how to select it. layout.test.js checks where everything is. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { overlaps } from "../../static/js/draw/geometry.js";
+import { caption, captionOfBoth, captionText } from "../../static/js/model/caption.js";
 import { Palette } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
@@ -358,6 +360,23 @@ test("everything can be selected with the keyboard", async () => {
   await until(() => page.document.activeElement.closest("#stage"));
 });
 
+test("the words of held messages leave each other's signs free", async () => {
+  const holds = ["m1", "m2", "m3", "m4"].map((message) => [0.25, { type: "hold", message }]);
+  const page = await openStage(0.3, [[0, { type: "configure", latency: "EVEN" }], [0, WRITE], ...holds]);
+  resized(page, 360, 400);
+  const numbersIn = (element, name) => (element.getAttribute(name) ?? "0").match(/-?[\d.]+/g).map(Number);
+  const labels = page.all("#stage .message.held[data-look=words]").map((message) => {
+    const [x, y, dx, dy] = numbersIn(message, "transform");
+    const [shift] = numbersIn(message.querySelector("[data-color]"), "transform");
+    const [words, sign] = [".value > rect", ".bars circle"].map((part) => message.querySelector(part));
+    const left = x + dx + shift + numbersIn(words, "x")[0];
+    const right = x + dx + numbersIn(sign, "cx")[0] + numbersIn(sign, "r")[0];
+    return { x: left, y: y + dy, width: right - left, height: numbersIn(words, "height")[0] };
+  });
+  assert.ok(labels.length > 1);
+  for (const [i, label] of labels.entries()) assert.ok(!labels.slice(i + 1).some((other) => overlaps(label, other)));
+});
+
 test("many moving messages are drawn together", async () => {
   const crowd = Array(6).fill([0, { type: "add_client" }]);
   const page = await openStage(6, [...crowd, [0, { type: "workload", rate: 20_000, read_share: 0.5, keys: 5 }]]);
@@ -375,7 +394,9 @@ test("home replicas, long versions, a coordinator's own copy, and titles of a co
     [4.5, { ...WRITE, via: "n1" }],
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.shows("#caption", /^Last write wins · n1 sends apple t=5.5 to n2, n4, and itself/);
+  await page.shows("#caption", /^Last write wins · n1 sends apple t=5.5 to n2, n4, and itself\. Version vectors · /);
+  const [first, second] = ["Ada reads apple", "Ada reads plum"].map((headline) => caption(headline));
+  assert.equal(captionText(captionOfBoth(first, second, ["1", "2"])), "1 · Ada reads apple. 2 · Ada reads plum.");
   const homes = page
     .all("#stage .node")
     .filter((node) => node.querySelector(".replica") && /home replica/.test(name(node)));

@@ -85,6 +85,8 @@ const STACKED = { band: 70, height: 31 };
 const LOW_ARCHES = 70;
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
 const LABEL_GAP = 5;
+/** The sign of a held message, and how far it reaches beyond that message. */
+const PAUSE = { radius: 7, overhang: 11 };
 const MARGIN = 4;
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
@@ -316,8 +318,11 @@ export class Messages {
     const isHeld = fate === "held";
     const [haloWidth, haloHeight] = [box.width, box.height].map((size) => Math.max(TARGET_MIN, size + 8));
     const halo = rect("halo", around(ORIGIN, haloWidth, haloHeight), 14);
-    const pause = isHeld ? pauseMark(box.width / 2 + 4) : nothing;
-    show(svg`${halo}<g data-color=${dot.color}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
+    // The box of a held message's words includes its sign, so that no other words cover that.
+    const pauseWidth = isHeld && look === "words" ? PAUSE.overhang : 0;
+    const pause = isHeld ? pauseMark(box.width / 2 - pauseWidth + PAUSE.overhang - PAUSE.radius) : nothing;
+    const shift = pauseWidth ? `translate(${-pauseWidth / 2} 0)` : nothing;
+    show(svg`${halo}<g data-color=${dot.color} transform=${shift}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
     set(element, {
       "data-look": look,
       "data-band": dot.route.band,
@@ -438,14 +443,15 @@ function bodyOf(dot, look, layout) {
 
 /** Draw the sign of a held message. @param {number} x */
 const pauseMark = (x) =>
-  svg`<g class="bars"><circle cx=${x} r="7"></circle>${icon("icon", ICONS.pause, { x, y: 0 }, 9)}</g>`;
+  svg`<g class="bars"><circle cx=${x} r=${PAUSE.radius}></circle>${icon("icon", ICONS.pause, { x, y: 0 }, 9)}</g>`;
 
 /** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel | null} null: its band is too low */
 function labelOf(dot, view, layout) {
   view.words ??= wordsOf(dot, layout);
   const room = roomOf(dot.route.band, layout);
   if (room.bottom - room.top < view.words.height + 2) return null;
-  const { width, height } = view.words;
+  const { height } = view.words;
+  const width = view.words.width + (dot.state.fate === "held" ? PAUSE.overhang : 0);
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
   const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;

@@ -115,7 +115,7 @@ export function captionOfBoth(first, second, [left = "", right = ""]) {
     return { ...first, headline: [t("caption.both"), " ", ...first.headline] };
   const isSame = headlineText(first) === headlineText(second);
   return {
-    headline: [t("caption.first", { side: left }), " ", ...first.headline],
+    headline: [t("caption.first", { side: left }), " ", ...first.headline, withPeriod("")],
     detail: t("caption.second", { side: right, sentence: isSame ? second.detail : withPeriod(headlineText(second)) }),
     staleRead: first.staleRead,
   };
@@ -127,7 +127,11 @@ export function headlineText({ headline }) {
 }
 
 /** Return a whole caption as plain text. @param {Caption} caption */
-export const captionText = (caption) => joinSentences([withPeriod(headlineText(caption)), caption.detail]);
+export const captionText = (caption) =>
+  joinSentences([withPeriod(withoutPeriod(headlineText(caption))), caption.detail]);
+
+/** @param {string} sentence */
+const withoutPeriod = (sentence) => sentence.replace(/[.。]$/, "");
 
 /**
  * Make a caption, with the values in the places of the headline's CHIPs.
@@ -916,7 +920,7 @@ function noteCaption(picture, note, suggests) {
 /** Make a text's first sentence the headline, and the rest the detail. @param {string} text */
 function captionFromText(text) {
   const [first = "", ...rest] = text.split(/(?<=\.) |(?<=。)/);
-  return caption(first.replace(/[.。]$/, ""), rest);
+  return caption(withoutPeriod(first), rest);
 }
 
 /**
