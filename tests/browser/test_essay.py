@@ -118,6 +118,7 @@ def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server
         page.keyboard.press("Enter")
         expect(page.locator(":focus")).to_have_text(label)
     expect(figure).to_contain_text("n1 and n2 have plum v2. n3, n4, and n5 have apple v1.")
+    expect(figure).to_have_accessible_name("The cluster")
     in_scheme(page, "dark")
     check_accessible(page)
     figure.get_by_role("link", name="Continue in the sandbox").click()

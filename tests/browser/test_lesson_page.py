@@ -54,6 +54,14 @@ def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open
     expect(page.locator(".slots")).to_contain_text("Set r to 5")
 
 
+def test_a_text_that_scrolls_is_a_tab_stop_with_a_name(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/one-leader", PHONE, "light", ready)
+    story = page.locator(".step:visible .frame-story")
+    story.evaluate("story => story.append('More text. '.repeat(200))")
+    expect(story).to_have_attribute("tabindex", "0")
+    expect(story).to_have_accessible_name("Text")
+
+
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
     page.click(".frame-opener")

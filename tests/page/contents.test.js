@@ -190,6 +190,8 @@ test("a wrong cause plays its own run, and leads to its lesson, which leads back
   const saved = withAnswers({ seed: "0", 1: "right", 2: "right", 3: "right" });
   const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
   await page.shows("#asks", "Why did Ben read");
+  // By ear, what has happened comes before the state that it led to.
+  await page.shows("#question p.unseen", /^Ada writes x = \w+: OK\..* n\d ha(s|ve) /);
   page.one("#choices [value=outvoted]").click();
   page.one("#go").click();
   await page.shows("#verdict", "A read doesn’t count votes");

@@ -249,3 +249,30 @@ test("different fixes get different texts", async () => {
   await page.shows(".step [data-applies=true]", "You repaired within the grace period.");
   assert.equal(page.all(".step [data-applies=true]").length, 1);
 });
+
+test("a clock that's behind also counts after a move at the very start of the slider", async () => {
+  const page = await openAt("puzzle", "two-writers");
+  page.app.playhead.seek(0);
+  await play(page, { type: "write", client: "A", key: "x", value: "plum" });
+  await play(page, { type: "skew", actor: "B", skew_us: -60_000_000 }, { ...PEAR, client: "B" });
+  await page.shows("#lesson-solved", "You solved it");
+});
+
+test("a step goes back to its operation, even if the page has dropped that part of the run (long)", async () => {
+  const page = await openAt("reason", "tune-w-r-n");
+  const { run, playhead, selection } = page.app;
+  const { by, done_us } = await until(() => !run.waiting && run.timeline.at("goal", "refused", Infinity));
+  await until(() => run.now_us > done_us + 60_000);
+  await page.command({ type: "pause" });
+  run.timeline.forget(done_us + 50_000);
+  assert.equal(run.timeline.at("operation", by, Infinity), null);
+  await page.press(".step input[value=all]");
+  await page.press("#lesson-next");
+  await until(() => selection.is("operation", by) && page.app.view.at_us === done_us);
+  assert(!playhead.isLive);
+});
+
+test("the step counter says what it counts", async () => {
+  const page = await openAt("write");
+  assert.equal(page.one(".frame-opener").getAttribute("aria-label"), "Step 2 of 10");
+});

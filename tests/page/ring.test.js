@@ -120,3 +120,10 @@ test("the ring's starting point opens on the ring, where a button writes one key
   await until(() => page.texts(".ring-keys tbody th").join() === "x,y");
   await page.shows("#ring .stop.replica", VALUES[1]);
 });
+
+test("fast clicks on the ring's button write different keys", async () => {
+  const page = await openPage("scenario/ring");
+  const button = await until(() => page.one(".ring-write"));
+  for (let click = 0; click < 3; click++) button.click();
+  await until(() => page.texts(".ring-keys tbody th").join() === "x,y,z");
+});

@@ -68,12 +68,20 @@ export class Figure {
     this.caption.after(this.box, this.summary);
     root.append(this.controls, this.link);
     root.addEventListener("input", () => this.slide());
-    // Screen readers name the cluster when Tab leads into it, but not the figure around it.
-    this.box.addEventListener("focusin", ({ relatedTarget }) => {
-      if (!root.contains(/** @type {Node | null} */ (relatedTarget))) announce(spokenText(this.caption), this.caption);
-    });
+    this.announceCaptionOnTab();
     root.classList.add("live");
     this.restart();
+  }
+
+  /** Tab skips the caption on its way into the cluster. Someone who reads line by line has just heard it. */
+  announceCaptionOnTab() {
+    let isFromOutside = false;
+    this.box.addEventListener("focusin", ({ relatedTarget }) => {
+      isFromOutside = !this.root.contains(/** @type {Node | null} */ (relatedTarget));
+    });
+    this.box.addEventListener("keyup", ({ key }) => {
+      if (key === "Tab" && isFromOutside) announce(spokenText(this.caption), this.caption);
+    });
   }
 
   /** The clip whose moves and buttons apply now. */
@@ -300,11 +308,11 @@ function textsOf(facts) {
   );
 }
 
-/** Put a caption at the top of a figure, and return it. It replaces the still picture's as the name. @param {HTMLElement} root */
+/** Put a caption at the top of a figure, and return it. @param {HTMLElement} root */
 export function addFigureCaption(root) {
   const caption = createElement("p", "caption");
-  caption.id = `caption-${root.dataset.figure}`;
-  root.setAttribute("aria-labelledby", caption.id);
+  // The still picture's caption would give the ending away, and this one would be read twice.
+  root.setAttribute("aria-label", t("stage.title"));
   root.prepend(caption);
   return caption;
 }

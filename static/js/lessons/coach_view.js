@@ -38,6 +38,9 @@ const GONE = new Set(["unknown_room"]);
 /** The pause before each move of a closest try, so that the learner can follow. */
 const DEMONSTRATION_MS = 600;
 
+/** The earliest moment for a move. A clock that's behind stamps its writes 1, 2, …, so an earlier write wouldn't beat them. */
+const FIRST_MOVE_US = 10;
+
 /** @implements {Part} */
 export class CoachView {
   everyMs = 0;
@@ -103,7 +106,7 @@ export class CoachView {
     const { playhead, run } = this.app;
     if (playhead.isLive || !mayRewind(this.state, this.facts)) return Infinity;
     const result_us = run.timeline.at("goal", this.course.step.awaits ?? "", Infinity)?.done_us ?? 0;
-    return Math.max(Math.floor(playhead.now()), this.state.began_us, result_us);
+    return Math.max(Math.floor(playhead.now()), this.state.began_us, result_us, FIRST_MOVE_US);
   }
 
   /** The facts for a move at the moment on screen. */

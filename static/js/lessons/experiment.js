@@ -322,20 +322,29 @@ export class StepView {
   }
 
   move() {
-    const { timeline, room, waiting } = this.app.run;
-    if (this.pendingGoal === null || room === this.room || waiting || this.course.isWaiting) return;
-    const entity = timeline.at("goal", this.pendingGoal, Infinity)?.by;
-    const thing = entity == null ? null : thingOf(timeline, entity);
-    if (!thing) return;
-    this.room = room;
-    const { selection, playhead } = this.app;
+    const { run, selection } = this.app;
+    if (this.pendingGoal === null || run.room === this.room || run.waiting || this.course.isWaiting) return;
+    const { by: entity, done_us } = run.timeline.at("goal", this.pendingGoal, Infinity) ?? {};
+    if (entity == null || done_us == null) return;
+    const { timeline } = run.at(done_us);
+    const thing = thingOf(timeline, entity);
+    if (!thing) {
+      // After minutes of a workload, the page has dropped that moment. Going there loads it again.
+      if (done_us < timeline.from_us && !this.hasGoneBack) this.goBack(done_us);
+      return;
+    }
+    this.room = run.room;
     this.subject = { ...thing, isOffered: true };
     this.details.hidden = false;
     if (!selection.is(thing.kind, thing.id)) selection.change(this.subject);
     const ended_us = endOf(timeline, thing);
-    if (ended_us === null || !hasChangedSince(timeline, ended_us)) return;
+    if (ended_us !== null && hasChangedSince(timeline, ended_us)) this.goBack(ended_us);
+  }
+
+  /** @param {number} at_us */
+  goBack(at_us) {
     this.hasGoneBack = true;
-    playhead.seek(ended_us);
+    this.app.playhead.seek(at_us);
   }
 }
 

@@ -8,7 +8,7 @@ import { outcomeName, what } from "./descriptions.js";
 import { reads } from "./operations.js";
 import { valuesText } from "./values.js";
 
-/** Say what the nodes store, which of them lead or aren't up, and what each client did last. @param {Picture} picture */
+/** Say what each client did last, then what the nodes store, and which lead or aren't up. @param {Picture} picture */
 export function clusterText({ nodes, clients }) {
   const stored = (/** @type {NodeCard} */ { values }) => (values.length ? valuesText(values) : "");
   const contents = [...new Set(nodes.map(stored))].map((values) => {
@@ -18,7 +18,7 @@ export function clusterText({ nodes, clients }) {
   const leaders = nodes.map(({ id, isLeader }) => isLeader && t("cluster_text.leader", { node: id }));
   const statuses = nodes.map(({ id, state }) => state.status !== "up" && t(`node.tip.${state.status}`, { node: id }));
   const results = clients.map(({ operation }) => operation && resultText(operation));
-  return joinSentences([...contents, ...leaders, ...statuses, ...results]);
+  return joinSentences([...results, ...contents, ...leaders, ...statuses]);
 }
 
 /** @param {Operation} operation */

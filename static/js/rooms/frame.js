@@ -26,6 +26,13 @@ const IN_TEXT = ".goal, [data-term], .frame-story > .link-button";
 /** @param {HTMLElement} element */
 const overflows = (element) => element.scrollHeight > element.clientHeight + 1;
 
+/** The keyboard has to reach what scrolls, and a tab stop needs a name. @param {HTMLElement} story */
+function makeReachable(story) {
+  story.tabIndex = 0;
+  story.setAttribute("role", "group");
+  if (!story.hasAttribute("aria-label")) story.setAttribute("aria-label", t("frame.story"));
+}
+
 export class Frame {
   /** @param {HTMLElement} root the element with the class `frame` */
   constructor(root) {
@@ -98,7 +105,9 @@ export class Frame {
 
   /** Show the progress, and list the steps in the menu. @param {Steps} steps */
   showSteps({ place, count, reached = count - 1, titles = [], go }) {
-    setText(this.part("count"), t("lesson.count", { place: place + 1, steps: count }));
+    const progress = { place: place + 1, steps: count };
+    setText(this.part("count"), t("lesson.count", progress));
+    this.opener.setAttribute("aria-label", t("frame.count", progress));
     this.root.style.setProperty("--progress", `${(100 * (place + 1)) / count}%`);
     const item = (/** @type {unknown} */ _, /** @type {number} */ i) => {
       // Don't reveal the titles of later steps.
@@ -129,8 +138,7 @@ export class Frame {
       text.toggleAttribute("data-crowded", overflows(story));
       panel.toggleAttribute("data-scrolls", overflows(text));
       [story.scrollTop, panel.scrollTop] = scrolled;
-      // The keyboard has to reach what scrolls.
-      if (overflows(story)) story.tabIndex = 0;
+      if (overflows(story)) makeReachable(story);
       else story.removeAttribute("tabindex");
     }
   }

@@ -61,6 +61,8 @@ export class Ring {
     }).observe(this.drawing);
     /** How many changes the run had when the answer was last in doubt. */
     this.changes = 0;
+    /** The keys that the button has written, until the picture shows them. @type {Set<string>} */
+    this.pendingKeys = new Set();
   }
 
   /** @param {View} view */
@@ -95,19 +97,36 @@ export class Ring {
   }
 
   /** This view has no clients, so a button writes the next unused key. A lesson has its own buttons. @param {View} view */
-  writeButton({ scene: { cluster, clients, operations, records } }) {
+  writeButton({ scene }) {
     const { app } = this;
     if (app.boot.lesson || !app.can("operate") || app.held !== null) return nothing;
-    const used = new Set([...records, ...operations.map(([, operation]) => operation)].map(({ key }) => key));
-    const key = [app.key, ...KEYS].find((candidate) => !used.has(candidate)) ?? app.key;
-    const [command] = changeCommands(cluster, app.own ?? clients[0].id, key, VALUES[used.size % VALUES.length]);
-    const write = () => {
-      app.key = key;
-      void app.actions.send(/** @type {RoomCommand} */ (command));
-    };
-    return html`<button class="button primary needs-connection ring-write" type="button" @click=${write}
-      >${t("ring.write", { key: sampleText(key) })}</button>`;
+    for (const key of keysIn(scene)) this.pendingKeys.delete(key);
+    return html`<button class="button primary needs-connection ring-write" type="button" @click=${() => this.write(scene)}
+      >${t("ring.write", { key: sampleText(this.nextWrite(scene).key) })}</button>`;
   }
+
+  /** @param {View["scene"]} scene */
+  nextWrite(scene) {
+    const used = new Set([...keysIn(scene), ...this.pendingKeys]);
+    const key = [this.app.key, ...KEYS].find((candidate) => !used.has(candidate)) ?? this.app.key;
+    return { key, value: VALUES[used.size % VALUES.length] };
+  }
+
+  /** @param {View["scene"]} scene */
+  async write(scene) {
+    const { app } = this;
+    const { key, value } = this.nextWrite(scene);
+    const [command] = changeCommands(scene.cluster, app.own ?? scene.clients[0].id, key, value);
+    app.key = key;
+    this.pendingKeys.add(key);
+    const answer = await app.actions.send(/** @type {RoomCommand} */ (command));
+    if (!answer || answer.error) this.pendingKeys.delete(key);
+  }
+}
+
+/** Return the keys that are stored, or that an operation names. @param {View["scene"]} scene */
+function keysIn({ records, operations }) {
+  return [...records, ...operations.map(([, operation]) => operation)].map(({ key }) => key);
 }
 
 /** Return the copies that new replicas get in the latest change. @param {RingWalk} walk */
