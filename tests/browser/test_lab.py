@@ -222,6 +222,13 @@ def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Op
     expect(student.get_by_role("heading", level=1)).to_have_text("My own")
     expect(editor(student)).to_contain_text("What you return is the reply")
 
+    # A draft outlives a correction of the exercise.
+    type_code(student, "# My draft")
+    file.write_text(exercise_file("My own", "Use `self.name`.", FIRST.start))
+    student.locator("#exercise-file").set_input_files(file)
+    expect(student.locator("#text code")).to_have_text("self.name")
+    expect(editor(student)).to_have_text("# My draft")
+
 
 @pytest.mark.deploy
 def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_page: Open) -> None:

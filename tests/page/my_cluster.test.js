@@ -26,6 +26,11 @@ test("a link has the answer, but not the tables, and a mistake is shown at its p
   await page.press("#keyspace-problem button");
   const { value, selectionStart, selectionEnd } = page.one("#keyspace");
   assert.equal(value.slice(selectionStart, selectionEnd), "'3/1'");
+
+  await page.fill("#keyspace", KEYSPACE.replace("'eu': 3", "'eu': 3 'us': 3"));
+  await page.shows("#keyspace-problem", "expected “,” or “}”, but found");
+  await page.fill("#keyspace", KEYSPACE.replace("'eu': 3", "'eu': many"));
+  await page.shows("#keyspace-problem", "expected a number of copies, but found “many”");
 });
 
 test("a status decides what depended on the racks, and Cassandra only gets its own remedies", async () => {

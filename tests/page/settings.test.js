@@ -166,6 +166,17 @@ test("a run that begins with data offers a new sandbox instead", async () => {
   await siblings.shows("#start-over", /version vectors\..*a new sandbox/);
 });
 
+test("a strategy without data centers or counters offers a new sandbox", async () => {
+  const places = await openPage("scenario/three-datacenters");
+  await places.press("#strategy [value=leader]");
+  await places.shows("#start-over", /has no data centers\..*a new sandbox/);
+
+  const counters = await openPage("sandbox");
+  await counters.command({ type: "configure", datatype: "counter" });
+  await counters.press("#strategy [value=leader]");
+  await counters.shows("#start-over", /has no counters or sets\..*a new sandbox/);
+});
+
 test("a workload runs until it's stopped", async () => {
   await page.expand("#measure");
   await page.fill("#load-rate", "3");

@@ -79,6 +79,7 @@ REFUSED: dict[str, tuple[str, ...]] = {
     "no_operations": ("field",),
     "too_many": ("field", "max"),
     "unknown_format": ("field",),
+    "bare_operations": ("field",),
     "unknown_field": ("field", "known"),
     "missing": ("field",),
     "field_twice": ("field",),

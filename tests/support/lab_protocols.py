@@ -75,12 +75,41 @@ _REMEMBERS = """\
         return self.seen[1]
 """
 
+_CHOOSES = "        value = accepted or value\n"
+_SKIPS_ACCEPT = """\
+        if accepted and all(other == accepted for _, other in promises):
+            return accepted
+"""
+_COORDINATES = """\
+    async def on_write(self, key, value):
+        version, _ = max(await self.quorum(Get(key), self.majority))
+        await self.quorum(Put(key, (version[0] + 1, value), value), self.majority)
+
+    async def on_read(self, key):
+        version, value = max(await self.quorum(Get(key), self.majority))
+        await self.quorum(Put(key, version, value), self.majority)
+        return value
+
+class Read(Get):
+    pass
+
+class Write(Message):
+    key: str
+    value: str
+
+"""
+
 # After a restart, on_put compares with an empty cache.
 LAZY_CACHE = solution("restarts", "dict(self.disk)", "{}").replace(
     "return self.cache.get(key, EMPTY)", "return self.cache.get(key) or self.disk.get(key, EMPTY)"
 )
 ABD = solution("writing-back").replace("Message, Node", "Failed, Message, Node, Timeout")
 FAST_READS = ABD.replace(_FINDS + _STORES, _FAST_READ)
+_FAILS_OVER = PRIMARY_BACKUP[PRIMARY_BACKUP.index("class Shopper") :].replace("Put(", "Write(").replace("Get(", "Read(")
+# A write that its client repeats at another coordinator gets a second version.
+RETRIES_ELSEWHERE = ABD[: ABD.index("class Shopper")] + _COORDINATES + _FAILS_OVER
+# It takes equal values in the promises for a decision, even if their ballots differ.
+SKIPS_ACCEPT = solution("paxos", _CHOOSES, _SKIPS_ACCEPT + _CHOOSES)
 
 # These take more than one write, one reader, or three nodes to show. Each has its exercise.
 SUBTLE_BUGS = {

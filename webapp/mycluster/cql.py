@@ -240,10 +240,10 @@ class _SchemaParser:
         if not self.accept(word):
             raise self.unexpected(f"“{word}”")
 
-    def one_of(self, kinds: tuple[str, ...], example: str) -> Token:
-        """Take the next token, which must be of one of these kinds. The refusal says that ``example`` was expected."""
+    def one_of(self, kinds: tuple[str, ...], expected: str) -> Token:
+        """Take the next token, which must be of one of these kinds. For ``expected``, see ``mistake``."""
         if self.next.kind not in kinds:
-            raise self.unexpected(example)
+            raise self.unexpected(expected)
         return self.take()
 
     # Statements
@@ -354,15 +354,15 @@ class _SchemaParser:
 
     def read_name(self) -> Token:
         if self.next.text.upper() == "WITH":
-            raise self.unexpected("a name")
-        return self.one_of(("word", "quoted"), "a name")
+            raise self.unexpected("name")
+        return self.one_of(("word", "quoted"), "name")
 
     def options(self) -> Iterator[Token]:
         """Yield the name of each option, up to the end of the statement. The caller reads its value."""
         self.expect("WITH")
         seen: set[str] = set()
         while not seen or self.accept("AND"):
-            option = self.one_of(("word", "quoted"), "an option")
+            option = self.one_of(("word", "quoted"), "option")
             if option.value in seen:
                 raise self.refusal("twice", option)
             seen.add(option.value)
@@ -370,7 +370,7 @@ class _SchemaParser:
                 self.expect("=")
             yield option
         if not self.has_ended:
-            raise self.unexpected("“AND” or “;”")
+            raise self.unexpected("“AND” “;”")
 
     def read_keyspace_options(self, keyspace: Keyspace) -> None:
         for option in self.options():
@@ -399,7 +399,7 @@ class _SchemaParser:
 
     def read_boolean(self) -> bool:
         if self.next.value.lower() not in _BOOLEANS:
-            raise self.unexpected("“true” or “false”")
+            raise self.unexpected("“true” “false”")
         return _BOOLEANS[self.take().value.lower()]
 
     def read_map(self) -> _Map:
@@ -407,8 +407,8 @@ class _SchemaParser:
         entries: _Map = {}
         while not self.accept("}"):
             if entries and not self.accept(","):
-                raise self.unexpected("“,” or “}”")
-            key = self.one_of(("string",), "a key in single quotes")
+                raise self.unexpected("“,” “}”")
+            key = self.one_of(("string",), "key")
             name = key.value.lower() if key.value.lower() in ("class", _FACTOR) else key.value
             if name in entries:
                 raise self.refusal("twice", key)
@@ -419,13 +419,13 @@ class _SchemaParser:
     def read_map_value(self) -> list[Token]:
         """Return the token of a plain value. For a list, return its "[" and its items."""
         if self.next.text != "[":
-            return [self.one_of(("string", "word"), "a value")]
+            return [self.one_of(("string", "word"), "value")]
         bracket = self.take()
         racks: list[Token] = []
         while not self.accept("]"):
             if racks and not self.accept(","):
-                raise self.unexpected("“,” or “]”")
-            racks.append(self.one_of(("string",), "a rack in single quotes"))
+                raise self.unexpected("“,” “]”")
+            racks.append(self.one_of(("string",), "rack"))
         return [bracket, *racks]
 
     # Tables
@@ -462,11 +462,11 @@ class _SchemaParser:
         for option in self.options():
             value = self.next
             if option.value == "read_repair":
-                table.read_repair = self.choice(self.one_of(("string", "word"), "a value"), _READ_REPAIRS)
+                table.read_repair = self.choice(self.one_of(("string", "word"), "value"), _READ_REPAIRS)
                 keyspace.dialects.add("cassandra")
             elif option.value == "gc_grace_seconds":
                 if not re.fullmatch("[0-9]{1,10}", value.value):
-                    raise self.unexpected("a number of seconds")
+                    raise self.unexpected("seconds")
                 table.gc_grace_seconds = int(self.take().value)
             elif option.value == "tombstone_gc":
                 entries = {key: values[0] for key, (_, values) in self.read_map().items()}
@@ -485,7 +485,7 @@ class _SchemaParser:
 
     def choice(self, token: Token, choices: tuple[str, ...]) -> str:
         if token.value.lower() not in choices:
-            raise self.refusal("expected", token, expected=" or ".join(map(repr, choices)))
+            raise self.refusal("expected", token, expected=" ".join(map(repr, choices)))
         return token.value.lower()
 
     def skip_until(self, *words: str) -> list[Token]:
@@ -578,7 +578,7 @@ class _SchemaParser:
             return len(racks)
         match = re.fullmatch(r"([0-9]{1,9})(?:/([0-9]{1,9}))?", first.value)
         if match is None:
-            raise self.refusal("expected", first, expected="a number of copies")
+            raise self.refusal("expected", first, expected="copies")
         copies, transient_copies = map(int, match.groups("0"))
         if transient_copies:
             raise self.refusal("transient", first)

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 
 _FLAGS = re.VERBOSE | re.DOTALL | re.IGNORECASE
 _SUBJECT = r"\s+(?:KEYSPACE|SCHEMA|TABLE|COLUMNFAMILY|MATERIALIZED\s+VIEW|(?:CUSTOM\s+)?INDEX|TRIGGER)\b"
@@ -68,11 +68,18 @@ def printable(text: str) -> str:
 
 
 def mistake(text: str, code: str, token: Token, **facts: str | int) -> Refused:
-    """Return the refusal "bad_cql", with the ``line`` and ``column`` of a token, both counted from 1."""
+    """Return the refusal "bad_cql", with the ``line`` and ``column`` of a token, both counted from 1.
+
+    The fact ``expected`` has alternatives with spaces between them. Each is in quotes, or names a kind of token.
+    """
     line = text.count("\n", 0, token.start) + 1
     column = token.start - text.rfind("\n", 0, token.start)
     facts |= {"found": printable(token.text), "mistake": code}
-    reason = sentence(f"mycluster.cql.{code}", facts)
+    alternatives = [
+        ENGLISH.words.get(f"mycluster.cql.token.{word}", word) for word in str(facts.get("expected", "")).split()
+    ]
+    expected = sentence("mycluster.cql.or").join(alternatives)
+    reason = sentence(f"mycluster.cql.{code}", facts | {"expected": expected})
     return Refused("bad_cql", "keyspace", line=line, column=column, reason=reason, **facts)
 
 

@@ -57,10 +57,13 @@ def fixes_in(database: Database, guarantee: Guarantee, settings: ClusterState) -
         settings = structs.replace(settings, versions="counter")
     candidates = fixes(guarantee, settings)
     already_holds = any(not fix.settings for fix in candidates)
-    return [] if already_holds else [fix for fix in candidates if _has(database, fix)]
+    return [] if already_holds else [fix for fix in candidates if _has(database, fix, settings)]
 
 
-def _has(database: Database, fix: Fix) -> bool:
+def _has(database: Database, fix: Fix, settings: ClusterState) -> bool:
+    # With a single copy, ScyllaDB rejects this mode, or purges at once (scylladb/scylladb#22945).
+    if fix.settings.get("tombstone_gc") == "repair" and fix.settings.get("n", settings.n) == 1:
+        return False
     has_settings = all(_spelling(database, name, value) for name, value in fix.settings.items())
     return has_settings and has_read_level(database, fix.settings.get("read_level"))
 

@@ -25,6 +25,7 @@ _EDN = re.compile(r"(?:[\[(\s,]++|;.*+|#[\w.]++(?=\s*+\{))*+\{\s*+:")
 _NOTHING = re.compile(r"(?:[\[\]()\s]++|;.*+)*+")
 _DRAWING = re.compile(r'^[^{"\n]*\|(-(?!INFO|WARN|ERROR)|[WR][a-z]\w*+[|>])', re.MULTILINE)
 _JSON_EVENT = re.compile(r'"(?:process|f)"\s*+:')
+_JSON_OPERATION = re.compile(r'"client"\s*+:')
 _JSON_LOG = re.compile(r'"logger_name"\s*+:')
 # What the error handler "surrogateescape" turns invalid bytes into.
 _ESCAPED_BYTES = dict.fromkeys(range(0xDC80, 0xDD00), NOT_UTF8)
@@ -139,6 +140,8 @@ def _read_json(text: str, name: str, initial: WriteId | None) -> Iterator[Found]
     notes: list[Note] = []
     parts = _json_parts(text)
     has_jepsen_fields = _JSON_EVENT.search(text) or _JSON_LOG.search(text)
+    if not has_jepsen_fields and '"ops"' not in text and _JSON_OPERATION.search(text):
+        raise HistoryError("bare_operations", "")
     if not has_jepsen_fields or any(_is_history(part) for _, part in parts):
         yield from ((number, _history_or_error(part, initial)) for number, part in parts)
     elif _JSON_LOG.search(text):

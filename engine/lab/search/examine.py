@@ -17,7 +17,7 @@ from engine.lab.runtime.program import Program
 from engine.lab.search.chance import Chance
 from engine.lab.search.exhaustive import can_try_every_order, try_every_order
 from engine.lab.search.process_table import OutOfSteps
-from engine.lab.search.rivals import can_have_rivals, play_rivals
+from engine.lab.search.rivals import can_have_rival_proposers, can_have_rivals, play_proposers, play_rivals
 from engine.lab.search.run import ScheduledRun
 from engine.lab.search.scheduler import Scheduler
 from engine.lab.search.settling import settle
@@ -36,6 +36,8 @@ RANDOM_DIVISOR = 2
 RANDOM_DIVISOR_AFTER_SEARCH = 16
 # The share of runs that begin with two rivals, if the protocol may have elections.
 RIVALS_SHARE = 0.25
+# The share of runs that begin with unfinished proposals, if there are enough proposers.
+PROPOSERS_SHARE = 0.5
 # Each run has its own seed. No check has this many runs, so two seeds of a check share none.
 RUN_SEEDS_PER_SEED = 1_000_000
 
@@ -168,5 +170,7 @@ class _Sampler:
         invokes = invokes_of(check.operations)
         if can_have_rivals(run) and self._chance.random() < RIVALS_SHARE:
             invokes = play_rivals(run, invokes, self._chance)
+        elif can_have_rival_proposers(run, invokes) and self._chance.random() < PROPOSERS_SHARE:
+            invokes = play_proposers(run, invokes, self._chance)
         Scheduler(run, invokes, self._chance, may_overtake=may_overtake).complete()
         return run

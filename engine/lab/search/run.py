@@ -205,6 +205,20 @@ class ScheduledRun(ProcessGroup):
         caller = action.source if action.kind == "request" else action.target
         return event.call in self.processes[caller].calls
 
+    def with_written_value(self, requests: list[Action]) -> list[Action]:
+        """Return those of some requests that are in flight, and carry a value that a client has written."""
+        quoted_values = [repr(value) for value in self.written]
+        carriers = []
+        for request in requests:
+            event = self.in_flight.get(request)
+            if event is None:
+                continue
+            for value in quoted_values:
+                if value in event.payload:
+                    carriers.append(request)
+                    break
+        return carriers
+
     def is_early(self, timeout: Action) -> bool:
         """Return whether replies could still come, because something awaited with the same root is in flight."""
         for action in self.in_flight:

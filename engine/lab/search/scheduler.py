@@ -271,22 +271,8 @@ class Scheduler:
             restarted_node = run.actions[-1].target
             requests = [request for request in requests if request.target == restarted_node]
         if self.chance.random() < LATE_WITH_VALUE_RATE and requests:
-            requests = self._with_written_value(requests) or requests
+            requests = run.with_written_value(requests) or requests
         return self._release_any(requests or self._held[:1])
-
-    def _with_written_value(self, requests: list[Action]) -> list[Action]:
-        """Return those of some requests that are in flight, and carry a value that a client has written."""
-        quoted_values = [repr(value) for value in self.run.written]
-        carriers = []
-        for request in requests:
-            event = self.run.in_flight.get(request)
-            if event is None:
-                continue
-            for value in quoted_values:
-                if value in event.payload:
-                    carriers.append(request)
-                    break
-        return carriers
 
     def _choose_timeout(self) -> Action | None:
         """Choose the timeout of a recent call that is still open. It stays held, since the run may refuse it now."""

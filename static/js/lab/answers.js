@@ -19,7 +19,7 @@
  */
 /** @template T @typedef {(value: any) => T} Reader */
 import { html } from "lit";
-import { hasText, t, textOr, variantOf, withClientNames } from "../lib/words.js";
+import { hasText, listed, t, textOr, variantOf, withClientNames } from "../lib/words.js";
 
 const TEXT_MAX = 1000;
 const SOURCE_MAX = 100_000;
@@ -222,6 +222,7 @@ export function sentence({ code, facts }) {
   const translatedFacts = { ...facts };
   if ("text" in facts) translatedFacts.text = quoted(String(facts.text));
   for (const name of WITH_TERMS) if (name in facts) translatedFacts[name] = withTerms(String(facts[name]));
+  if ("nodes" in facts) translatedFacts.nodes = listed(String(facts.nodes).split(", "));
   // Variants are named after the English words.
   return t(variantOf(code, facts), withClientNames(translatedFacts));
 }

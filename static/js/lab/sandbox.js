@@ -37,6 +37,8 @@ const RETRY_MS = 2000;
 const PROGRESS_MS = 50;
 /** A worker that runs a learner's code and is silent for this long is stuck, or the browser has ended it. */
 const SILENCE_MS = 30_000;
+/** A worker that hasn't started Python after this long never will. A slow phone needs a fraction of it. */
+const START_MS = 120_000;
 /** How much a worker can send in a second. Each message counts as at least `MESSAGE_COST` characters. */
 const CHARACTERS_MAX = 8_000_000;
 const MESSAGE_COST = 8000;
@@ -140,6 +142,7 @@ export class Sandbox extends EventTarget {
     this.#worker = { frame, port, isTainted: false };
     this.#charactersSent = 0;
     document.body.append(frame);
+    this.#resetWatchdog(START_MS);
     this.#setState("loading");
   }
 
@@ -182,6 +185,7 @@ export class Sandbox extends EventTarget {
 
   #becomeReady() {
     this.state = "ready";
+    clearTimeout(this.#watchdog);
     this.#send();
     this.dispatchEvent(new Event("change"));
   }
@@ -201,9 +205,9 @@ export class Sandbox extends EventTarget {
     request.progress = value;
   }
 
-  #resetWatchdog() {
+  #resetWatchdog(ms = SILENCE_MS) {
     clearTimeout(this.#watchdog);
-    this.#watchdog = setTimeout(() => this.#fail("stuck"), SILENCE_MS);
+    this.#watchdog = setTimeout(() => this.#fail("stuck"), ms);
   }
 
   /** Replace a worker that has misbehaved. @param {string} why */

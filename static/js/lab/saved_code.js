@@ -27,6 +27,18 @@ export class SavedCode {
     return readList(`${this.key}.earlier`).filter((code) => typeof code === "string");
   }
 
+  /**
+   * Without a draft, take that of the last file with this title. A file's key changes whenever its teacher edits it.
+   * @param {string} title
+   */
+  continueByTitle(title) {
+    const titleKey = `quorumscope.lab.title.${title}`;
+    const previousKey = readStored(titleKey);
+    const previousDraft = previousKey && readStored(previousKey);
+    if (previousDraft && this.draft === null) this.saveDraft(previousDraft);
+    writeStored(titleKey, this.key);
+  }
+
   /** @param {string} code */
   saveDraft(code) {
     writeStored(this.key, code);

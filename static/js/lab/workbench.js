@@ -85,6 +85,7 @@ export class Workbench {
     this.hintsShown = 0;
     showTask(exercise, this.course);
     this.#clear("code");
+    if (!exercise.name && exercise.title) this.saved.continueByTitle(exercise.title);
     const isReadOnly = this.isShared || !exercise.title;
     this.editor.open(link?.source ?? this.saved.draft ?? exercise.start, isReadOnly);
     if (link) this.#present(link, false);

@@ -9,7 +9,7 @@ import { fetchAnswer } from "../lib/http.js";
 import { headsAndRows, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { forOtherDevices, urlOf } from "../lib/urls.js";
-import { joinSentences, t, withPeriod } from "../lib/words.js";
+import { joinSentences, t, textOr, withPeriod } from "../lib/words.js";
 import { GuaranteesCard } from "../rooms/settings/guarantees.js";
 
 const EXAMPLE = `CREATE KEYSPACE shop WITH replication = {
@@ -126,7 +126,9 @@ function problem(facts, text) {
     keyspace.setSelectionRange(offset, offset + part(start, end).length);
     keyspace.focus();
   };
-  const reason = t(`mycluster.cql.${facts.mistake}`, facts);
+  const alternatives = String(facts.expected ?? "").split(" ");
+  const expected = alternatives.map((word) => textOr(`mycluster.cql.token.${word}`, word)).join(t("mycluster.cql.or"));
+  const reason = t(`mycluster.cql.${facts.mistake}`, { ...facts, expected });
   const mistake = html`<mark>${part(start, end) || "…"}</mark>`;
   return html`<p class="problem">${t("refused.bad_cql", { ...facts, reason })}
       <button class="button link-button to" type="button" @click=${goThere}>${t("mycluster.go_there")}</button></p>

@@ -8,7 +8,7 @@ from engine.lab.explain.hints import hints_for
 from engine.lab.findings import investigate
 from engine.lab.search.run import ScheduledRun
 from tests.support import ROOT
-from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, SUBTLE_BUGS, solution
+from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, RETRIES_ELSEWHERE, SKIPS_ACCEPT, SUBTLE_BUGS, solution
 from webapp.lab.exercises import exercises, read_exercise
 from webapp.lab.feedback import report_on, text_of
 
@@ -66,6 +66,17 @@ def test_a_subtle_bug_is_caught(bug: str) -> None:
 )
 def test_the_hint_for_paxos_fits_the_bug(old: str, new: str, hint: str) -> None:
     assert hint in str(report_on(solution("paxos", old, new), "paxos"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "source", "hint"),
+    [("writing-back", RETRIES_ELSEWHERE, "even after its retry"), ("paxos", SKIPS_ACCEPT, "ballots in which they did")],
+    ids=["a retry at another coordinator", "equal values skip the second round"],
+)
+def test_a_bug_with_unfinished_attempts_is_caught_and_gets_its_hint(name: str, source: str, hint: str) -> None:
+    report = report_on(source, name)
+    assert report.word == "violated" and hint in str(report), str(report)
 
 
 @pytest.mark.slow

@@ -110,6 +110,11 @@ def test_each_database_gets_its_own_remedy(text: str | None, choices: Any, guara
     assert advice_for(text, **choices)[guarantee].startswith(expected)
 
 
+def test_a_single_copy_is_not_told_to_wait_for_repairs() -> None:
+    keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}"
+    assert advice_for(keyspace, preset="scylladb")["stays_deleted"] == "Use tombstone_gc = {'mode': 'disabled'}."
+
+
 @pytest.mark.parametrize(
     ("racks", "down", "price"),
     [

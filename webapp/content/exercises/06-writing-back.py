@@ -11,7 +11,7 @@ from quorumscope.lab import Check, Hint, LongRuns
 CHECKS = [
     Check("Two readers", ["A write x apple", "B read x", "C read x"]),
     Check("A node stays down", ["A write x apple", "B read x", "B read x"], faults=["crash"]),
-    Check("Two writes", ["A write x pear", "A write x apple", "B read x", "C read x"]),
+    Check("Two writes", ["A write x pear", "A write x apple", "B read x", "C read x"], faults=["timeout"]),
     Check("Two writers", ["A write x apple", "B write x pear", "C read x", "C read x"]),
     Check("The same value", ["A write x apple", "B write x apple", "B read x"]),
     Check("Five nodes", ["A write x apple", "B read x", "C read x"], nodes=5, steps=10_000),
@@ -19,6 +19,13 @@ CHECKS = [
     Check("Four nodes", ["A write x apple", "B read x", "C read x"], nodes=4, steps=10_000),
     LongRuns(nodes=[3, 3, 3, 4, 5], faults=["crash"]),
 ]
+
+
+def has_two_versions(run):
+    """A value was sent with two different versions."""
+    puts = [delivery.message for delivery in run.deliveries if hasattr(delivery.message, "version")]
+    return any(a.value == b.value and a.version != b.version for a in puts for b in puts)
+
 
 HINTS = [
     Hint(
@@ -34,6 +41,13 @@ HINTS = [
             "Send to all nodes, and only wait for `self.majority` of them.",
         ],
         when=["stuck", "crash"],
+    ),
+    Hint(
+        [
+            "A request that times out can still arrive, even after its retry. Does a node give it a new version then?",
+            "Each write needs one version, however often it’s sent. Choose it once, and send it with every attempt.",
+        ],
+        when=["timeout", has_two_versions],
     ),
     Hint(
         [

@@ -23,6 +23,10 @@ CHECKS = [
         "Four proposers",
         [f"{client} propose x {value}" for client, value in zip("ABCD", ["plum", "pear", "apple", "fig"], strict=True)],
     ),
+    Check(
+        "Five proposers",
+        ["A propose x fig", "B propose x pear", "C propose x apple", "D propose x plum", "E propose x mango"],
+    ),
     Check("Four nodes", ["A propose x apple", "B propose x pear"], nodes=4, steps=10_000),
     LongRuns(nodes=[3, 3, 3, 4, 5], faults=["restart", "duplicate", "timeout", "crash"]),
 ]
@@ -101,6 +105,21 @@ def decides_without_majority(run):
     return any(2 * sum(value == result for value, _ in accepted) <= len(run.nodes) for result in decided)
 
 
+def decides_across_ballots(run):
+    """A majority has accepted a decided value, but not in the same ballot."""
+    accepts = [delivery for delivery in not_refused(run) if hasattr(delivery.message, "value")]
+
+    def are_majority(deliveries):
+        return 2 * len({delivery.target for delivery in deliveries}) > len(run.nodes)
+
+    for operation in run.operations:
+        votes = [accept for accept in accepts if accept.message.value == operation.result]
+        by_ballot = [[other for other in votes if other.message.ballot == vote.message.ballot] for vote in votes]
+        if are_majority(votes) and not any(map(are_majority, by_ballot)):
+            return True
+    return False
+
+
 HINTS = [
     Hint(
         [
@@ -150,6 +169,13 @@ HINTS = [
             "A refusal isn’t a promise, and neither is a promise for an earlier ballot.",
         ],
         when=[accepts_without_promises],
+    ),
+    Hint(
+        [
+            "A majority has accepted the value that was decided. Compare the ballots in which they did.",
+            "A value is only decided once a majority has accepted it in the same ballot.",
+        ],
+        when=[decides_across_ballots],
     ),
     Hint(
         [

@@ -124,7 +124,7 @@ export async function changeSettings(app, changes) {
     return answer;
   }
   const answer = await app.actions.configure(changes);
-  if (answer?.error?.code === "not_portable") offerToStartOver(app, changes, answer.error.sentence);
+  if (answer?.error) offerToStartOver(app, changes, answer.error);
   return answer;
 }
 

@@ -12,11 +12,18 @@ import { QUORUM_GROUP } from "./setting_fields.js";
 
 const dialog = document.getElementById("start-over") && startDialog("start-over");
 
+/** The settings that not every strategy has, and that a run can't do without. */
+const ESSENTIAL = ["datacenters", "datatype"];
+
 /**
- * Say why a strategy was refused, and ask whether to start over with it. A page without branches can't offer that.
- * @param {App} app @param {Record<string, unknown>} changes @param {string} reason
+ * If a strategy was refused because it doesn't fit this run, say why, and ask whether to start over with it. A page
+ * without branches can't offer that.
+ * @param {App} app @param {Record<string, unknown>} changes
+ * @param {{ code: string, sentence: string, field?: string | null }} error
  */
-export function offerToStartOver(app, changes, reason) {
+export function offerToStartOver(app, changes, { code, sentence, field }) {
+  const lacksSetting = code === "unsupported" && "strategy" in changes && ESSENTIAL.includes(field ?? "");
+  if (code !== "not_portable" && !lacksSetting) return;
   const timeline = app.view?.timeline;
   const first = timeline?.versions("cluster", "cluster")[0]?.fields;
   if (!(dialog && first && app.actions.forks)) return;
@@ -26,13 +33,13 @@ export function offerToStartOver(app, changes, reason) {
   let offer = t(storesEverywhere ? "start_over.offer_n" : "start_over.offer", { n: first.nodes });
   let accept = () => void startOver(app, storesEverywhere ? { ...changes, n: first.nodes } : changes);
   // A run that begins with an operation has no moment without data.
-  if (timeline.invoked.some((id) => timeline.at("operation", id, 0))) {
+  if (lacksSetting || timeline.invoked.some((id) => timeline.at("operation", id, 0))) {
     offer = t("start_over.offer_sandbox");
     accept = () => void location.assign(urlOf(`sandbox?strategy=${strategy}`));
   }
   const name = textOr(`strategy.${strategy}`, strategy);
   setText(byId("start-over-title", HTMLElement), t("start_over.title", { name }));
-  setText(byId("start-over-reason", HTMLElement), reason);
+  setText(byId("start-over-reason", HTMLElement), lacksSetting ? t(`start_over.lacks.${field}`) : sentence);
   setText(byId("start-over-offer", HTMLElement), offer);
   byId("start-over-yes", HTMLButtonElement).onclick = accept;
   // The refusal has also caused a toast with the same reason.

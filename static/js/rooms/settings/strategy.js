@@ -22,9 +22,9 @@ export class StrategySwitch {
   async choose(strategy) {
     const changes = { strategy };
     const answer = await this.requested.send(changes);
-    if (answer?.error?.code !== "not_portable") return;
+    if (!answer?.error) return;
     const { offerToStartOver } = await import("./start_over.js");
-    offerToStartOver(this.app, changes, answer.error.sentence);
+    offerToStartOver(this.app, changes, answer.error);
   }
 
   /** @param {View} view */

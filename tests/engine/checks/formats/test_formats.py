@@ -43,6 +43,7 @@ def test_each_format_is_recognized_and_takes_an_initial_value(text: str, lines: 
     [
         (" \n", "1: empty"),
         ("\nhello", "2: unknown_format"),
+        ('[{"client": "A", "op": "w", "value": 1, "start": 0, "end": 1}]', "1: bare_operations"),
         ("[]", "1: no_operations"),
         ('{"id": 1, "ops": []}', "1: no_operations"),
         (b"\na\n\xff\n", "3: not_utf8"),
