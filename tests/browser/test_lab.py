@@ -451,3 +451,18 @@ def test_the_shell_opens_a_failing_run(open_page: Open, tmp_path: Path) -> None:
         assert shell.wait(30) == 1
     with pytest.raises(Exception, match="ERR_CONNECTION_REFUSED"):
         page.reload()
+
+
+@pytest.mark.slow
+def test_the_stage_can_be_left_with_messages_in_flight(server: Server, open_page: Open) -> None:
+    exercise = exercises()["writing-back"]
+    recording = msgspec.to_builtins(report_on(exercise.start, exercise.name).recording)
+    page = open_page(server.address, ready=lambda page: None)
+    page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
+    page.goto(f"{server.address}lab/{exercise.name}" + fragment({"source": exercise.start, "recording": recording}))
+    expect(page.locator("#player g.node")).to_have_count(3)
+    # Hiding the stage resizes it, and so it's drawn again. Any error fails the test.
+    press(page, "Back to my code")
+    expect(page.locator("#player")).to_be_hidden()
+    page.set_viewport_size(PHONE)
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")

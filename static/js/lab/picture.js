@@ -18,7 +18,7 @@ const DEFAULTS = {
   cluster: { strategy: "", datacenters: [] },
   node: { slow: 1, skew_us: 0, role: null, term: null },
   link: { loss: 0, duplicate: 0, reorder: 0 },
-  message: { operation: null },
+  message: { operation: null, value: null },
 };
 
 /** The most letters that fit into a socket, which is where a node's reply lands on a client's card. */
