@@ -229,3 +229,20 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
     with page.expect_response(address):
         press(page, "Join")
     assert {name: set(found) for name, found in week.results().items()} == {"Ada": {ATTACK, QUESTION}, "Ben": set()}
+
+
+@pytest.mark.slow
+def test_on_a_phone_an_assignment_shows_its_title_and_a_toast_leaves_the_way_back_free(
+    server: Server, open_page: Open
+) -> None:
+    address = f"{server.address}lessons/sleeping-node?assignment=class/chapter/{LESSON}"
+    page = open_page(address, viewport=PHONE, ready=lambda page: page.wait_for_selector("g.node"))
+    link = page.locator(".assignment-link").bounding_box()
+    # The page's own toasts don't stay long enough for a busy machine.
+    page.locator("#toasts").evaluate("(it) => (it.innerHTML = `<p class=toast>${'Solved. '.repeat(20)}</p>`)")
+    toast = page.locator("#toasts").bounding_box()
+    assert toast
+    assert link
+    assert link["x"] + link["width"] <= toast["x"] <= PHONE["width"] - toast["width"]
+    # The bar lies on top of the frame's title.
+    expect(page.locator("body > .bar")).to_have_css("background-color", "rgba(0, 0, 0, 0)")
