@@ -1518,7 +1518,7 @@ export interface ItemSummary {
 /**
  * The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
  *
- * `started` changes whenever an item begins, even the same one.
+ * `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
  */
 export interface ItemView {
   readonly started: number;
@@ -1527,6 +1527,7 @@ export interface ItemView {
   readonly key: string;
   readonly name: string;
   readonly has_picture: boolean;
+  readonly is_detour: boolean;
 }
 
 /**

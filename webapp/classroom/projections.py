@@ -50,7 +50,7 @@ class PollView(Struct, frozen=True):
 class ItemView(Struct, frozen=True):
     """The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
 
-    `started` changes whenever an item begins, even the same one.
+    `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
     """
 
     started: int
@@ -59,6 +59,7 @@ class ItemView(Struct, frozen=True):
     key: str
     name: str
     has_picture: bool
+    is_detour: bool
 
 
 class ClassView(Struct, frozen=True):
@@ -170,7 +171,9 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         is_taught=live.is_on and has_teacher,
         stage=state.stage,
         chapter=live.chapter,
-        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture) if item else None,
+        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour)
+        if item
+        else None,
         step=live.step,
         mode=live.mode,
         members=len(state.students),

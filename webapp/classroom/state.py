@@ -134,6 +134,7 @@ class Live(Struct):
     Attributes:
         started: The number of the event that began it.
         item: None until the chapter has begun, or if there's only a sandbox.
+        is_detour: Whether the item has left the chapter's bookmark where it was.
         origin: The room and the moment that students' copies start from.
         copies: The students' own rooms. They stay while the students watch.
         clients: The students' clients in Work together.
@@ -146,6 +147,7 @@ class Live(Struct):
     started: int = 0
     place: int = 0
     item: Item | None = None
+    is_detour: bool = False
     step: str | None = None
     mode: Mode = "watch"
     origin: tuple[str, ModeChanged] | None = None
@@ -337,6 +339,15 @@ class ClassState:
             raise Refused("unknown_chapter", "chapter")
         return self.chapters[chapter_id]
 
+    def copies_of(self, item: Item) -> list[tuple[str, str]]:
+        """Return the chapter and the key of each of the teacher's own items that has the same content as this one."""
+        return [
+            (chapter_id, other.key)
+            for chapter_id, chapter in self.own_chapters.items()
+            for other in chapter.items
+            if other.content == item.content
+        ]
+
     def assigned(self, chapter_id: str) -> dict[str, Item]:
         """Return the items of a chapter's assignment by their keys. Without an assignment, there are none."""
         if (assignment := self.assignments.get(chapter_id)) is None:
@@ -515,7 +526,13 @@ class ClassState:
         item = self.chapters[event.chapter].find(event.key, event.place)
         activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
         self.live = Live(
-            is_on=True, chapter=event.chapter, started=self.seq, place=event.place, item=item, activity=activity
+            is_on=True,
+            chapter=event.chapter,
+            started=self.seq,
+            place=event.place,
+            item=item,
+            is_detour=event.is_detour,
+            activity=activity,
         )
         if not event.is_detour:
             self.progress[event.chapter] = Bookmark(event.place, None, wall_ms)

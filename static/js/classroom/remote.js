@@ -127,7 +127,8 @@ export class Remote {
     if (isBeforeStart(view)) return this.beginning();
     if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
     const place = view.item?.place ?? -1;
-    const onward = this.toItem(place + 1) ?? { label: t("live.end"), go: () => screen.end() };
+    const resume = view.item?.is_detour ? this.afterDetour() : undefined;
+    const onward = resume ?? this.toItem(place + 1) ?? { label: t("live.end"), go: () => screen.end() };
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
     const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
@@ -137,20 +138,28 @@ export class Remote {
 
   /** Continue where the class stopped last time. */
   beginning() {
-    const { id = "", progress, items = [] } = this.screen.chapter ?? {};
+    const { chapter } = this.screen;
     const first = this.toItem(0, "live.start");
-    const item = items[progress?.place ?? 0];
-    if (!progress || !item) return { next: first ?? { label: t("live.end"), go: () => this.screen.end() } };
-    const command = /** @type {const} */ ({
-      type: "go_to_item",
-      chapter: id,
-      place: progress.place,
-      step: progress.step,
-    });
-    return {
-      next: this.command(t("live.continue", { title: titleOf(item) }), command),
-      other: first && { ...first, label: t("live.start_over") },
-    };
+    const resume = chapter && this.toBookmark(chapter);
+    if (!resume) return { next: first ?? { label: t("live.end"), go: () => this.screen.end() } };
+    return { next: resume, other: first && { ...first, label: t("live.start_over") } };
+  }
+
+  /** Return to the chapter that was taught last, unless the class has reached its end. */
+  afterDetour() {
+    const chapters = this.screen.summary?.chapters ?? [];
+    const [latest] = chapters.toSorted((a, b) => (b.progress?.at_ms ?? 0) - (a.progress?.at_ms ?? 0));
+    if (!latest?.progress) return undefined;
+    const itemsLeft = latest.items.slice(latest.progress.place + 1);
+    return itemsLeft.some(isTaught) ? this.toBookmark(latest) : undefined;
+  }
+
+  /** @param {ChapterSummary} chapter @returns {TeacherAction | undefined} undefined: it has no bookmark */
+  toBookmark({ id, progress, items }) {
+    const item = progress && items[progress.place];
+    if (!item) return undefined;
+    const { place, step } = progress;
+    return this.command(t("live.continue", { title: titleOf(item) }), { type: "go_to_item", chapter: id, place, step });
   }
 
   /**

@@ -13,6 +13,7 @@ import { html, live, nothing } from "lit";
 import { reason } from "../course/story.js";
 import { announceChanges } from "../lib/announcer.js";
 import { byId, createElement, setText, toast } from "../lib/dom.js";
+import { readStored, writeStored } from "../lib/storage.js";
 import { loadStyles } from "../lib/styles.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
@@ -53,6 +54,8 @@ export class StudentScreen {
     this.announced = "";
     /** The challenge's board. It keeps the student's attempts while they watch. */
     this.game = { started: 0, root: createElement("main") };
+    /** Stores that this tab has seen the class live. The end of a lesson loads another page. */
+    this.wasLiveKey = `quorumscope.was-live.${classroom.id}`;
     this.isNew = location.hash === "#joined";
     if (this.isNew) history.replaceState(null, "", location.pathname + location.search);
     classroom.on(["class", "own_view", "item"], () => this.show());
@@ -81,6 +84,7 @@ export class StudentScreen {
     // Most of the week, students come for their assignments.
     if (this.isNew && !view.is_taught && view.has_assignments) return location.replace(this.home);
     this.isNew = false;
+    if (view.is_live) writeStored(this.wasLiveKey, "yes", true);
     if (this.unsent?.number !== view.poll?.number || this.unsent?.choice === own.choice) this.unsent = null;
     setText(byId("class-title"), view.title);
     this.hand.ariaPressed = String(own.hand);
@@ -131,7 +135,8 @@ export class StudentScreen {
     const { item } = classroom;
     if (isBeforeStart(view)) {
       const text = html`<p>${t(view.is_live ? "student.soon" : "student.not_live")}</p>`;
-      return { picture: coverText(t("student.welcome", { name: own.name })), text };
+      const hasEnded = !view.is_live && readStored(this.wasLiveKey, true) !== null;
+      return { picture: coverText(hasEnded ? t("student.ended") : t("student.welcome", { name: own.name })), text };
     }
     if (view.poll)
       return { picture: hasNoCluster(view) ? questionCover(classroom) : null, text: this.poll(view.poll, own) };

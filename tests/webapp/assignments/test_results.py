@@ -103,6 +103,17 @@ def test_an_answer_that_the_live_class_has_seen_gives_no_more_points(hall: Hall)
     assert [found(hall, student)[key].points for student in (ada, dev)] == [1, 0]
 
 
+def test_a_shown_answer_gives_no_point_in_a_copy_of_the_chapter(hall: Hall) -> None:
+    ada = hall.join("Ada")
+    homework = hall.save(OWN, OWN | {"operation": Write("A", "x", "plum")})
+    assign(hall, 60)
+    hall.teach(c.GoToItem(hall.save(OWN), 0), c.AdvanceQuestion("running"))
+    hall.wait()
+    for key in hall.state.assigned(homework):
+        hall.hand_in(ada, homework, key, RIGHT)
+    assert [result.points for result in found(hall, ada).values()] == [0, 1]
+
+
 @pytest.mark.parametrize(("students", "kinds"), [(1, ["challenge"]), (0, ["question", "challenge"])])
 def test_a_question_is_not_assigned_after_students_saw_it_live(hall: Hall, students: int, kinds: list[str]) -> None:
     hall.fill(students)

@@ -1,0 +1,27 @@
+/** What the teacher and the students see when a live class takes a detour, or ends. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { does, newClass } from "../support/page/classes.js";
+import { until } from "../support/page/page.js";
+
+const week = await newClass();
+const teacher = await week.teacher();
+
+test("after a detour, the large button returns to where the class stopped, also in another chapter", async () => {
+  const { classroom } = teacher.app;
+  const stopped = classroom.classView.item;
+  await does(teacher, "go_to_item", { chapter: "quorums", place: 4, is_detour: true });
+  await teacher.shows("#live-label", "Continue: ");
+  teacher.window.document.getElementById("live-next").click();
+  await until(() => classroom.classView.chapter === "replication");
+  assert.equal(classroom.classView.item.place, stopped.place);
+  await teacher.shows("#live-label", "Next: ");
+});
+
+test("students are told that the live class has ended, but those who come later are welcomed", async () => {
+  const anna = await week.student("Anna");
+  await does(teacher, "end_live");
+  await anna.shows("#cover", "The live class has ended");
+  const ben = await week.student("Ben");
+  await ben.shows("#cover", "You’re in, Ben");
+});
