@@ -175,7 +175,16 @@ ONCE_WRONG = {
         seed=639,
     ),
     "a refused request among many nodes": Script(
-        nodes=8, settings={}, steps=[Write("A", "x", "apple"), 10 * MS, Crash("n4"), Read("B", "x"), 10 * MS]
+        nodes=8,
+        settings={"strategy": "coordinator"},
+        steps=[
+            Write("A", "x", "apple", via="n1"),
+            3500,
+            Crash("n4"),
+            Write("B", "x", "plum", via="n3"),
+            Read("A", "x", via="n1"),
+            4500,
+        ],
     ),
     "a hint for a key that the first node doesn't show": Script(
         nodes=3,
