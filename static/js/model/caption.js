@@ -749,7 +749,8 @@ function describeStaleRead(picture, read, missed) {
   }
 
   const quorum = visibleQuorum(picture, read);
-  const purgers = quorum.filter((id) => missed.lacking[id] === "purged");
+  // A value that has expired is purged, too, but no one has deleted it.
+  const purgers = missed.value.text === TOMBSTONE ? quorum.filter((id) => missed.lacking[id] === "purged") : [];
   const reason =
     aboutNodes("caption.why.purged", purgers, facts) ||
     (missed.reason === "missed" && aboutNodes("caption.why.lacked", quorum, facts)) ||
