@@ -81,8 +81,8 @@
 
   /** Return why the page doesn't reach its room, or "" if it does. */
   async function connectionFault() {
-    // Only pages with a room have a connection.
-    if (!document.querySelector(".stage")) return "";
+    // The questions of an assignment also have a stage, but no room.
+    if (!document.querySelector(".stage") || location.pathname.includes("/questions/")) return "";
     const { connection, joined, classroom } = window.quorumscope ?? {};
     if (!connection?.socket.connected) return "it doesn't connect";
     // The server answers in order, so it has then also answered the press.
