@@ -5,6 +5,8 @@ import { openPage, runAt, until } from "../support/page/page.js";
 
 test("captions are said whole and in words, and those of a held key don't pile up", async () => {
   const page = await openPage(await runAt(500, [[0, { type: "write", client: "A", key: "x", value: "apple" }]]));
+  // The history arrives as another timeline, and that drops what's waiting to be said.
+  await until(() => !page.app.run.waiting);
   assert.deepEqual(page.announced, []);
   const holding = setInterval(() => page.key("Shift"), 20);
   for (const node of ["n1", "n2"]) {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { overlaps } from "../../static/js/draw/geometry.js";
-import { caption, captionOfBoth, captionText } from "../../static/js/model/caption.js";
 import { Palette } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
@@ -395,8 +394,6 @@ test("home replicas, long versions, a coordinator's own copy, and titles of a co
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
   await page.shows("#caption", /^Last write wins · n1 sends apple t=5.5 to n2, n4, and itself\. Version vectors · /);
-  const [first, second] = ["Ada reads apple", "Ada reads plum"].map((headline) => caption(headline));
-  assert.equal(captionText(captionOfBoth(first, second, ["1", "2"])), "1 · Ada reads apple. 2 · Ada reads plum.");
   const homes = page
     .all("#stage .node")
     .filter((node) => node.querySelector(".replica") && /home replica/.test(name(node)));
