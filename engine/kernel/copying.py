@@ -23,7 +23,7 @@ def without(part: object, *names: str) -> dict[str, object]:
 
 
 def fork(root: T, yield_control: Callable[[], None] | None = None) -> T:
-    """Return an independent copy. Strings and frozen Structs, most of a state, are shared: they never change.
+    """Return an independent copy. Strings, bytes, and frozen Structs, most of a state, are shared: they never change.
 
     A large state takes seconds. ``yield_control`` is called every few milliseconds, and must leave it unchanged.
     """
@@ -63,7 +63,7 @@ class _NeverChanges(dict[type, bool]):
 
     def __missing__(self, kind: type) -> bool:
         is_frozen_struct = issubclass(kind, Struct) and bool(kind.__struct_config__.frozen)
-        self[kind] = kind is str or is_frozen_struct
+        self[kind] = kind in (str, bytes) or is_frozen_struct
         return self[kind]
 
 

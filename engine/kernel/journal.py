@@ -25,7 +25,7 @@ OPERATIONS_KEPT = 100
 NOTES_KEPT = 200
 
 # Number of bytes to hash at a time.
-BLOCK = 16_384
+BLOCK = 4096
 
 _DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}
 _encoder = msgspec.json.Encoder()
@@ -163,7 +163,7 @@ class Journal:
         # The digest is a chain: each block is hashed together with the previous hash. Unlike an unfinished hash object,
         # such a state can be saved.
         self._hashed = b""
-        self._unhashed = bytearray()
+        self._unhashed = b""
 
     def show(self, at_us: Us, entity: str, state: State) -> None:
         """Record a new version of an entity."""
@@ -212,7 +212,7 @@ class Journal:
         complete_bytes = len(self._unhashed) // BLOCK * BLOCK
         for start in range(0, complete_bytes, BLOCK):
             self._hashed = hashlib.sha256(self._hashed + self._unhashed[start : start + BLOCK]).digest()
-        del self._unhashed[:complete_bytes]
+        self._unhashed = self._unhashed[complete_bytes:]
 
     @property
     def world(self) -> World:

@@ -159,15 +159,20 @@ def fold(frames: list[dict[str, Any]]) -> dict[Entity, dict[str, Any]]:
             assert (frame["epoch"], frame["number"]) == expected, "frames are numbered without a gap"
         expected = (frame["epoch"], frame["number"] + 1)
         for change in frame["changes"]:
-            key = (change["kind"], change["id"])
-            if change["fields"] is None:
-                world.pop(key, None)
-            elif change["kind"] == "answer":
-                _add_answer(world, change["id"], change["fields"])
-            else:
-                # As a page gets them: JSON has lists where the engine has tuples.
-                world[key] = json.loads(json.dumps(change["fields"]))
+            apply_change(world, change)
     return world
+
+
+def apply_change(world: dict[Entity, dict[str, Any]], change: dict[str, Any]) -> None:
+    """Update the latest state of each entity with a change, as a page does."""
+    key = (change["kind"], change["id"])
+    if change["fields"] is None:
+        world.pop(key, None)
+    elif change["kind"] == "answer":
+        _add_answer(world, change["id"], change["fields"])
+    else:
+        # JSON has lists where the engine has tuples.
+        world[key] = json.loads(json.dumps(change["fields"]))
 
 
 def _add_answer(world: dict[Entity, dict[str, Any]], name: str, update: dict[str, Any]) -> None:

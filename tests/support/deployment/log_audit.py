@@ -7,7 +7,7 @@ from typing import Any
 import msgspec
 
 from engine.model.changes import Change
-from tests.support.clients import Entity, lasting
+from tests.support.clients import Entity, apply_change, lasting
 from tests.support.deployment.visitors import AcceptedCommand, Visitor
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.replay import run_of
@@ -79,7 +79,4 @@ def check_rooms(store: LogStore, visitors: Iterable[Visitor], late: Iterable[Acc
 
 def _take(world: dict[Entity, dict[str, Any]], changes: Iterable[Change]) -> None:
     for change in changes:
-        if change.fields is None:
-            world.pop((change.kind, change.id), None)
-        else:
-            world[change.kind, change.id] = msgspec.json.decode(msgspec.json.encode(change.fields))
+        apply_change(world, msgspec.to_builtins(change))

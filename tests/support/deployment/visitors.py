@@ -11,7 +11,7 @@ from typing import Any
 import websocket
 from msgspec import Struct
 
-from tests.support.clients import Entity
+from tests.support.clients import Entity, apply_change
 from tests.support.deployment.line import ANSWER_WITHIN_S, Closed, Line, Reached
 
 # The same delays as in static/js/connection.js, with Socket.IO's random spread.
@@ -173,8 +173,4 @@ class Visitor(threading.Thread):
         self._frame = (epoch, number)
         self.heard.append(time.monotonic())
         for change in frame["changes"]:
-            entity = (change["kind"], change["id"])
-            if change["fields"] is None:
-                self.world.pop(entity, None)
-            else:
-                self.world[entity] = change["fields"]
+            apply_change(self.world, change)

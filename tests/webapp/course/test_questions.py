@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from functools import cache
 from itertools import groupby
 
+import msgspec
 import pytest
 from msgspec.structs import replace
 
@@ -168,7 +169,7 @@ def test_there_are_few_choices_and_none_is_nearly_always_right(kind: str) -> Non
     assert (
         max(Counter(sample.why.code + right_label(sample.question) for sample in drawn(kind)).values()) <= 0.8 * SEEDS
     )
-    assert len({repr(sample.question.run.start.scenario) for sample in drawn(kind)}) > SEEDS / 2
+    assert len({msgspec.json.encode(sample.question.run.start.scenario) for sample in drawn(kind)}) > SEEDS / 2
 
 
 @pytest.mark.slow

@@ -16,7 +16,7 @@ import pytest
 from engine import ENGINE_VERSION
 from engine.checks import from_json
 from tests.support import ROOT
-from tests.support.clients import Client, fold, lasting
+from tests.support.clients import Client, apply_change, fold, lasting
 from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
@@ -71,9 +71,9 @@ def test_the_history_of_a_room_leads_to_its_current_state(server: Server, client
     assert last["at_us"] == row.clock_us
     world: dict[tuple[str, str], Any] = {}
     for change in changes_of(lines):
-        world[change["kind"], change["id"]] = change["fields"]
+        apply_change(world, change)
     present = fold([viewer.resync()])
-    assert lasting({key: fields for key, fields in world.items() if fields}) == lasting(present)
+    assert lasting(world) == lasting(present)
 
 
 def test_a_history_can_end_earlier(server: Server, client: Make) -> None:
