@@ -180,7 +180,7 @@ class Journal:
         world = self._world
         messages = world.messages
         changes = self._settled
-        # A message's last state says all about its flight, so the digest waits for that.
+        # A message's last state includes when it was sent, so the digest skips its state in flight.
         hashed: list[object] = []
         # This loop runs for every line, so it does the world's work for the two most common kinds itself.
         for at_us, entity, content in cast(list[Any], self.lines):

@@ -367,9 +367,9 @@ _Request = TypeVar("_Request", bound=OperationState | CoordinationState)
 
 
 class AnswerState(Struct, frozen=True, gc=False, tag_field="kind", tag="answer"):
-    """One more of the ``answers`` of the entity that has the same id, and the kind ``of``. It's no entity itself.
+    """A new answer for the operation or coordination with the same id. ``of`` says which. It isn't an entity.
 
-    ``have`` and ``needed`` replace that entity's. If the answer ``counts``, its node is added to ``counted``.
+    ``have`` and ``needed`` are the new counts. If the answer ``counts``, its node is added to ``counted``.
     """
 
     kind: ClassVar[str] = "answer"

@@ -1,7 +1,7 @@
 """Split pasted text into the tokens of CQL. The statements may be inside shell commands.
 
-Quotes and dashes mean different things in the two languages. So from a statement's verb to its semicolon, the rules
-are those of CQL, and everywhere else those of a shell.
+Quotes and dashes mean different things in the two languages. So from a statement's verb to its semicolon, CQL's
+rules apply, and everywhere else a shell's.
 """
 
 import re

@@ -61,7 +61,7 @@ def fixes_in(database: Database, guarantee: Guarantee, settings: ClusterState) -
 
 
 def _has(database: Database, fix: Fix, settings: ClusterState) -> bool:
-    # With a single copy, ScyllaDB rejects this mode, or purges at once (scylladb/scylladb#22945).
+    # With a single copy, ScyllaDB rejects this mode, or purges immediately (scylladb/scylladb#22945).
     if fix.settings.get("tombstone_gc") == "repair" and fix.settings.get("n", settings.n) == 1:
         return False
     has_settings = all(_spelling(database, name, value) for name, value in fix.settings.items())

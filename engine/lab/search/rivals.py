@@ -67,7 +67,7 @@ def play_proposers(run: ScheduledRun, invokes: Sequence[Event], chance: Chance) 
     """Play proposals in a new run, and return those that haven't started. Can raise Undecided.
 
     The value of each of the first ones reaches only one node, which the next proposer doesn't hear from. Each of the
-    others goes on for as long as it can without a random node.
+    others continues for as long as it can without a random node.
     """
     unstarted = list(invokes)
     holders = chance.shuffled(run.nodes)[:UNFINISHED_PROPOSALS]

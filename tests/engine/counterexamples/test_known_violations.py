@@ -1,4 +1,4 @@
-"""A search begins with the plans that the protocols know. What it returns is still true, and what was asked for."""
+"""A search begins with the plans that the protocols know. Its result is still a violation, and fits the request."""
 
 import random
 from typing import Any
