@@ -63,7 +63,7 @@ NEEDS: dict[str, Need] = {
 
 CAVEATS: dict[str, Caveat] = {
     "wrong_clock": Caveat(
-        ("fresh_reads",),
+        ("fresh_reads", "read_your_writes"),
         "Timestamps decide which write wins, and a writer's clock is wrong. The later write gets the lower timestamp,"
         " so reads return the earlier one, even to the client that has just written.",
         lambda s: s.versions == "clock" and not _has_one_clock(s),

@@ -68,6 +68,12 @@ def _fresh_reads(run: ObservedRun) -> bool:
     return _everywhere(holds, _is_plain)(run)
 
 
+def _read_your_writes(run: ObservedRun) -> bool:
+    """A session only knows versions. Real time counts for the caveat."""
+    holds = sessions.read_your_writes if "wrong_clock" in run.faults else sessions.reads_highest_own_version
+    return _everywhere(holds, _is_plain)(run)
+
+
 def _one_winner(run: ObservedRun) -> bool:
     """Reads may be stale, unless they're serial."""
     serial = {change.id for change in run.changes if change.kind == "operation" and change.fields.level == "SERIAL"}
@@ -125,7 +131,7 @@ CHECKS: dict[Guarantee, Callable[[ObservedRun], bool]] = {
     "linearizability": _everywhere(is_linearizable, lambda _: True),
     "monotonic_reads": _everywhere(sessions.versions_never_fall, _is_plain),
     "fresh_reads": _fresh_reads,
-    "read_your_writes": _everywhere(sessions.reads_highest_own_version, _is_plain),
+    "read_your_writes": _read_your_writes,
     "no_lost_writes": _no_lost_writes,
     "stays_deleted": _stays_deleted,
     "one_winner": _one_winner,

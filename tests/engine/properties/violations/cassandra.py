@@ -537,6 +537,11 @@ VIOLATIONS = {
         ),
     },
     "read_your_writes (cassandra) with session, one_value": {
+        "wrong_clock": Script(
+            nodes=1,
+            settings={**FAST_CLOCK.settings, "session": "version"},
+            steps=[*FAST_CLOCK.steps, Read("B", "x"), 10 * MS],
+        ),
         "session": DISJOINT_LEVELS,
         "one_value": SIBLINGS_IN_A_SESSION,
         "early_expiry": Script(

@@ -343,6 +343,11 @@ VIOLATIONS = {
         ),
     },
     "read_your_writes (client, coordinator) with session, one_value": {
+        "wrong_clock": Script(
+            nodes=1,
+            settings={**FAST_CLOCK.settings, "session": "version"},
+            steps=[*FAST_CLOCK.steps, Read("B", "x"), 10 * MS],
+        ),
         "session": DISJOINT_QUORUMS,
         "one_value": SIBLINGS,
         "early_expiry": Script(
