@@ -456,13 +456,14 @@ def _reason_for_read(read: Operation, others: Sequence[Operation]) -> tuple[str,
     found_nothing = read.value in (None, "")
     facts: dict[str, Fact] = {} if found_nothing else {"value": read.label}
     other = others[0] if len(others) == 1 else None
-    if other is None or not other.precedes(read) or other.value == read.value:
+    same_values = (None, "") if found_nothing else (read.value,)
+    if other is None or not other.precedes(read) or other.value in same_values:
         return initial(f"unexplained_{read.kind}", found_nothing), facts | {"client": read.client}
 
     facts["reader"] = read.client
     if other.kind == "append":
         return initial("missing_append", found_nothing), facts | {"newer": other.label, "writer": other.client}
-    if other.reads and other.value is None and not found_nothing:
+    if other.reads and other.value is None:
         return "vanished", facts | {"other": other.client}
     return initial("changed_back", found_nothing), facts | {"newer": other.label}
 

@@ -2,6 +2,7 @@
 
 import pytest
 from hypothesis import given
+from msgspec import structs
 
 from engine.checks import Operation, linearizable
 from engine.checks.history import beginning_with
@@ -211,6 +212,13 @@ def test_a_verdict_has_its_facts_and_its_witness(name: str) -> None:
     text, verdict = VERDICTS[name]
     assert search(story(text)) == verdict
     assert all(search(history) == verdict for history in shifted(story(text)))
+
+
+def test_a_read_of_empty_text_is_not_explained_by_one_that_found_nothing() -> None:
+    """A sentence would call both of them nothing."""
+    history = story("w(a) 0-1, d() 2-?, r() 3-4 by B, r(a) 5-6")
+    history = [structs.replace(operation, value="") if operation.value else operation for operation in history]
+    assert search(history) == violated("unexplained_read_initial", "4 3 1", client="A")
 
 
 ORDERS = {
