@@ -291,13 +291,14 @@ def _row_from_process(name: str | None, seconds: int, stopped: Event, file: Path
             except subprocess.TimeoutExpired:
                 continue
             except ValueError:
-                return Status.CANNOT_RUN, _row_without_verdict(name, "no_verdict") | {"result": "cannot_run"}
+                return _without_verdict(Status.CANNOT_RUN, name, "no_verdict")
             return Status(status), row
-    return Status.UNKNOWN, _row_without_verdict(name, "too_much")
+    return _without_verdict(Status.UNKNOWN, name, "too_much")
 
 
-def _row_without_verdict(name: str | None, why: str, **facts: str) -> dict[str, str]:
-    return {"exercise": name or "", "result": "unknown", "problem": sentence(f"exercise.mistake.{why}", facts)}
+def _without_verdict(status: Status, name: str | None, why: str, **facts: str) -> tuple[Status, dict[str, str]]:
+    problem = sentence(f"exercise.mistake.{why}", facts)
+    return status, {"exercise": name or "", "result": status.name.lower(), "problem": problem}
 
 
 def _row(file: Path, name: str, seconds: int) -> tuple[Status, dict[str, str]]:
@@ -308,7 +309,7 @@ def _row(file: Path, name: str, seconds: int) -> tuple[Status, dict[str, str]]:
     try:
         report = report_on(_source_of(file), name, file.parent)
     except (OSError, ValueError) as error:
-        return Status.BAD_INPUT, _row_without_verdict(name, "unreadable", reason=str(error))
+        return _without_verdict(Status.BAD_INPUT, name, "unreadable", reason=str(error))
     problem = report.problem or next((outcome_of(result) for result in report.results if result.word != "ok"), None)
     lines = [mark.line for chart in report.charts for mark in chart.marks] + [getattr(problem, "line", 0)]
     status = _status_of(report)

@@ -74,7 +74,9 @@ def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     (tmp_path / "easier.py").write_text(f"# Exercise: one-node\n{solution('one-node')}")
     (tmp_path / "broken.py").write_text("(")
     (tmp_path / "raises.py").write_text(solution("one-node", "self.disk[key] = value", "1 / 0"))
+    (tmp_path / "binary.py").write_bytes(b"\xff\xfe")
     status, rows = _rows(tmp_path)
+    assert rows["binary.py"]["result"] == "bad_input"
     assert rows["raises.py"]["result"] == "cannot_run"
     assert status == 1 and rows["broken.py"]["result"] == "cannot_run"
     assert (rows["'=right.py"]["result"], rows["'=right.py"]["checks_passed"]) == ("ok", "4")
