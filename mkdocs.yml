@@ -7,7 +7,7 @@ theme:
   font: false
   favicon: images/icon.svg
   logo: images/icon.svg
-  features: [navigation.footer, navigation.sections, navigation.tabs]
+  features: [content.code.copy, navigation.footer, navigation.sections, navigation.tabs]
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default }
     - { media: "(prefers-color-scheme: dark)", scheme: slate }

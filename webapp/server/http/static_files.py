@@ -121,6 +121,7 @@ class Assets:
             # In one assignment, because another request may read them at any time.
             self._files = sources | {BUNDLED + name: bundles / name for name, _ in _stamps(str(bundles), "")}
             self._stamps = stamps
+            self._failure = None
             self._version = bundles.name
             self._modules = {}
             self._code_prefixes = {}
