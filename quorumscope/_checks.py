@@ -109,7 +109,7 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
               al., 1994), for each client and key.
             - convergence: all replicas of each key have the same data.
             - no_lost_writes: each acknowledged write is on a disk, unless a later one has replaced it. If the run ends
-              with a read of all replicas, that read has to return the latest one.
+              with reads of all replicas, each has to return the latest write of its key.
             - stays_deleted, one_winner, changes_count_once: see docs/reference/guarantees.md.
 
     Raises:

@@ -26,7 +26,7 @@ from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.spelling import ExplainsAttributes, example_call, instead_of
 from engine.model.units import MS, Us
-from engine.model.values import NodeId
+from engine.model.values import Key, NodeId
 from quorumscope import _advice
 from quorumscope._errors import check_keywords, deprecated, explained
 from quorumscope._inspection import Inspection, with_values
@@ -242,11 +242,11 @@ class Simulation(ShowsRun, ExplainsAttributes):
 
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key: its replicas."""
-        return self._engine.replicas_of(key)
+        return self._engine.replicas_of(checked("key", key, Key))
 
     def walk_ring(self, key: str) -> RingWalk:
         """Return where a key is on the hash ring, and which nodes follow it."""
-        return self._engine.walk_ring(key)
+        return self._engine.walk_ring(checked("key", key, Key))
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call, in order. Checks still see the whole run afterward."""

@@ -226,7 +226,31 @@ def test_a_counter_is_only_checked_after_a_read_of_all_replicas() -> None:
         qs.check(sim, "changes_count_once")
     sim.apply(qs.Read("B", "x", r=3))
     sim.run()
-    assert qs.check(sim, "changes_count_once")
+    assert qs.check(sim, "changes_count_once").code == "complete_read"
+
+
+def test_a_read_of_one_key_does_not_hide_a_lost_write_of_another() -> None:
+    sim = qs.Simulation(nodes=3, versions="clock")
+    sim.apply(qs.Skew("A", qs.SECOND))
+    for command in (qs.Write("A", "y", "apple"), qs.Write("B", "y", "pear"), qs.Write("B", "x", "plum")):
+        sim.apply(command)
+        sim.run()
+    for key in "xyx":
+        sim.apply(qs.Read("B", key, r=3))
+        sim.run()
+        verdict = qs.check(sim, "no_lost_writes")
+        assert (verdict.word, verdict.facts["key"]) == ("violated", "y")
+
+
+def test_one_winner_needs_a_compare_and_set() -> None:
+    with pytest.raises(ValueError, match="no compare-and-set"):
+        qs.check(qs.Simulation(), "one_winner")
+
+
+def test_a_key_is_text() -> None:
+    for ask in (qs.Simulation().replicas_of, qs.Simulation().walk_ring):
+        with pytest.raises(qs.Refused, match="key"):
+            ask(1)
 
 
 def calls_in(text: str) -> Iterator[str]:

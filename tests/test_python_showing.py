@@ -156,6 +156,14 @@ def test_a_link_has_the_same_run() -> None:
     assert replay_strictly(*unpack(packed)).digest() == sim.digest()
 
 
+def test_a_page_does_not_overwrite_its_log(tmp_path: Path) -> None:
+    path = tmp_path / "run.jsonl"
+    CliRunner().invoke(find, ["--w", "1", "--r", "1", "--log", str(path)])
+    log = path.read_bytes()
+    assert CliRunner().invoke(run, [str(path), "--html", str(path)]).exit_code == 2
+    assert path.read_bytes() == log
+
+
 def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     path = tmp_path / "run.html"
     CliRunner().invoke(run, ["leader-dies", "--w", "2", "--until", "20", "--html", str(path)])

@@ -2,6 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 from functools import partial
+from itertools import takewhile
+from operator import attrgetter
 
 from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions, stays_deleted
 from engine.cluster import has_siblings, protocol_of
@@ -38,7 +40,7 @@ def has_concurrent_values(settings: ClusterState) -> bool:
 
 
 def _keeps_writes(history: Sequence[Operation], simulation: Simulation) -> Verdict:
-    """Check that acknowledged writes are on a disk. If the run ends with a read of all copies, check that read."""
+    """Check that acknowledged writes are on a disk. If the run ends with reads of all copies, check those instead."""
     writes = [operation for operation in history if operation.writes]
     snapshot = simulation.snapshot()
     settings = next(change.fields for change in snapshot if isinstance(change.fields, ClusterState))
@@ -47,10 +49,23 @@ def _keeps_writes(history: Sequence[Operation], simulation: Simulation) -> Verdi
         contexts = {record.version: record.context or () for key in keys for record in simulation.records_of(key)}
         return durable(writes, snapshot, lambda stored, lost: has_seen(contexts[stored], lost))
 
-    last = max(history, key=lambda operation: operation.start_us, default=None)
-    if last is None or last.writes or not _has_read_all_copies(last, simulation, settings):
-        return durable(writes, snapshot, partial(_replaces, {write.version: write for write in writes}))
-    return linearizable([*writes, last])
+    latest_first = sorted(history, key=attrgetter("start_us"), reverse=True)
+    final_reads = takewhile(lambda operation: not operation.writes, latest_first)
+    last_reads = {read.key: read for read in reversed(list(final_reads))}
+    nodes = [change.fields for change in snapshot if isinstance(change.fields, NodeState)]
+    complete_reads = {
+        key: read for key, read in last_reads.items() if _has_read_all_copies(read, simulation, settings, nodes)
+    }
+    unread = [write for write in writes if write.key not in complete_reads]
+    on_disks = durable(unread, snapshot, partial(_replaces, {write.version: write for write in unread}))
+    if not complete_reads or on_disks.word == "violated":
+        return on_disks
+
+    were_read = [write for write in writes if write.key in complete_reads]
+    in_reads = linearizable([*were_read, *complete_reads.values()])
+    if in_reads.word != "ok":
+        return in_reads
+    return on_disks if unread else Verdict("ok", "complete_read")
 
 
 def _replaces(writes: Mapping[Version | None, Operation], stored: Version, lost: Version) -> bool:
@@ -58,10 +73,11 @@ def _replaces(writes: Mapping[Version | None, Operation], stored: Version, lost:
     return stored > lost and not (stored in writes and writes[stored].precedes(writes[lost]))
 
 
-def _has_read_all_copies(read: Operation, simulation: Simulation, settings: ClusterState) -> bool:
+def _has_read_all_copies(
+    read: Operation, simulation: Simulation, settings: ClusterState, nodes: Sequence[NodeState]
+) -> bool:
     """Return True if a read has heard from every replica, or from the only leader."""
     if "follower_reads" in protocol_of(settings).settings:
-        nodes = [change.fields for change in simulation.snapshot() if isinstance(change.fields, NodeState)]
         return not settings.follower_reads and sum(node.role == "leader" for node in nodes) == 1
 
     state = simulation.get("operation", read.id)

@@ -52,6 +52,7 @@ REASONS: dict[str, tuple[str, ...]] = {
     "diverged": ("key", "nodes", "others"),
     "missing": ("key", "nodes", "others"),
     "durable": (),
+    "complete_read": (),
     "stays_deleted": (),
     "resurrected": ("key", "client", "value"),
     "lost_from_disk": ("key", "writer", "value", "operation"),

@@ -129,6 +129,8 @@ def run(
     if sum(map(bool, (digest, as_json, export))) > 1:
         fail("Use only one of --digest, --json, --edn, and --shiviz.")
     row, entries = _source(what, seed, nodes)
+    if html and what not in SCENARIOS and html.resolve() == Path(what).resolve():
+        fail("--html would overwrite the log. Choose another file.")
     if until is not None and math.isnan(until):
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
     until_us = None if until is None else round(until * 1000)

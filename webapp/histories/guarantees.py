@@ -22,6 +22,8 @@ def judge_guarantee(guarantee: Guarantee, history: History, simulation: "Simulat
     Raises:
         ValueError: The guarantee can't be checked here. The message says why.
     """
+    if guarantee == "one_winner" and not any(operation.compares for operation in history.operations):
+        raise ValueError("There's no compare-and-set, so one_winner has nothing to check.")
     if guarantee in ("linearizability", "one_winner"):
         return judge(history)
     if simulation is None:
@@ -51,5 +53,5 @@ def _verdict(guarantee: Guarantee, history: History, simulation: "Simulation") -
     may_be_purged = settings.tombstone_gc != "never" and any(op.writes and op.value is None for op in operations)
     misses_duplicates = verdict.code == "durable" and guarantee == "changes_count_once"
     if misses_duplicates or (verdict.code == "lost_from_disk" and may_be_purged):
-        raise ValueError(f"To check {guarantee} here, end the run with a read of all replicas.")
+        raise ValueError(f"To check {guarantee} here, end the run with a read of all replicas of each key.")
     return verdict
