@@ -1,4 +1,4 @@
-"""Links of 2.0.0 still open, also with a new engine. See tests/stability."""
+"""Links of each major version still open, also with a new engine. See tests/stability."""
 
 from pathlib import Path
 
@@ -10,14 +10,16 @@ from tests.support.browser.pages import Open
 from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
-from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database, lines
+from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database, lines, samples
 
 pytestmark = pytest.mark.browser
 
-
 # Each line has a link, and then a text that the page can only know from the link.
+LINKS = [line for file in samples("links.txt") for line in lines(file)]
+
+
 @pytest.mark.long
-@pytest.mark.parametrize("line", lines("links.txt"), ids=lambda line: line[:24])
+@pytest.mark.parametrize("line", LINKS, ids=lambda line: line[:24])
 def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: str) -> None:
     link, text = line.split(" ", 1)
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))

@@ -1,4 +1,4 @@
-"""What 2.0.0 has made still works (docs/reference/stability.md).
+"""What each major version has made still works (docs/reference/stability.md).
 
 Never change or regenerate the samples. If a test fails, fix the code.
 tests/browser/test_stable_links.py opens the links.
@@ -10,20 +10,16 @@ import re
 import zlib
 from operator import attrgetter
 from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
 
 import quorumscope.lab
 from engine.model.changes import OperationState
-from tests.support.classroom import Class, call, new_class
+from tests.support.classroom import Class, Person, call, new_class
 from tests.support.server import Server
-from tests.support.stability import (
-    KEEP_ALL,
-    VERSION_2,
-    create_database,
-    lines,
-)
+from tests.support.stability import KEEP_ALL, VERSION_2, VERSION_3, create_database, lines, samples
 from tools import reference
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.classroom.chapters import BUILT_IN
@@ -35,6 +31,10 @@ from webapp.rooms.replay import replay, unpack
 from webapp.rooms.scenarios import row_of
 from webapp.store.log_file import read_log
 from webapp.store.log_store import Entry, RoomRow
+
+
+def each_sample(pattern: str) -> pytest.MarkDecorator:
+    return pytest.mark.parametrize("sample", samples(pattern), ids=lambda file: file.parent.name)
 
 
 def arguments(call: str) -> tuple[list[str], set[str]]:
@@ -58,8 +58,9 @@ REWRITTEN = {
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
-def test_every_call_of_the_python_api_still_works() -> None:
-    for line in lines("api.txt"):
+@each_sample("api.txt")
+def test_every_call_of_the_python_api_still_works(sample: Path) -> None:
+    for line in lines(sample):
         name = line.partition("(")[0]
         thing = attrgetter(name)(quorumscope)
         old = REWRITTEN.get(line, line)
@@ -72,13 +73,14 @@ def test_every_call_of_the_python_api_still_works() -> None:
             assert all("=" in parameter or f"**{parameter.lstrip('*')}" in new for parameter in added), (old, new)
 
 
-def test_built_in_things_keep_their_names() -> None:
+@each_sample("names.txt")
+def test_built_in_things_keep_their_names(sample: Path) -> None:
     names = {f"lesson {content.slug}" for content in built_in()} | {
         f"challenge {content.slug}" for content in (*BREAK, *BUILD)
     }
     names |= {f"exercise {name}" for name in exercises()} | {f"question {name}" for name in KINDS}
     names |= {f"chapter {name}" for name in BUILT_IN}
-    assert set(lines("names.txt")) <= names
+    assert set(lines(sample)) <= names
 
 
 def results(row: RoomRow, entries: list[Entry]) -> list[str]:
@@ -90,46 +92,80 @@ def results(row: RoomRow, entries: list[Entry]) -> list[str]:
     ]
 
 
-def test_built_in_scenarios_have_the_same_results() -> None:
+@each_sample("scenarios.txt")
+def test_built_in_scenarios_have_the_same_results(sample: Path) -> None:
     """A room stores only the name of such a scenario. To change what happens in one, add it under a new name."""
-    for name, until_us, checksum in map(str.split, lines("scenarios.txt")):
+    for name, until_us, checksum in map(str.split, lines(sample)):
         found = results(row_of(name, 1, int(until_us)), [])
         assert zlib.crc32("\n".join(found).encode()) == int(checksum), (name, found)
 
 
-def test_a_log_file_and_a_link_have_the_same_results() -> None:
-    expected = lines("results.txt")
-    with (VERSION_2 / "room.jsonl").open("rb") as file:
+@each_sample("room.jsonl")
+def test_a_log_file_and_a_link_have_the_same_results(sample: Path) -> None:
+    expected = lines(sample.with_name("results.txt"))
+    with sample.open("rb") as file:
         assert results(*read_log(file, "room.jsonl")) == expected
-    assert results(*unpack(lines("links.txt")[0].split()[0].removeprefix("run#"))) == expected
+    link = lines(sample.with_name("links.txt"))[0].split()[0]
+    assert results(*unpack(link.removeprefix("run#"))) == expected
 
 
 @pytest.mark.server
-def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(tmp_path: Path) -> None:
-    create_database(tmp_path, VERSION_2)
-    site, chapter = (json.loads((VERSION_2 / name).read_bytes()) for name in ("site.json", "chapter.json"))
+@pytest.mark.parametrize(("version", "points"), [(VERSION_2, 4), (VERSION_3, 2)], ids=[VERSION_2.name, VERSION_3.name])
+def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(
+    tmp_path: Path, version: Path, points: int
+) -> None:
+    create_database(tmp_path, version)
+    site, chapter = (json.loads((version / name).read_bytes()) for name in ("site.json", "chapter.json"))
     with Server(tmp_path, **KEEP_ALL) as server:
         log = call(server, "GET", f"r/{site['room']}/log.jsonl").content
-        assert results(*read_log(io.BytesIO(log), "log")) == lines("results.txt")
+        assert results(*read_log(io.BytesIO(log), "log")) == lines(version / "results.txt")
         known = Class(server, site["class"], site["code"], site["token"])
         anna = known.ask("GET", "results")["students"][0]["results"]["c1"]
         assert {key: result["receipt"] for key, result in anna.items()} == site["receipts"]
-        assert sum(result["points"] for result in anna.values()) == 4
+        assert sum(result["points"] for result in anna.values()) == points
         assert known.join("Cleo")
         assert "id" in new_class(server).ask("POST", "chapters", chapter)
 
 
+@pytest.mark.server
+def test_a_copied_class_keeps_its_late_work_its_code_and_its_replaced_links(tmp_path: Path) -> None:
+    """Its original was deleted. Ben and Dev were late, but Ben's work counts. His link and the teachers' are new."""
+    create_database(tmp_path, VERSION_3)
+    site = json.loads((VERSION_3 / "site.json").read_bytes())
+    with Server(tmp_path, **KEEP_ALL) as server, Person(server) as visitor:
+        known = Class(server, site["class"], site["code"], site["token"])
+        students = known.ask("GET", "results")["students"]
+        assert {student["name"]: points_by_item(student["results"]) for student in students} == site["points"]
+
+        for name, token in site["students"].items():
+            assert known.ask("GET", "assignments", token=token)["name"] == name
+        for name, token in site["revoked"].items():
+            assert not visitor.enter_class(token)["accepted"], name
+
+        (exercise,) = (key for key in site["receipts"] if key.startswith("exercise-"))
+        code = known.call("GET", f"assignments/c1/{exercise}", token=site["students"]["Anna"])
+        assert "self.values = self.disk" in code.text
+
+
+def points_by_item(by_chapter: dict[str, dict[str, Any]]) -> dict[str, int]:
+    return {
+        f"{chapter}/{key}": result["points"] for chapter, by_key in by_chapter.items() for key, result in by_key.items()
+    }
+
+
 @pytest.mark.slow
-def test_an_exercise_file_tells_a_wrong_solution_from_a_right_one(tmp_path: Path) -> None:
+@each_sample("exercise.txt")
+def test_an_exercise_file_tells_a_wrong_solution_from_a_right_one(tmp_path: Path, sample: Path) -> None:
     # The sample doesn't end in .py, so that no formatter changes it.
     exercise, mine = tmp_path / "exercise.py", tmp_path / "mine.py"
-    exercise.write_text((VERSION_2 / "exercise.txt").read_text())
-    start = read_exercise(exercise.read_text()).start
+    exercise.write_bytes(sample.read_bytes())
+    start = read_exercise(exercise.read_text(encoding="utf-8")).start
     for source, word in ((start, "violated"), (start.replace("= {}", "= self.disk"), "ok")):
-        mine.write_text(source)
+        mine.write_bytes(source.encode())
         assert quorumscope.lab.check(mine, str(exercise)).word == word
 
 
-def test_a_lesson_still_passes_its_check() -> None:
-    done = CliRunner().invoke(main, ["lessons", "check", str(VERSION_2 / "90-majority.html")])
+@each_sample("*.html")
+def test_a_lesson_still_passes_its_check(sample: Path) -> None:
+    done = CliRunner().invoke(main, ["lessons", "check", str(sample)])
     assert done.exit_code == 0, done.output

@@ -1,4 +1,4 @@
-"""The samples that 2.0.0 has made."""
+"""The samples that each major version has made."""
 
 import json
 import sqlite3
@@ -7,7 +7,9 @@ from pathlib import Path
 
 from tests.support import ROOT
 
-VERSION_2 = ROOT / "tests" / "stability" / "version_2.0.0"
+SAMPLES = ROOT / "tests" / "stability"
+VERSION_2 = SAMPLES / "version_2.0.0"
+VERSION_3 = SAMPLES / "version_3.0.0"
 
 # A site in the middle of a term, and its IDs and tokens. tests/stability/test_term.py tells its story.
 TERM = VERSION_2 / "term"
@@ -17,10 +19,17 @@ TERM_SITE = json.loads((TERM / "site.json").read_bytes())
 KEEP_ALL = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0", "QUORUMSCOPE_KEEP_CLASSES": "0"}
 
 
-def lines(file: str) -> list[str]:
-    return (VERSION_2 / file).read_text().splitlines()
+def samples(pattern: str) -> list[Path]:
+    """Return the matching files of all versions. A version leaves out those that would equal an earlier one's."""
+    files = sorted(SAMPLES.glob(f"version_*/{pattern}"))
+    assert files, pattern
+    return files
+
+
+def lines(file: Path) -> list[str]:
+    return file.read_text(encoding="utf-8").splitlines()
 
 
 def create_database(folder: Path, version: Path) -> None:
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as database:
-        database.executescript((version / "site.sql").read_text())
+        database.executescript((version / "site.sql").read_text(encoding="utf-8"))
