@@ -38,7 +38,7 @@ _MOVE = """async (command) => {
   while (!lessonClock.coach.turns.isSettled) await new Promise(requestAnimationFrame);
   await connection.command({ type: "set_speed", speed });
 }"""
-# An event's time is that of the press, so the wait for a busy page counts, too.
+# An event has the time of the press, so the wait for a busy page counts, too.
 _TIME_NEXT_PRESS = """() => {
   const advice = document.getElementById("lesson-advice");
   const press = new Promise((done) => addEventListener("click", done, { once: true }));

@@ -1,7 +1,7 @@
 """Measure how long the requests to a large class delay the hand-ins of another one.
 
-Each route gets a new server, which hasn't loaded the class. Its request is sent many times at once, and then as often
-in a row. The commands share a server, and so do the socket events.
+Each route gets a new server, which hasn't loaded the class. Its request is sent many times in parallel, and then as
+often in a row. The commands share a server, and so do the socket events.
 """
 
 import argparse

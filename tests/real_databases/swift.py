@@ -43,7 +43,7 @@ class Swift(RealCluster):
         self.up.add(node)
 
     def request(self, method: str, value: str = "", r: int | None = None) -> Reply:
-        # There's no r. A read takes the first copy that it finds, or the newest of all that it can reach.
+        # There's no r. A read takes the first copy that it finds, or the newest one that it can reach.
         return call(self.processes["proxy"].port, method, f"/v1/a/shop/{KEY}", value, {"X-Newest": str(r != 1)})
 
     def disk(self, node: str) -> str:

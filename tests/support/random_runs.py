@@ -658,7 +658,7 @@ def _until_stored(run: Run, *keys: str) -> list[str]:
 
 
 def _on(key: str, steps: Steps) -> Steps:
-    """Move operations to another key. If no other move writes it, nothing hides what becomes of it."""
+    """Move operations to another key. If no other move writes it, nothing hides what happens to it."""
     for step in steps:
         yield structs.replace(step, key=key, **{"expected": None} if hasattr(step, "expected") else {})
 
@@ -674,7 +674,7 @@ def _replace(run: Run, client: str, key: str) -> Steps:
 
 
 def _outage(run: Run) -> Steps:
-    """Let a write reach only some nodes. Then these, or all replicas, are away for hours or days."""
+    """Let a write reach only some nodes. Then these, or all replicas, are unavailable for hours or days."""
     rng, client, key = run.rng, run.rng.choice(run.clients), f"k{len(run.log)}"
     away = [*run.sim.replicas_of(key)] if rng.random() < 0.2 else []
     run.do(*map(commands.Crash, away), *_on(key, _write(run)))

@@ -1,4 +1,4 @@
-"""A newcomer can take in webapp/ at a glance. tests/import_rules.toml has the rules for who may import what."""
+"""A newcomer can take in webapp/ at a glance. tests/import_rules.toml says which imports are allowed."""
 
 import tomllib
 from graphlib import TopologicalSorter

@@ -23,7 +23,7 @@ LEGAL = {
     "and after it failed": story("w(1)@1 0-? by A, r() 50-90 by A"),
     "another key": story("w(1)@1 0-5 by A on x, r() 6-9 by A on y"),
     "two readers, each forwards": story("r(2)@2W 0-5 by A, r(1)@1W 6-9 by B, r(2)@2W 10-12 by A"),
-    "two writes at once, after a third": story("w(1)@1 0-1, w(2)@5 2-5, w(3)@6 3-4"),
+    "two concurrent writes, after a third": story("w(1)@1 0-1, w(2)@5 2-5, w(3)@6 3-4"),
     "a delete between equal values": story("w(1)@1 0-1, d()@2 2-3, w(1)@3 4-5"),
     "two reads at once": story("r(2)@2W 0-5 by A, r(1)@1W 3-9 by A"),
     "a write after what was read": story("r(1)@1W 0-5 by A, w(2)@2 6-9 by A"),

@@ -123,7 +123,7 @@ class Survey:
     def measure_in_flight(
         self, page: Page, name: str, within: str | None = None, *, count: int = 2, from_us: float = 0
     ) -> None:
-        """Measure up to ``count`` moments since ``from_us`` that have messages in flight, and return to the present."""
+        """Measure up to ``count`` moments since ``from_us`` that have messages in flight, and go back to live."""
         for at_us in _call(page, "momentsInFlight", within, count, from_us):
             before_us = _call(page, "seek", within, at_us)
             self.measure(page, f"{name}@{at_us}us", within)

@@ -31,16 +31,10 @@ process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
 
 /** What the current file has opened. @type {{ close(): void }[]} */
 const opened = [];
-let isShared = false;
 
 /** Close this after the current test, or outside of a test, at the end of the file. @param {{ close(): void }} resource */
 export function closeLater(resource) {
   opened.push(resource);
-}
-
-/** Keep all pages open until the end of the current file, because its tests build on each other. */
-export function sharePages() {
-  isShared = true;
 }
 
 /**
@@ -52,9 +46,8 @@ export function closePagesOf(file) {
     for (const resource of opened.splice(first)) resource.close();
   };
   let before = 0;
-  isShared = false;
   file.beforeEach(() => (before = opened.length));
-  file.afterEach(() => isShared || closeFrom(before));
+  file.afterEach(() => closeFrom(before));
   file.after(() => closeFrom(0));
 }
 
@@ -106,7 +99,7 @@ export class Page {
   constructor(profile) {
     /** Errors on the page. @type {string[]} */
     this.errors = [];
-    /** What screen readers were told so far. @type {string[]} */
+    /** The announcements for screen readers so far. @type {string[]} */
     this.announced = [];
     // Leaving a page aborts its requests, and a test may turn off frames.
     const error = (/** @type {any} */ thrown) => {
