@@ -193,4 +193,6 @@ def test_from_the_second_lesson_on_every_goal_can_be_called_impossible(lesson: L
 def test_the_hints_of_goals_and_puzzles_begin_with_a_question(lesson: Lesson) -> None:
     for step in lesson.experiment.steps:
         if step.is_goal:
-            assert "?" in plain(lesson.prose.sections[step.id].find("p[@data-hint='']")), step.id
+            hint = lesson.prose.sections[step.id].find("p[@data-hint='']")
+            assert hint is not None, f"The step {step.id} has no hint."
+            assert "?" in plain(hint), step.id
