@@ -145,11 +145,12 @@ class HandIns:
         counts_anywhere = isinstance(item, chapters.LessonItem | chapters.ChallengeItem) and not item.content
         stored_under = ANY_CHAPTER if counts_anywhere else chapter
         receipt = "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
-        new = HandedIn(access.author, stored_under, item.key, at_ms, receipt, outcome, answer, seed)
 
         with self.classes.storage():
             # The student may have been removed while the job was running.
             self.classes.allow(access, "hand_in")
+            was_shown = self.classes.state(access.class_id).was_shown_elsewhere(chapter, item, at_ms)
+            new = HandedIn(access.author, stored_under, item.key, at_ms, receipt, outcome, answer, seed, was_shown)
             earlier = self.earlier(access, chapter, item.key)
             if isinstance(item, chapters.ExerciseItem):
                 # Only compare it with the last one, because earlier code can become the latest again.

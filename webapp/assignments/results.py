@@ -89,7 +89,8 @@ def results(
 def _is_late(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
     """Return True if a hand-in has missed its deadline, or came after students were shown the right answer."""
     answer_shown_ms = state.shown_ms.get((chapter, hand_in.key), math.inf)
-    return hand_in.at_ms > answer_shown_ms or not state.assignments[chapter].is_on_time(hand_in.at_ms)
+    was_shown = hand_in.was_shown_elsewhere or hand_in.at_ms > answer_shown_ms
+    return was_shown or not state.assignments[chapter].is_on_time(hand_in.at_ms)
 
 
 def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:

@@ -83,7 +83,7 @@ class Classroom(Loaded):
         return self.state.live.is_on and self.has_teacher
 
     def newly_shown(self) -> list[Event]:
-        """Return events if students are seeing the answer to a teacher's own question. A rehearsal doesn't count."""
+        """Return an event if students are seeing the answer to a teacher's own question. A rehearsal doesn't count."""
         live = self.state.live
         item = live.item
         poll = live.poll
@@ -96,11 +96,7 @@ class Classroom(Loaded):
         if poll.is_voting or is_recorded:
             return []
         is_rehearsal = not self.members_here and not poll.choices
-        if is_rehearsal:
-            return []
-        # A copy in another chapter has the same answer.
-        shown = {(live.chapter, item.key), *self.state.copies_of(item)}
-        return [AnswerShown(chapter_id, key) for chapter_id, key in sorted(shown)]
+        return [] if is_rehearsal else [AnswerShown(live.chapter, item.key)]
 
     def apply(self, entries: Sequence[ClassEntry], events: Sequence[Event]) -> None:
         """Apply events that have been stored."""

@@ -271,7 +271,8 @@ class LateWorkCounted(_Event, frozen=True):
 class HandedIn(_Event, frozen=True):
     """A student's attempt at an item, which arrived at ``at_ms``.
 
-    ``answer`` is their code, or their choice in the question with this ``seed``.
+    ``answer`` is their code, or their choice in the question with this ``seed``. ``was_shown_elsewhere`` says that the
+    class had already seen that question's answer in another chapter. It's stored, so that older work keeps its points.
     """
 
     member: str
@@ -282,6 +283,7 @@ class HandedIn(_Event, frozen=True):
     outcome: Outcome
     answer: str = ""
     seed: int = 0
+    was_shown_elsewhere: bool = False
 
 
 class PlatformCourse(Struct, frozen=True):

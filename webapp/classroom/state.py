@@ -339,14 +339,19 @@ class ClassState:
             raise Refused("unknown_chapter", "chapter")
         return self.chapters[chapter_id]
 
-    def copies_of(self, item: Item) -> list[tuple[str, str]]:
-        """Return the chapter and the key of each of the teacher's own items that has the same content as this one."""
-        return [
-            (chapter_id, other.key)
-            for chapter_id, chapter in self.own_chapters.items()
-            for other in chapter.items
-            if other.content == item.content
-        ]
+    def was_shown_elsewhere(self, chapter_id: str, item: Item, wall_ms: int | None = None) -> bool:
+        """Return True if another chapter has the same question, and students have seen its answer there.
+
+        Without ``wall_ms``, a deadline only counts if a chapter or an assignment has changed since.
+        """
+        if not has_one_answer(item):
+            return False
+        shown_ms = self._shown_by_deadlines(wall_ms or 0) | self.shown_ms
+        return any(
+            other_id != chapter_id and self.known_items[other_id][key].content == item.content
+            for (other_id, key), at_ms in shown_ms.items()
+            if wall_ms is None or at_ms < wall_ms
+        )
 
     def assigned(self, chapter_id: str) -> dict[str, Item]:
         """Return the items of a chapter's assignment by their keys. Without an assignment, there are none."""
@@ -360,7 +365,8 @@ class ClassState:
         """Return the items that a chapter's assignment can have, and the keys of those that the teacher may leave out.
 
         Of the course, these are challenges and exercises. Its lessons and questions stay as they were first assigned.
-        Of a teacher's own chapter, they're questions whose answer was shown live, and removed items with hand-ins.
+        Of a teacher's own chapter, they're removed items with hand-ins, and questions whose answer was shown live or
+        in another chapter.
         """
         current = {item.key: item for item in chapter.items if item.can_be_assigned}
         earlier = self.known_items.get(chapter_id, {})
@@ -370,7 +376,8 @@ class ClassState:
             removed = {key: item for key, item in earlier.items() if key not in current}
             removed_with_work = {key: item for key, item in removed.items() if self._has_work(chapter_id, key)}
             shown_live = {key for key in current if (chapter_id, key) in self.shown_live}
-            return current | removed_with_work, shown_live | removed_with_work.keys()
+            shown_elsewhere = {key for key, item in current.items() if self.was_shown_elsewhere(chapter_id, item)}
+            return current | removed_with_work, shown_live | shown_elsewhere | removed_with_work.keys()
 
         items = current | earlier
         extras = {key for key, item in items.items() if isinstance(item, ChallengeItem | ExerciseItem)}
@@ -554,7 +561,7 @@ class ClassState:
     def _save(self, chapter_id: str, content: ClassChapter | None, wall_ms: int) -> None:
         """Add a version of a teacher's own chapter, or delete it (None). Its assignment goes and returns with it."""
         self.saves += 1
-        self._note_shown(chapter_id, wall_ms)
+        self._note_shown(wall_ms)
         if content is None:
             del self.chapters[chapter_id]
             if chapter_id in self.assignments:
@@ -569,7 +576,7 @@ class ClassState:
     def _assign(self, event: events.Assigned, wall_ms: int) -> None:
         """Create, change, or withdraw a chapter's assignment."""
         chapter_id = event.chapter
-        self._note_shown(chapter_id, wall_ms)
+        self._note_shown(wall_ms)
         assignment = self.assignments.pop(chapter_id, None)
 
         keys = event.keys
@@ -613,15 +620,20 @@ class ClassState:
             member.hand_ins.setdefault(chapter_and_key, []).append(event)
             member_id = member.into
 
-    def _note_shown(self, chapter_id: str, wall_ms: int) -> None:
-        """Remember which answers a deadline has shown, before the chapter or its assignment changes."""
-        assignment = self.assignments.get(chapter_id)
-        if assignment is None or wall_ms <= assignment.over_ms:
-            return
-        for item in self.assigned(chapter_id).values():
+    def _note_shown(self, wall_ms: int) -> None:
+        """Remember which answers deadlines have shown, before a chapter or an assignment changes."""
+        self.shown_ms = self._shown_by_deadlines(wall_ms) | self.shown_ms
+
+    def _shown_by_deadlines(self, wall_ms: int) -> dict[tuple[str, str], int]:
+        """Return the answers that the current deadlines have shown by this time, like ``shown_ms``."""
+        return {
+            (chapter_id, item.key): assignment.over_ms
+            for chapter_id, assignment in self.assignments.items()
+            if wall_ms > assignment.over_ms
+            for item in self.assigned(chapter_id).values()
             # Only students who have answered get to see the right answer.
-            if has_one_answer(item) and (chapter_id, item.key) in self.answered:
-                self.shown_ms.setdefault((chapter_id, item.key), assignment.over_ms)
+            if has_one_answer(item) and (chapter_id, item.key) in self.answered
+        }
 
     def _edit(self, member: Member, name: str, student_id: str) -> None:
         """Set a student's name and ID. Each student that they were merged into gets the ID, too."""

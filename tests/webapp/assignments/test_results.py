@@ -35,8 +35,8 @@ def assign(hall: Hall, seconds: int | None) -> None:
     hall.teach(c.Assign("c1", None if seconds is None else hall.now_ms() + 1000 * seconds))
 
 
-def found(hall: Hall, student: Access) -> dict[str, results.ItemResult]:
-    return results.results(hall.state, hall.state.members[student.actor], "c1", hall.state.assigned("c1"))
+def found(hall: Hall, student: Access, chapter: str = "c1") -> dict[str, results.ItemResult]:
+    return results.results(hall.state, hall.state.members[student.actor], chapter, hall.state.assigned(chapter))
 
 
 def code(source: str, passes: bool) -> dict[str, Any]:
@@ -112,6 +112,38 @@ def test_a_shown_answer_gives_no_point_in_a_copy_of_the_chapter(hall: Hall) -> N
     for key in hall.state.assigned(homework):
         hall.hand_in(ada, homework, key, RIGHT)
     assert [result.points for result in found(hall, ada).values()] == [0, 1]
+
+
+@pytest.mark.parametrize("is_copied_later", [True, False])
+@pytest.mark.parametrize("way", ["live", "deadline"])
+def test_a_copy_of_a_question_gives_points_until_its_answer_is_shown(
+    hall: Hall, way: str, is_copied_later: bool
+) -> None:
+    ada, dev = hall.fill(2)
+    original = hall.save(OWN)
+    assign(hall, 60)
+    (key,) = hall.state.assigned(original)
+    hall.hand_in(ada, original, key, RIGHT)
+
+    def assign_copy(extras: tuple[str, ...] = ()) -> str:
+        copy = hall.save(OWN, ITEMS[1])
+        hall.teach(c.Assign(copy, hall.now_ms() + 3_600_000, extras))
+        return copy
+
+    early_copy = assign_copy()
+    hall.hand_in(ada, early_copy, key, RIGHT)
+    if way == "live":
+        hall.teach(c.GoToItem(original, 0), c.AdvanceQuestion("running"))
+    hall.wait(1 if way == "live" else 61)
+
+    copy = early_copy
+    if is_copied_later:
+        assert key not in hall.state.assigned(assign_copy())
+        copy = assign_copy(extras=(key,))
+    hall.hand_in(dev, copy, key, RIGHT)
+    hall.restart()
+    assert found(hall, ada, early_copy)[key].points == 1
+    assert (found(hall, dev, copy)[key].is_late, found(hall, dev, copy)[key].points) == (True, 0)
 
 
 @pytest.mark.parametrize(("students", "kinds"), [(1, ["challenge"]), (0, ["question", "challenge"])])
