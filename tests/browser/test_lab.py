@@ -12,13 +12,14 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from engine.lab.runtime.modules import MODULES
+from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lab import exercise_file, fragment
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, in_scheme, watch
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
-from webapp.lab.exercises import exercises
+from webapp.lab.exercises import exercises, read_exercise
 from webapp.lab.feedback import report_on
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("built_lab")]
@@ -347,6 +348,20 @@ def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page:
     expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
     assert phone.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
     check_accessible(phone)
+
+
+@pytest.mark.long
+def test_a_phone_shows_the_blamed_node_of_a_wide_chart(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lab/one-node", {"width": 360, "height": 640}, ready=has_editor)
+    raft = ROOT / "examples" / "raft.py"
+    page.locator("#exercise-file").set_input_files(raft)
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
+    start = read_exercise(raft.read_text(encoding="utf-8")).start
+    type_code(page, start.replace("in (None, candidate)", "in (None, candidate) and last >= self.last()"))
+    run_all_checks(page)
+    blame = page.locator(".chart-blame").first.bounding_box()
+    assert page.locator(".chart-scroller").evaluate("scroller => scroller.scrollLeft") > 0
+    assert blame["x"] + blame["width"] <= 360
 
 
 def go_to_first_step(page: Page) -> None:

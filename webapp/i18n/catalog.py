@@ -6,7 +6,7 @@ static/js/lib/words.js does the same as this module. Both run the cases in tests
 
 import re
 from collections import ChainMap
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from decimal import ROUND_HALF_UP, Context, Decimal
 from pathlib import Path
 from typing import Literal
@@ -109,6 +109,13 @@ def sentence(code: str, facts: Facts | None = None, language: Language = ENGLISH
 
 def _filled(text: str, facts: Facts) -> str:
     return _NEEDLESS_SPACE.sub("", text.format_map(facts)) if "{" in text else text
+
+
+def listed(names: Sequence[str], language: Language = ENGLISH) -> str:
+    """Join one or more names, as in "a, b, and c"."""
+    *others, last = names
+    conjunction = language.words["language.and" if len(others) == 1 else "language.last_and"]
+    return language.words["language.comma"].join(others) + conjunction + last if others else last
 
 
 def key_name(key: str) -> str:

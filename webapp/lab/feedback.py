@@ -11,7 +11,7 @@ from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
 from engine.lab.search.examine import CheckResult
 from engine.model.sentence import Sentence
 from engine.model.spelling import suggestion
-from webapp.i18n.catalog import ENGLISH, sentence
+from webapp.i18n.catalog import ENGLISH, listed, sentence
 from webapp.lab.exercises import Exercise, exercises, read_exercise
 
 # The facts that can have the IDs of clients, as in static/js/lib/words.js.
@@ -116,6 +116,8 @@ def text_of(message: Sentence) -> str:
         for name, fact in message.facts.items()
         if name in _ABOUT_CLIENTS
     }
+    if "nodes" in message.facts:
+        names["nodes"] = listed(str(message.facts["nodes"]).split(", "))
     return sentence(message.code, message.facts | names)
 
 

@@ -6,7 +6,7 @@ from functools import partial
 
 from lxml import etree
 
-from webapp.i18n.catalog import ENGLISH, Language
+from webapp.i18n.catalog import ENGLISH, Language, listed
 from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, applies, plain, source
@@ -233,7 +233,7 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
         section.set("data-outcome", language.words["lesson.no_way"])
     for number in section.findall(".//*[@data-number]"):
         result = lesson.result(number.get("data-number"), in_comparison="data-side" in number.attrib)
-        text = _listed(result.split(), language) if number.get("class") == "nodes" else _sample(result, language)
+        text = listed(result.split(), language) if number.get("class") == "nodes" else _sample(result, language)
         number.addprevious(etree.Element("span", {"data-scripted": text}))
     for element in section.iterfind(".//*[@data-applies]"):
         element.set("data-on-paper", str(applies(element, partial(lesson.result, in_comparison=False))).lower())
@@ -243,13 +243,6 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
     # Such a step is only about using its figure.
     if section.find(".//figure[@data-figure='majorities']") is not None:
         section.set("data-needs-scripts", "")
-
-
-def _listed(names: list[str], language: Language) -> str:
-    """Join names, like ``listed`` in static/js/lib/words.js."""
-    *others, last = names
-    conjunction = language.words["language.and" if len(others) == 1 else "language.last_and"]
-    return language.words["language.comma"].join(others) + conjunction + last if others else last
 
 
 def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = False) -> str:

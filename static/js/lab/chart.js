@@ -18,6 +18,8 @@ import { toValue } from "./picture.js";
 
 /** A block with a longer line than this gets a wide lane. */
 const NARROW_LETTERS = 9;
+/** The room to the right of a blamed node, in pixels. */
+const BLAME_MARGIN = 8;
 const BLOCK_LINES_MAX = 5;
 const REPLY_LETTERS_MAX = 24;
 
@@ -39,6 +41,7 @@ export class ChartView {
     this.chart = chart;
     this.source = source;
     this.#select(0);
+    this.#revealBlamedNode();
 
     // In a long run, the rows that matter are far down. Only the rows move, so that the sentences stay in sight.
     const scroller = this.box.querySelector(".chart");
@@ -46,6 +49,16 @@ export class ChartView {
     if (!scroller || !blamedRow) return;
     const overflow = blamedRow.getBoundingClientRect().bottom - scroller.getBoundingClientRect().bottom;
     scroller.scrollTop += Math.max(0, overflow);
+  }
+
+  /** If the lanes don't fit, scroll sideways to the node that's blamed. On a phone, the sentences' box scrolls, too. */
+  #revealBlamedNode() {
+    const blame = this.box.querySelector(".chart-blame");
+    if (!blame) return;
+    for (const scroller of this.box.querySelectorAll(".chart, .chart-scroller")) {
+      const overflow = blame.getBoundingClientRect().right - scroller.getBoundingClientRect().right;
+      if (overflow > 0) scroller.scrollLeft += overflow + BLAME_MARGIN;
+    }
   }
 
   /** Select a row, and mark its lines in the editor. With 0, select none, and mark all blamed lines. @param {number} number */

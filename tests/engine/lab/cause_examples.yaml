@@ -581,7 +581,7 @@ A write waits for one node:
   schedule: [A write x apple, Put to n1, B read x, Get to n2 n3]
   text:
     - 'Ada’s write ended in step 1 with apple only on n1: line 35 waited for no more replies.'
-    - In step 2, Ben heard from n2, n3 instead.
+    - In step 2, Ben heard from n2 and n3 instead.
   notes:
     await self.quorum(Put(key, value), 1): 'Step 1: stopped waiting, with apple only on n1.'
 
@@ -594,7 +594,7 @@ A read asks one node:
         return await self.ask("n3", Get(key))
   schedule: [A write x apple, Put to n1 n2, B read x, Get to n3]
   text:
-    - 'Ada’s write ended in step 1 with apple only on n1, n2: line 25 waited for no more replies.'
+    - 'Ada’s write ended in step 1 with apple only on n1 and n2: line 25 waited for no more replies.'
     - In step 2, Ben heard from n3 instead.
   notes:
     return await self.ask("n3", Get(key)): 'Step 2: Ben only heard from n3.'
@@ -611,7 +611,7 @@ A write stops counting too early:
   schedule: [A write x apple, Put to n1, B read x, Get to n2 n3]
   text:
     - In step 1, line 36 was true, and Ada’s write ended with apple only on n1.
-    - In step 2, Ben heard from n2, n3 instead.
+    - In step 2, Ben heard from n2 and n3 instead.
   notes:
     'if node == "n1":': 'Step 1: true, with apple only on n1.'
 
@@ -622,7 +622,7 @@ A read does not write back:
   schedule: [A write x apple, Put to n1, B read x, Get to n1 n2, C read x, Get to n2 n3]
   text:
     - Ben’s read ended in step 2 (line 29) with apple only on n1.
-    - In step 3, Cleo heard from n2, n3 instead.
+    - In step 3, Cleo heard from n2 and n3 instead.
   notes:
     return replies[0]: 'Step 2: returned, with apple only on n1.'
 
