@@ -257,6 +257,8 @@ export interface AssignedItem {
 
 /**
  * A student's question, with a teacher's own `text`. The `answer` may stay hidden after a `choice`.
+ *
+ * A question about a run from another engine version has `notes`.
  */
 export interface AssignedQuestion {
   readonly card: QuestionCard;
@@ -264,6 +266,7 @@ export interface AssignedQuestion {
   readonly picture: QuestionPicture | null;
   readonly choice: string | null;
   readonly answer: RightAnswer | null;
+  readonly notes: Note[];
 }
 
 /**

@@ -1,30 +1,42 @@
 """Viewers of another worker's class: slow ones don't hold up the others, and everyone catches up."""
 
+from collections.abc import Iterator
 from pathlib import Path
 from queue import Queue
 from types import SimpleNamespace
 
 import pytest
 from engineio.packet import Packet
-from msgspec import Raw
+from msgspec import Raw, structs
 
-from tests.support.school import School
+from engine import ENGINE_VERSION
+from tests.support.school import Hall, School, hall
 from webapp.classroom.access import Access
-from webapp.classroom.relay import SILENT_S, Channel, Receiver, RelayMessage, RelayRequest, RelayUpdate
+from webapp.classroom.commands import GoToItem
+from webapp.classroom.relay import SILENT_S, Channel, Receiver, Relay, RelayMessage, RelayRequest, RelayUpdate
 from webapp.i18n.catalog import ENGLISH
+from webapp.rooms.replay import pack
+from webapp.rooms.requests import Join
+from webapp.rooms.scenarios import row_of
 from webapp.rooms.sockets import BACKLOG_BYTES, Viewer
+
+__all__ = ["hall"]
 
 ACCESS = Access("a-class", "viewer")
 
 
 class Outbox(Channel):
-    """A channel that only stores what's sent."""
+    """A channel that only stores what's sent, and receives the given messages once."""
 
-    def __init__(self) -> None:
+    def __init__(self, *incoming: RelayMessage) -> None:
+        self.incoming = incoming
         self.sent: list[RelayMessage] = []
 
     def send(self, message: RelayMessage) -> None:
         self.sent.append(message)
+
+    def receive(self, timeout_s: float) -> Iterator[RelayMessage]:
+        yield from self.incoming
 
 
 class Worker:
@@ -114,3 +126,20 @@ def test_if_the_class_s_worker_is_silent_its_viewers_go_there(worker: Worker) ->
     assert moved == ["one"]
     assert not viewer.is_relayed
     assert worker.requests() == []
+
+
+def test_a_relayed_viewer_learns_that_the_run_is_from_another_version(hall: Hall) -> None:
+    old_row = structs.replace(row_of("five-nodes", 1, 0), engine_version=ENGINE_VERSION - 1)
+    hall.teach(GoToItem(hall.save({"kind": "sandbox", "packed": pack(old_row, [])}), 0))
+    channel = Outbox(RelayRequest(hall.viewer, needs_state=True))
+    Relay(channel, hall.classes).receive_forever()
+
+    receiver = Receiver(Outbox(), hall.classes, lambda: 0.0)
+    queue: Queue[Packet] = Queue()
+    viewer = Viewer("projector", SimpleNamespace(queue=queue), queue.put, ENGLISH, "", "b")
+    receiver.enter(viewer, hall.viewer)
+    for update in channel.sent:
+        assert isinstance(update, RelayUpdate)
+        receiver.update(update)
+    joined = receiver.answer(viewer, hall.viewer, Join(hall.state.stage))
+    assert [note.code for note in joined.notes] == ["other_engine"]

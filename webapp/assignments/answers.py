@@ -2,6 +2,7 @@
 
 from msgspec import Struct
 
+from engine.checks.history import Note
 from webapp.assignments.results import ItemResult
 from webapp.classroom.chapters import QuestionPicture
 from webapp.lessons.question import QuestionCard, RightAnswer
@@ -56,13 +57,17 @@ class AssignmentSheet(Struct, frozen=True):
 
 
 class AssignedQuestion(Struct, frozen=True):
-    """A student's question, with a teacher's own ``text``. The ``answer`` may stay hidden after a ``choice``."""
+    """A student's question, with a teacher's own ``text``. The ``answer`` may stay hidden after a ``choice``.
+
+    A question about a run from another engine version has ``notes``.
+    """
 
     card: QuestionCard
     text: str
     picture: QuestionPicture | None
     choice: str | None
     answer: RightAnswer | None
+    notes: list[Note]
 
 
 class HandInReceipt(Struct, frozen=True):

@@ -132,7 +132,9 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
     choice = earlier[0].answer if earlier else None
     is_shown = choice is not None and not results.is_hidden(classes.state(class_id), chapter, item, classes.wall_ms())
     answer = question["answer"] if is_shown else None
-    return JsonResponse(answers.AssignedQuestion(question["card"], item.title, item.picture, choice, answer))
+    return JsonResponse(
+        answers.AssignedQuestion(question["card"], item.title, item.picture, choice, answer, question["notes"])
+    )
 
 
 @feature.post("/classes/<class_id>/assignments/<chapter>/<key>")

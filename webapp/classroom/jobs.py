@@ -113,7 +113,7 @@ def _run_of(walkthrough: Walkthrough) -> Answer:
 
 
 class PoseQuestion(Job, frozen=True):
-    """Return a question's ``card`` and its ``answer``, and the ``work`` of all its runs, in changes."""
+    """Return a question's ``card`` and its ``answer``, the ``notes`` of its log, and its ``work``, in changes."""
 
     item: QuestionItem
     seed: int = 0
@@ -121,11 +121,11 @@ class PoseQuestion(Job, frozen=True):
     def run(self, emit: Emit) -> Answer:
         if self.item.operation is None:
             question = draw(self.item.name, self.seed)
-            return {"card": question.card, "answer": question.answer, "work": 0}
+            return {"card": question.card, "answer": question.answer, "notes": [], "work": 0}
         run = replay_strictly(*unpack(self.item.packed))
         costs = [run.work]
         card, answer = ask_next(run.first, self.item.next_operation, count_work=costs.append)
-        return {"card": card, "answer": answer, "work": sum(costs)}
+        return {"card": card, "answer": answer, "notes": run.notes, "work": sum(costs)}
 
 
 class ReplaySandbox(Job, frozen=True):

@@ -18,9 +18,11 @@ from redis import Redis, RedisError
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
+from engine.checks.history import Note
 from engine.model.outcomes import Refused
 from webapp.classroom.access import Access, check
 from webapp.classroom.classroom import everyone
+from webapp.classroom.projections import ClassView
 from webapp.classroom.registry import Classes
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.requests import Join, Resync
@@ -67,12 +69,14 @@ class RelayUpdate(Struct, frozen=True, tag="update"):
     Attributes:
         number: Updates are numbered without gaps.
         is_state: Whether this is the current state, for viewers who don't have it yet.
+        stage_notes: With a ``class`` event, the notes of the class cluster's run. Only the class's worker knows them.
     """
 
     access: Access
     number: int
     events: list[tuple[str, Raw]]
     is_state: bool
+    stage_notes: list[Note] = []
 
 
 class RelayRefusal(Struct, frozen=True, tag="refusal"):
@@ -145,7 +149,7 @@ class _Audience(Struct):
     Attributes:
         updated_s: When the class's worker last sent something.
         current: The viewers who have the current state, and get updates.
-        stage: The room of the class cluster.
+        stage: The room of the class cluster. Its run has the ``stage_notes``.
         number: The number of the latest update.
     """
 
@@ -153,6 +157,7 @@ class _Audience(Struct):
     viewers: dict[str, Viewer] = {}
     current: set[str] = set()
     stage: str = ""
+    stage_notes: list[Note] = []
     number: int = 0
     requested_s: float = 0.0
 
@@ -210,7 +215,7 @@ class Receiver:
         audience.current.discard(viewer.sid)
         row = self.classes.rooms.row(audience.stage)
         scenario = setup_of(row).scenario
-        return Joined(row.id, scenario.name, scenario.title, row.seed)
+        return Joined(row.id, scenario.name, scenario.title, row.seed, audience.stage_notes)
 
     def update(self, update: RelayUpdate) -> None:
         """Pass an update on to the viewers."""
@@ -230,6 +235,7 @@ class Receiver:
         for event, value in update.events:
             if event == "class":
                 audience.stage = msgspec.json.decode(value)["stage"]
+                audience.stage_notes = update.stage_notes
             message = EncodedEvent(event, value)
             for viewer in viewers:
                 message.send(viewer)
@@ -333,7 +339,9 @@ class Relay:
     def _send(self, subscription: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
         subscription.number += 1
         encoded = [(event, Raw(msgspec.json.encode(value))) for event, value in events]
-        self._channel.send(RelayUpdate(subscription.access, subscription.number, encoded, is_state))
+        class_view = dict(events).get("class")
+        stage_notes = self._rooms.notes(class_view.stage) if isinstance(class_view, ClassView) else []
+        self._channel.send(RelayUpdate(subscription.access, subscription.number, encoded, is_state, stage_notes))
 
     def _drop(self, access: Access) -> None:
         if (subscription := self._subscriptions.pop(access, None)) is not None:

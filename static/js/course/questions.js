@@ -29,6 +29,7 @@ import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../rooms/framed_playback.js";
+import { runNotesText } from "../rooms/run_notes.js";
 import { finePrint, hasStory, reason, story, textOf } from "./story.js";
 
 /** The longest time for watching a run. */
@@ -181,9 +182,10 @@ export function startQuestions(source) {
   }
 
   /** @param {Question} question */
-  function situation({ card, choice, text, picture }) {
+  function situation({ card, choice, text, picture, notes }) {
     const { note } = form.dataset;
     return html`${note && !choice ? html`<p class="soft question-note">${note}</p>` : nothing}
+      ${notes?.length ? html`<p class="soft">${runNotesText(notes)}</p>` : nothing}
       ${text ? html`<p>${text}</p>` : nothing}
       ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
       ${choice ? nothing : html`<p class="unseen">${clusterAt(card)}</p>`}${story(card)}`;

@@ -4,6 +4,10 @@ import { joinSentences, t } from "../lib/words.js";
 
 /** @param {import("../wire.js").Note[]} notes */
 export function showRunNotes(notes = []) {
-  const sentences = notes.map(({ code, facts }) => t(`check.note.${code}`, facts));
-  setText(byId("run-notes", HTMLElement), joinSentences(sentences));
+  setText(byId("run-notes", HTMLElement), runNotesText(notes));
+}
+
+/** @param {import("../wire.js").Note[]} notes */
+export function runNotesText(notes) {
+  return joinSentences(notes.map(({ code, facts }) => t(`check.note.${code}`, facts)));
 }

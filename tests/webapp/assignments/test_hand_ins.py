@@ -12,6 +12,7 @@ import msgspec
 import pytest
 from msgspec import structs
 
+from engine import ENGINE_VERSION
 from engine.model.commands import Configure, Gossip, Read
 from tests.support.assignments import (
     ATTACK,
@@ -188,6 +189,15 @@ def test_the_answer_to_a_teachers_question_stays_hidden_until_the_deadline(serve
     assert known.ask("GET", path, token=tokens["fail"])["answer"]["right"] == "ok"
     sheets = [known.ask("GET", "assignments", token=token)["assignments"][0] for token in tokens.values()]
     assert [sheet["results"][key]["points"] for sheet in sheets] == [1, 0]
+
+
+def test_a_question_about_a_run_from_another_version_says_so(server: Server) -> None:
+    old_row = structs.replace(row_of("five-nodes", 1, 0), engine_version=ENGINE_VERSION - 1)
+    item = {"kind": "question", "packed": pack(old_row, []), "operation": {"type": "read", "client": "A", "key": "x"}}
+    known = Assigned(server, [item]).known
+    key = known.ask("GET")["chapters"][-1]["items"][0]["key"]
+    question = known.ask("GET", f"assignments/{CHAPTER}/{key}", token=known.join("Ada"))
+    assert [note["code"] for note in question["notes"]] == ["other_engine"]
 
 
 def test_students_get_the_par_of_a_challenge_but_not_its_solution(server: Server) -> None:
