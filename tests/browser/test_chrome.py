@@ -70,6 +70,10 @@ def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Op
         assert item.evaluate("item => item.offsetWidth") >= 36
     check_accessible(page, ".bar")
 
+    page.set_viewport_size(SMALL)
+    assert page.locator(".main-places").evaluate("links => links.scrollWidth <= links.clientWidth")
+    expect(page.locator("#more").get_by_role("link", name="Teach")).to_be_visible()
+
 
 def test_clients_and_buttons_have_clear_names(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
