@@ -41,7 +41,7 @@ function onPhone({ app }, step) {
   diagram.draw(shown, { ...range, isTight: true, isFramed: true, isExcerpt: true });
   const all = (selector) => [...diagram.layer.querySelectorAll(selector)];
   const widths = all(".st-box").map((box) => Number(box.getAttribute("width")));
-  return { timeline, scale, widths, texts: (selector) => all(selector).map(textOf) };
+  return { timeline, scale, widths, all, texts: (selector) => all(selector).map(textOf) };
 }
 
 test("detours are left out, and the rest fits on a phone", async () => {
@@ -88,6 +88,15 @@ test("a slow write is wider than a quick one, and both say how long they took", 
   assert.deepEqual(texts(".st-op .st-text"), ["4 ms", "84 ms"]);
   assert.ok(widths[1] > 2 * widths[0]);
   assert.deepEqual(texts(".st-word").slice(0, 3), ["Virginia", "Frankfurt", "Tokyo"]);
+});
+
+test("a box without room for its values shows their shapes", async () => {
+  const page = await openAt("values-that-merge", "count");
+  await until(() => page.all(".st-op").length === 4);
+  const valuesIn = (box) => [...box.querySelectorAll("[data-value]")].map(({ dataset }) => dataset.value);
+  const boxes = onPhone(page, "count").all(".st-op");
+  const contents = boxes.map((box) => [textOf(box), ...valuesIn(box)].join(" "));
+  assert.deepEqual(contents.sort(), ["add +plum", "read apple", "read apple plum", "remove -apple"]);
 });
 
 test("after a prediction, the stage stays until the result is there", async () => {

@@ -5,7 +5,9 @@ import { test } from "node:test";
 import { STYLES } from "../../static/js/model/values.js";
 import { useDocument } from "../support/page/runs.js";
 
-useDocument();
+const document = useDocument();
+const { render } = await import("lit");
+const { valueBox } = await import("../../static/js/draw/labels.js");
 const { SHAPES } = await import("../../static/js/draw/values.js");
 
 const TOKENS = readFileSync(new URL("../../static/css/tokens.css", import.meta.url), "utf8");
@@ -60,6 +62,17 @@ test("no value has the color of OK or FAIL, in either theme", () => {
     }
   }
   assert.deepEqual(tooClose, []);
+});
+
+test("a value that looks like a version is in quotes next to its own", () => {
+  const textsOf = (text, version) => {
+    const layer = document.createElementNS("http://www.w3.org/2000/svg", "g");
+    render(valueBox({ text, version, style: 0 }, { x: 0, y: 0, width: 120, height: 30 }, 14), layer);
+    return [...layer.querySelectorAll("text")].map(({ textContent }) => textContent);
+  };
+  assert.deepEqual(textsOf("w48", "v46"), ["“w48”", "v46"]);
+  assert.deepEqual(textsOf("w48", ""), ["w48"]);
+  assert.deepEqual(textsOf("plum", "v46"), ["plum", "v46"]);
 });
 
 test("each style has its own shape, and it's one without a meaning on the stage", () => {

@@ -22,7 +22,7 @@
  * @property {boolean} isTurned whether the text runs upward
  */
 import { nothing, svg } from "lit";
-import { wordOf } from "../model/values.js";
+import { wordBeforeVersion, wordOf } from "../model/values.js";
 import { center, sum, xy } from "./geometry.js";
 import { px } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -214,7 +214,7 @@ const rowWidth = (row) => row.reduce((sum, { width }) => sum + width + SPACE, -S
 export function chipWidth(value) {
   if (value.items?.length) return value.items.reduce((sum, item) => sum + chipWidth(item) + SPACE, SPACE);
   const shape = value.style === "none" ? [] : [SHAPE];
-  return rowWidth([...shape, ...piece("", wordOf(value), 700), ...piece("", value.version, 500)]) + 0.95;
+  return rowWidth([...shape, ...piece("", wordBeforeVersion(value), 700), ...piece("", value.version, 500)]) + 0.95;
 }
 
 /**
@@ -335,6 +335,7 @@ function arrange(value, title, space) {
   const heading = piece("title", title, 500);
   const version = piece("version", value.version, 500);
   const word = showsWord(value, space) ? piece("word", wordOf(value), 700) : [];
+  const versionedWord = word.length ? piece("word", wordBeforeVersion(value), 700) : [];
   const lineEms = (space.width - 6) / SMALLEST;
   const wordStart = space.width < WORD.roomForStart ? [] : piece("word", shortened(wordOf(value), lineEms, 700), 700);
 
@@ -345,14 +346,14 @@ function arrange(value, title, space) {
     [[...shape, ...text], detail],
     [shape, text, detail],
   ];
-  const withTitle = [withShape(word, version), withShape(word, []), [[word]]].map((candidates) =>
+  const withTitle = [withShape(versionedWord, version), withShape(word, []), [[word]]].map((candidates) =>
     candidates.map((rows) => [heading, ...rows]),
   );
   const choices = [
     ...(title ? withTitle : []),
-    withShape(word, version),
+    withShape(versionedWord, version),
     // Only a version that's a number tells values apart better than their shapes.
-    /\d/.test(value.version) ? [[word, version]] : [],
+    /\d/.test(value.version) ? [[versionedWord, version]] : [],
     withShape(word, []),
     [[word]],
     wordStart.length ? [...withShape(wordStart, version), [wordStart, version]] : [],

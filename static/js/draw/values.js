@@ -4,7 +4,7 @@
  * @import { Style, Value } from "../model/values.js"
  */
 import { html, nothing } from "lit";
-import { colorOf, STYLES, wordOf } from "../model/values.js";
+import { colorOf, needsQuotes, STYLES, wordOf } from "../model/values.js";
 
 export { colorOf };
 
@@ -38,7 +38,8 @@ export function valueShape(style) {
 /** Return a value with its shape, color, and version for a line of HTML. @param {Value} value @returns {unknown} */
 export function valueChip(value) {
   if (value.items?.length) return value.items.map((item, i) => [i ? " " : "", valueChip({ ...item, version: "" })]);
-  return html`<span class="chip value-chip" data-color=${colorOf(value)}>${value.style === "none" ? nothing : valueShape(value.style)}<b>${wordOf(value)}</b>${
+  const word = needsQuotes(value) ? html`<q>${value.text}</q>` : wordOf(value);
+  return html`<span class="chip value-chip" data-color=${colorOf(value)}>${value.style === "none" ? nothing : valueShape(value.style)}<b>${word}</b>${
     value.version ? html` <span>${value.version}</span>` : nothing
   }</span>`;
 }

@@ -7,7 +7,7 @@
 import { clientName, dataText, hasText, listed, milliseconds, t } from "../lib/words.js";
 import { foundBy, writerOf } from "./descriptions.js";
 import { reads, typeOf, writes } from "./operations.js";
-import { versionLabel } from "./values.js";
+import { needsQuotes, quoted, versionLabel } from "./values.js";
 
 /**
  * Say how many replicas have answered, and how many are needed.
@@ -84,7 +84,9 @@ function readResultText(state, winner, cluster) {
   if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
   if (state.parts) return t("operation.got_merged", { value: value ?? "", parts: listed(state.parts.map(partText)) });
-  return t("operation.got", { value: value ?? "", version: versionLabel(version, cluster), winner: winner ?? "" });
+  const read = { text: value ?? "", version: versionLabel(version, cluster) };
+  const text = needsQuotes(read) ? quoted(read.text) : read.text;
+  return t("operation.got", { value: text, version: read.version, winner: winner ?? "" });
 }
 
 /** @param {NonNullable<OperationState["parts"]>[number]} part of a counter or a set */

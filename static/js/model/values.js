@@ -122,6 +122,15 @@ export function wordOf({ text, style }) {
   return text === "{}" ? t("value.empty") : sampleText(text);
 }
 
+/** Return true if a value needs quotes, because "w48 v46" would read as two versions. @param {Pick<Value, "text" | "version">} value */
+export const needsQuotes = ({ text, version }) => /^[vw]\d+$/.test(text) && /\d/.test(version);
+
+/** @param {string} text */
+export const quoted = (text) => `“${text}”`;
+
+/** Return the word for a value that's followed by its version. @param {Value} value */
+export const wordBeforeVersion = (value) => (needsQuotes(value) ? quoted(value.text) : wordOf(value));
+
 /**
  * Return the values of a record or an operation: none, one, or its siblings.
  * @param {RecordState | OperationState} state @returns {readonly { value: string, version: Version | null }[]}
@@ -144,7 +153,10 @@ export function valuesOf(state, toValue) {
   return siblings.map(({ value, version }) => toValue(value, version, siblings.length > 1));
 }
 
-/** Return values with their versions as plain text: "plum v2". @param {readonly Value[]} values */
-export function valuesText(values) {
-  return values.map((value) => `${wordOf(value)} ${value.version}`.trim()).join(" / ") || t("value.none");
+/**
+ * Return values with their versions as plain text: "plum v2".
+ * @param {readonly Value[]} values @param {(value: Value) => string} [toWord]
+ */
+export function valuesText(values, toWord = wordOf) {
+  return values.map((value) => `${toWord(value)} ${value.version}`.trim()).join(" / ") || t("value.none");
 }

@@ -22,7 +22,7 @@ import { clientName, sampleText, t } from "../../lib/words.js";
 import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
-import { colorOf, valuesOf, valuesText, wordOf } from "../../model/values.js";
+import { colorOf, valuesOf, valuesText, wordBeforeVersion, wordOf } from "../../model/values.js";
 import { clamp, overlaps } from "../geometry.js";
 import { ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
@@ -251,7 +251,7 @@ function valueBands(lane, outages, viewport) {
   const { timeline, picture } = viewport;
   const valuesIn = (/** @type {RecordState} */ record) => valuesOf(record, picture.toValue);
   const records = timeline.versions("record", `${lane.id}/${picture.key}`);
-  const spans = spansOf(records, (record) => valuesText(valuesIn(record)), viewport);
+  const spans = spansOf(records, (record) => valuesText(valuesIn(record), wordBeforeVersion), viewport);
 
   return spans.flatMap(({ from, to, label, state }) => {
     const values = valuesIn(state);

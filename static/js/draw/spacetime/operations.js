@@ -23,8 +23,9 @@ import { countUntil } from "../../model/timeline.js";
 import { afterVerb } from "../../model/values.js";
 import { chips, VERDICT_ICONS } from "../clients.js";
 import { center } from "../geometry.js";
-import { chipWidth, ICONS, label, pill, rect, widthOf } from "../labels.js";
+import { chipWidth, ICONS, icon, label, pill, rect, SMALLEST, widthOf } from "../labels.js";
 import { classes, px } from "../svg.js";
+import { colorOf, shapeOf } from "../values.js";
 import { hasSlowOperation } from "./excerpt.js";
 import { NOTES_MAX, textStart } from "./faults.js";
 import { ROW_GAP } from "./layout.js";
@@ -33,6 +34,8 @@ import { proofOf, violationName } from "./violation.js";
 
 /** The most rows per client. Further boxes share the last one. */
 const ROWS_MAX = 4;
+/** The room for a shape that stands for a value, in pixels. */
+const SHAPE_WIDTH = 13;
 /** What a box says about an operation's wait. */
 const NOTE = /** @type {const} */ ({ size: 12, weight: 600, anchor: "end" });
 /** The name of a violation, by the height of the boxes: its font size, its height, and its distance from them. */
@@ -149,7 +152,7 @@ export class OperationMarks {
     const note = noteOf(id, state, retryX > 0, picture);
     const right = Math.min(frame.x + frame.width, retryX ? retryX + 40 : Infinity);
     const verbs = verbsOf(words.join(" "), state, viewport);
-    const contents = { verbs, values, outcome, size, left, note, noteRight: right };
+    const contents = { verbs, values, outcome, size, left, isExcerpt: viewport.isExcerpt, note, noteRight: right };
 
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const className = classes(`st-op ${outcome}`, { selected: isSelected, witness: isProof });
@@ -223,11 +226,11 @@ function noteOf(id, state, isRetried, { clients }) {
 
 /**
  * Fill a box from left to right: the verb, the values, a note, and the verdict. If it's too narrow, leave out the note,
- * then the versions, and then the verb.
+ * then the versions, and then the verb. If the values still don't fit, their shapes stand for them.
  * @param {OperationState} state @param {Box} frame
- * @param {{ verbs: string[], values: Value[], outcome: string, size: number, left: number, note: string[], noteRight: number }} contents
+ * @param {{ verbs: string[], values: Value[], outcome: string, size: number, left: number, isExcerpt: boolean, note: string[], noteRight: number }} contents
  */
-function drawContents(state, frame, { verbs, values, outcome, size, left, note, noteRight }) {
+function drawContents(state, frame, { verbs, values, outcome, size, left, isExcerpt, note, noteRight }) {
   const { y } = center(frame);
   const height = Math.min(frame.height - 2, Math.round(size * 1.65));
 
@@ -262,6 +265,10 @@ function drawContents(state, frame, { verbs, values, outcome, size, left, note, 
   const endOfChoice = (/** @type {(typeof choices)[number]} */ { verb, shown }) =>
     left + widthOfVerb(verb) + widthOfChips(shown);
   const choice = choices.find((candidate) => endOfChoice(candidate) <= right) ?? { verb: "", shown: [] };
+  if (isExcerpt && values.length && !choice.shown.length && outcome === "ok" && isApplied && verbs.length === 1) {
+    const withShapes = drawWithShapes(shortVerb, values, frame);
+    if (withShapes) return withShapes;
+  }
   const chipsBox = {
     x: left + widthOfVerb(choice.verb),
     y: y - height / 2,
@@ -275,6 +282,25 @@ function drawContents(state, frame, { verbs, values, outcome, size, left, note, 
     ${chips(choice.shown, chipsBox, size)}
     ${label("st-note", fittingNote ?? "", { x: noteEnd, y }, NOTE)}
     ${hasVerdict ? verdict.draw({ x: boxRight - verdict.width / 2, y }) : nothing}`;
+}
+
+/**
+ * Draw a verb and the shapes of its values, or of their items, in the middle of a box; null: they don't fit.
+ * @param {string} verb @param {Value[]} values @param {Box} frame
+ */
+function drawWithShapes(verb, values, frame) {
+  const shown = values.flatMap((value) => value.items ?? [value]);
+  const verbWidth = widthOf(verb, 600) * SMALLEST + 2;
+  const width = verbWidth + shown.length * SHAPE_WIDTH;
+  if (!shown.length || shown.some(({ style }) => style === "none") || width > frame.width - 5) return null;
+
+  const { x, y } = center(frame);
+  const left = x - width / 2;
+  const shapes = shown.map((value, i) => {
+    const at = { x: left + verbWidth + (i + 0.5) * SHAPE_WIDTH, y };
+    return svg`<g class="st-value-shape" data-color=${colorOf(value)} data-value=${value.text}>${icon("", shapeOf(value.style), at, SMALLEST)}</g>`;
+  });
+  return svg`${label("st-text", verb, { x: left, y }, { size: SMALLEST, weight: 600, anchor: "start" })}${shapes}`;
 }
 
 /** @param {OperationBox} box @param {Viewport} viewport */
