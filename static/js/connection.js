@@ -109,13 +109,17 @@ export class Connection {
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
   }
 
-  /** Return the room or class that a proxy routes this connection by. @param {string | null} [at] */
+  /**
+   * Return the socket's query. A proxy routes the connection by `at`, which is a room or a class.
+   * @param {string | null} [at]
+   */
   route(at) {
     const { classroom } = this.where;
     let home = classroom ? classroom.id : this.room;
     // If viewers can use any worker, they need no route.
     if (classroom?.isAudience) home = "";
-    return { lang: document.documentElement.lang, at: at ?? home ?? "" };
+    const { lang, dataset } = document.documentElement;
+    return { lang, version: dataset.version ?? "", at: at ?? home ?? "" };
   }
 
   /** Reconnect after a delay. @param {Partial<Reconnect>} request */

@@ -1,6 +1,8 @@
 """Links of each major version still open, also with a new engine. See tests/stability."""
 
+import re
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -11,6 +13,7 @@ from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
 from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database, lines, samples
+from webapp import __version__
 
 pytestmark = pytest.mark.browser
 
@@ -47,3 +50,18 @@ def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
     branch = page.url.removeprefix(server.address)
     assert fetch(server, f"{branch}/log.jsonl").lines[-1]["command"]["node"] == "n5"
     assert fetch(server, f"{room}/log.jsonl").content == original
+
+
+def test_a_page_that_stays_open_during_an_upgrade_asks_for_a_reload(
+    tmp_path: Path, own_server: StartServer, open_page: Open
+) -> None:
+    server = own_server()
+    page = open_page(server.address + "sandbox")
+    page.locator("[data-switch=n5]").click()
+    expect(page).to_have_url(re.compile("/r/"))
+    server.stop()
+    later = NextVersion(tmp_path / "later").replace("webapp/__init__.py", __version__, "99.0.0")
+    own_server(PORT=str(urlsplit(server.address).port), **later.settings)
+    expect(page.get_by_text("This site has been updated").first).to_be_visible()
+    page.reload()
+    expect(page.locator("[data-switch=n5]")).not_to_be_checked()

@@ -376,7 +376,7 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
 def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator[Finding]:
     """Check what the running server says about itself: its version, its settings, and its limit of open files."""
     if diagnosis.version != __version__:
-        yield problem(f"The server runs version {diagnosis.version}. To use {__version__}, upgrade and restart it.")
+        yield note(f"The server runs version {diagnosis.version}. To use {__version__}, upgrade and restart it.")
     our_settings = changed_settings(settings)
     different = [
         setting.variable

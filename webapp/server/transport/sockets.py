@@ -13,6 +13,7 @@ from flask import Flask, request
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
+from webapp import __version__
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT
@@ -31,6 +32,9 @@ PACKETS_WAITING_MAX = 5_000
 # Spread out reconnections, so that not everyone comes back at the same moment.
 BACK_AFTER_MS = 200
 BACK_PER_S = 300
+
+# An outdated page tries again after this time, and so repeats its message.
+_REMIND_TO_RELOAD_S = 10
 
 _log = logging.getLogger(__name__)
 
@@ -165,6 +169,7 @@ class Sockets:
         address = request.remote_addr or ""
         language = current_language()
         try:
+            _check_page_version()
             self._limits.sockets.acquire(address)
         except Refused as refused:
             self._metrics.refused(refused.code)
@@ -270,6 +275,16 @@ def abort_socket(socket: Any) -> None:
     socket.close(wait=False, abort=True)
     if (direct := getattr(socket, "direct", None)) is not None:
         direct.abort()
+
+
+def _check_page_version() -> None:
+    """Raise Refused if a page was opened before an upgrade, because it would misread the frames.
+
+    Pages of 2.0 name their language, but no version. A script needs none.
+    """
+    is_page = request.user_agent.string.startswith("Mozilla/") and "lang" in request.args
+    if is_page and request.args.get("version") != __version__:
+        raise Refused("page_outdated", retry_s=_REMIND_TO_RELOAD_S)
 
 
 def _sid() -> str:
