@@ -4,10 +4,12 @@
     [data-switch], g.node, g.client, g.message, .stage > svg, .spacetime svg`;
   /** Signs of a missing value. */
   const MISSING = /\b(undefined|NaN|null|Infinity)\b|\[object /;
-  /** A placeholder, the code of a text, or an identifier. In braces, a value of our examples is a set. */
-  const CODE = /\{(?!apple|pear|plum|fig|kiwi|milk|eggs)[a-z_]{3,}\}|\b[a-z]{3,}\.[a-z_]{3,}\b|\b[a-z]+_[a-z_]+\b/;
+  /** A placeholder, the code of a text, or an identifier. */
+  const CODE = /\{[a-z_]{3,}\}|\b[a-z]{3,}\.[a-z_]{3,}\b|\b[a-z]+_[a-z_]+\b/;
   /** Addresses and the names of files look like codes. */
   const ADDRESS = /\S*:\/\/\S*|\S*\.(org|com|json|html|csv|svg|png|gif|yaml)\b\S*/g;
+  /** So do a set with one value of our examples, also in Spanish, and the option of Cassandra that we explain. */
+  const INTENDED = /\{(apple|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds/g;
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
@@ -33,8 +35,8 @@
   function rawTexts() {
     const found = [];
     const check = (text, element) => {
-      const hasCode =
-        CODE.test(text) && CODE.test(text.replace(ADDRESS, "")) && !element.closest("code, pre, textarea");
+      const looksLikeCode = CODE.test(text) && CODE.test(text.replace(ADDRESS, "").replace(INTENDED, ""));
+      const hasCode = looksLikeCode && !element.closest("code, pre, textarea");
       if ((hasCode || MISSING.test(text)) && isShown(element))
         found.push(`"${text.trim().slice(0, 200)}" in ${nameOf(element)}`);
     };
