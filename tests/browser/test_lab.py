@@ -317,6 +317,16 @@ import asyncio, secrets, time, uuid, {", ".join(MODULES)}
     expect(page.locator(".chart")).to_contain_text("Ben wakes up")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("width", "height"), [(360, 640), (1366, 650)])
+def test_each_task_is_in_sight_to_its_end(server: Server, open_page: Open, width: int, height: int) -> None:
+    page = open_page(f"{server.address}lab", {"width": width, "height": height}, ready=has_editor)
+    for exercise in exercises().values():
+        page.click(f"nav [data-exercise={exercise.name}]")
+        expect(page.locator("#exercise-title")).to_have_text(exercise.title)
+        expect(page.locator("#text")).to_be_in_viewport(ratio=0.99)
+
+
 @pytest.mark.deploy
 def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", PHONE, ready=has_editor)

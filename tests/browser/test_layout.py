@@ -284,6 +284,26 @@ def test_the_sandbox(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("folder", ["", "es/"])
+def test_the_sandbox_works_on_a_small_phone_held_sideways(browser: Browser, server: Server, folder: str) -> None:
+    with browser.new_context(viewport=window("640x360"), has_touch=True, reduced_motion="reduce") as context:
+        page = context.new_page()
+        page.goto(f"{server.address}{folder}sandbox")
+        live(page)
+        page.evaluate("quorumscope.selection.select('client', 'A')")
+        expect(page.locator("#inspector-summary")).to_be_visible()
+        for size in ("740x360", "640x360", "568x320"):
+            page.set_viewport_size(window(size))
+            # In the lowest window, the site's header has to scroll away.
+            page.evaluate("scrollTo(0, 360 - innerHeight)")
+            assert not faults_of(page)
+            expect(page.locator(".stage-actions")).to_have_count(2)
+            expect(page.locator(".world > .controls")).to_be_in_viewport(ratio=0.99)
+            for part in ("#set-w", "#inspector-summary"):
+                assert page.locator(part).evaluate("part => part.offsetWidth") >= 60, f"{part} at {size}"
+
+
 # A figure has no slider. This stops its clock. Then `playUntil` plays until an element appears, or else to the end.
 STOP_CLOCK = """(figure) => {
   const request = requestAnimationFrame.bind(window);

@@ -37,6 +37,22 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
+test("a row that Read one has broken doesn't blame the settings after they change", async () => {
+  const majorities = JSON.stringify({ ...JSON.parse(scenario), settings: { w: 2, r: 2 } });
+  const commands = [
+    [0, { type: "crash", node: "n2" }],
+    [1, { type: "write", client: "A", key: "x", value: "plum" }],
+    [30, { type: "restart", node: "n2" }],
+    ...["n1", "n3"].map((node) => [30, { type: "crash", node }]),
+    // Each read picks a node at random.
+    ...[31, 32, 33, 34, 35, 36].map((at_ms) => [at_ms, { type: "read", client: "B", key: "x", read_from: "one" }]),
+  ];
+  const room = await openPage(await runAt(60, commands, { scenario: majorities }));
+  await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed plum");
+  await room.command({ type: "configure", read_repair: "blocking" });
+  await room.shows(FRESH, "Earlier, this run broke that. Ben missed plum, which was OK. “Read one” gives this up.");
+});
+
 test("a check mark names its exception once a value has a TTL, and shows it", async () => {
   const sandbox = await openPage();
   await sandbox.shows(`${FRESH} .caveat[data-fine-print=true]`, "clocks disagree");
@@ -85,10 +101,7 @@ test("a lesson withholds the card during its puzzle", async () => {
   const lesson = await openPage("lessons/tune-w-r-n", {
     saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) },
   });
-  await lesson.shows(
-    `${FRESH}[data-holds=was_broken]`,
-    /^! Reads see .* Earlier, with other settings, this run broke that/,
-  );
+  await lesson.shows(`${FRESH}[data-holds=was_broken]`, /^! Reads see .* Earlier, this run broke that/);
   await lesson.press("#lesson-next");
   await lesson.shows("#guarantees", "hidden for now");
   await lesson.gone(FRESH);

@@ -207,9 +207,10 @@ export class GuaranteesCard {
    * Return a row that this run has broken: what has happened, and what the settings don't cover.
    * @param {CardRow} row @param {BrokenGuaranteeState} breach
    */
-  brokenRow({ guarantee: name, holds, reason, count }, { operation, client, value, causes, had_other_settings }) {
+  brokenRow(row, { operation, client, value, causes, had_other_settings }) {
+    const { guarantee: name, holds, reason, count } = row;
     const what = t(`guarantees.breach.${name}.detail`, { client: clientName(client), value });
-    // Once the learner has changed the settings, the news is what they promise now.
+    // Once the learner has changed the settings, the news is what they promise now. The old ones needn't be the cause.
     const title = had_other_settings
       ? t(`guarantees.${holds}.${name}`, { reason }, count)
       : t(`guarantees.breach.${name}`);
@@ -225,7 +226,8 @@ export class GuaranteesCard {
       false,
       html`<strong id="guarantee-${name}">${title}</strong>
         ${isInTimeline ? why : nothing}
-        <span class="soft own-line">${joinSentences(sentences)}</span>`,
+        <span class="soft own-line">${joinSentences(sentences)}
+          ${had_other_settings ? this.readOneNote(row) : nothing}</span>`,
     );
   }
 
