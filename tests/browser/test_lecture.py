@@ -29,6 +29,12 @@ CONTROLS = """() => [...document.querySelectorAll("a[href], button, input, selec
     && control.getBoundingClientRect().width > 2)
   .map((control) => control.id || control.textContent.trim() || control.ariaLabel)"""
 
+# The pixels between each task's check mark or flag, and its text.
+GAPS_AFTER_MARKS = """(tasks) => tasks.map((task) => {
+  const { left, width } = getComputedStyle(task, "::before");
+  return parseFloat(getComputedStyle(task).paddingLeft) - parseFloat(left) - parseFloat(width);
+})"""
+
 
 def live_at(server: Server, key: str) -> Class:
     """Return a class that's live with this item of chapter 1."""
@@ -70,8 +76,11 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
     settled(page)
     controls = page.evaluate(CONTROLS)
     assert len(controls) <= 27, controls
-    for control in ("#live-next", "#try", "#live-ask"):
+    for control in ("#live-next", "#try", "#live-ask", "#set-w", "#set-r", "#all-settings"):
         expect(page.locator(control)).to_be_in_viewport(ratio=1)
+    press(page, "All settings…")
+    for control in ("#set-n", "#add-node", "#strategy", "#guarantees", "#history"):
+        expect(page.locator(control)).to_be_visible()
 
 
 def test_a_lesson_with_its_prediction_and_its_puzzle(
@@ -88,6 +97,8 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     # The class follows the teacher's Undo and Back.
     hall.press("Restart n2")
     down(phone)
+    expect(projector.locator(".task.met:visible").first).to_be_visible()
+    assert min(projector.locator(".task:visible").evaluate_all(GAPS_AFTER_MARKS)) >= 4
     press(teacher, "Undo")
     for page in hall.pages:
         down(page, "n2")
@@ -310,6 +321,18 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     expect(page.locator(".step:visible")).to_have_attribute("data-step", "price")
 
 
+def test_page_up_returns_to_the_step_where_the_class_left_a_lesson(server: Server, open_page: Open) -> None:
+    known = live_at(server, "lesson-sleeping-node")
+    known.do("go_to_step", step="why")
+    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
+    page = open_page(address, ready=lambda page: offers(page, "Let students try the puzzle"))
+    known.do("go_to_item", chapter="replication", place=4)
+    page.wait_for_function("window.quorumscope?.boot.lesson.slug === 'read-by-majority'")
+    offers(page, "Next step")
+    page.keyboard.press("PageUp")
+    offers(page, "Let students try the puzzle")
+
+
 def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, open_page: Open) -> None:
     known = new_class(server)
     chapter = known.add_chapter(*({"kind": "question", "title": title} for title in ("One?", "Two?", "Three?")))
@@ -347,6 +370,9 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     known = Class(server, page.url.split("/")[-2], page.inner_text(".code-letters").replace("\n", ""), "")
     page.keyboard.press("Space")
     down(page, "n3")
+    # A slip on a presenter's remote doesn't end the class.
+    offers(page, "End the live class")
+    page.keyboard.press("PageDown")
     with Person(server, known.join("Tom")) as tom:
         expect(page.locator("#live-ask")).to_be_visible()
         page.keyboard.press("q")

@@ -27,6 +27,15 @@ CUT_OFF = """() => {
   return [...actors, ...controls].map((part) => part.id || part.dataset.node || part.dataset.client || part.outerHTML);
 }"""
 
+# Texts on the stage that a client's buttons cover.
+COVERED = """() => {
+  const buttons = [...document.querySelectorAll(".stage-actions")].map((row) => row.getBoundingClientRect());
+  return [...document.querySelectorAll("#stage .client text")].filter((text) => {
+    const { left, right, top, bottom } = text.getBoundingClientRect();
+    return buttons.some((row) => left < row.right && right > row.left && top < row.bottom && bottom > row.top);
+  }).map((text) => text.textContent);
+}"""
+
 ENDED = "document.fullscreenElement === null && !document.documentElement.classList.contains('presenting')"
 
 
@@ -43,6 +52,8 @@ def test_everything_fits_and_is_large_until_the_presentation_ends(server: Server
     page.wait_for_function(f"{size} > {usual}")
     settled(page)
     assert page.evaluate(CUT_OFF) == []
+    expect(page.locator(".stage-actions").first).to_be_visible()
+    assert page.evaluate(COVERED) == []
     page.click("#end-presenting")
     # The page gets the event slightly later.
     page.wait_for_function(ENDED)

@@ -254,13 +254,24 @@ class Teaching:
             raise Refused("unknown_item", "place")
         item = items[command.place]
         started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour)
-        first_events = self._begin_item(access, item, command.step)
+        room_left = live.sandboxes_left.get((command.chapter, item)) if isinstance(item, SandboxItem) else None
+        if room_left and not self.rooms.is_read_only(room_left):
+            first_events = self._resume_sandbox(access, room_left)
+        else:
+            first_events = self._begin_item(access, item, command.step)
         with self._locked(access) as state:
             # The chapter may have been edited while the item's room was being created.
             if state.chapter(command.chapter).items is not items:
                 raise Refused("not_now")
             self._record(access, live, [started, *first_events])
         self._show_question(access, state)
+
+    def _resume_sandbox(self, access: Access, room: str) -> list[Event]:
+        """Return the events that take the class back to a sandbox. A vote that it left no longer stops the clock."""
+        if self.rooms.current_run(room).stops:
+            self.rooms.submit(room, access.actor, SetStops(()))
+            self._run_clock(room)
+        return [StageChanged(room)]
 
     def _begin_item(self, access: Access, item: Item, step_id: str | None) -> list[Event]:
         """Create an item's room, if it has one, and return the events that begin the item."""

@@ -22,6 +22,7 @@ from webapp.classroom.chapters import (
     ExerciseItem,
     Item,
     QuestionItem,
+    SandboxItem,
     course_item,
 )
 from webapp.classroom.events import (
@@ -140,6 +141,7 @@ class Live(Struct):
         clients: The students' clients in Work together.
         solutions: Each student's best one, in the order in which they were found.
         run: Which run the class cluster replays, as in the command ``ShowRun``.
+        sandboxes_left: By chapter and item: the room of each sandbox that this live class has left.
     """
 
     is_on: bool = False
@@ -158,6 +160,7 @@ class Live(Struct):
     activity: BeTheNode | None = None
     run: int | None = None
     solution: events.ShownSolution | None = None
+    sandboxes_left: dict[tuple[str, SandboxItem], str] = {}
 
     @property
     def cluster_mode(self) -> Mode:
@@ -532,6 +535,12 @@ class ClassState:
     def _start_item(self, event: events.ItemStarted, wall_ms: int) -> None:
         item = self.chapters[event.chapter].find(event.key, event.place)
         activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
+        left = self.live
+        sandboxes_left = dict(left.sandboxes_left)
+        if left.chapter and isinstance(left.item, SandboxItem):
+            sandboxes_left[left.chapter, left.item] = self.stage
+        if isinstance(item, SandboxItem):
+            sandboxes_left.pop((event.chapter, item), None)
         self.live = Live(
             is_on=True,
             chapter=event.chapter,
@@ -540,6 +549,7 @@ class ClassState:
             item=item,
             is_detour=event.is_detour,
             activity=activity,
+            sandboxes_left=sandboxes_left,
         )
         if not event.is_detour:
             self.progress[event.chapter] = Bookmark(event.place, None, wall_ms)

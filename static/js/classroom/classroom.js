@@ -4,7 +4,8 @@
  * @import { App, Boot } from "../app.js"
  * @import { Role } from "../lib/known_classes.js"
  *
- * @typedef {{ label: string, go: (() => unknown) | null }} TeacherAction a button of the teacher's; go null: wait
+ * @typedef {{ label: string, go: (() => unknown) | null, isFinal?: boolean }} TeacherAction a button of the teacher's;
+ *   go null: wait; isFinal: it can't be taken back
  */
 
 import { urlOf } from "../lib/urls.js";

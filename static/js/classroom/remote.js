@@ -76,9 +76,11 @@ export class Remote {
     const isArrowTaken =
       key === "ArrowRight" && target instanceof Element && target.closest(".world, [data-tab-stop]") !== null;
     const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isArrowTaken);
+    // Page Up couldn't take back this slip on a presenter's remote.
+    const isRisky = name === "next" && key !== " " && this.moves.next?.isFinal;
     if (key === "q" && !this.ask.hidden) this.ask.open = !this.ask.open;
     else if (!name || !isFree) return;
-    else if (!repeat) void this.press(name);
+    else if (!repeat && !isRisky) void this.press(name);
     event.preventDefault();
     event.stopPropagation();
   }
@@ -128,10 +130,10 @@ export class Remote {
     if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
     const place = view.item?.place ?? -1;
     const resume = view.item?.is_detour ? this.afterDetour() : undefined;
-    const onward = resume ?? this.toItem(place + 1) ?? { label: t("live.end"), go: () => screen.end() };
+    const onward = resume ?? this.toItem(place + 1) ?? this.ending();
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
-    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
+    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.backToItem(place - 1));
     if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
     return { back, next: this.inItem(view) ?? onward };
   }
@@ -141,8 +143,13 @@ export class Remote {
     const { chapter } = this.screen;
     const first = this.toItem(0, "live.start");
     const resume = chapter && this.toBookmark(chapter);
-    if (!resume) return { next: first ?? { label: t("live.end"), go: () => this.screen.end() } };
+    if (!resume) return { next: first ?? this.ending() };
     return { next: resume, other: first && { ...first, label: t("live.start_over") } };
+  }
+
+  /** @returns {TeacherAction} */
+  ending() {
+    return { label: t("live.end"), go: () => this.screen.end(), isFinal: true };
   }
 
   /** Return to the chapter that was taught last, unless the class has reached its end. */
@@ -197,8 +204,14 @@ export class Remote {
     return this.command(t(`activity.next.${code}`), { type: "advance_activity", step });
   }
 
-  /** @param {number} place @param {string} code @returns {TeacherAction | undefined} */
-  toItem(place, code = "live.next") {
+  /** Return to an item, and in a lesson to the step where the class left it. @param {number} place */
+  backToItem(place) {
+    const item = this.screen.chapter?.items[place];
+    return item && this.toItem(place, "live.next", readStored(this.stepName(item.key), true));
+  }
+
+  /** @param {number} place @param {string} code @param {string | null} step @returns {TeacherAction | undefined} */
+  toItem(place, code = "live.next", step = null) {
     const { chapter } = this.screen;
     const item = chapter?.items[place];
     if (!chapter || !item || !isTaught(item)) return undefined;
@@ -206,6 +219,7 @@ export class Remote {
       type: "go_to_item",
       chapter: chapter.id,
       place,
+      step,
       after: this.classroom.classView?.item?.started,
     });
   }

@@ -159,6 +159,8 @@ export class StudentScreen {
     const { poll, item } = view;
     if (isBeforeStart(view))
       return view.has_assignments ? html`<a class="button" href=${this.home}>${t("student.assignments")}</a>` : nothing;
+    if (this.following.isExploring && poll && isVoting(poll))
+      return button(t("student.back_to_vote"), () => this.showVote(), "primary wraps");
     if (this.following.isExploring) return button(t("student.back"), () => this.following.back(), "primary wraps");
     if (poll && own.mode === "watch") {
       const note = t(`poll.note.${this.voteStatus(poll, own)}`);
@@ -247,8 +249,11 @@ export class StudentScreen {
     const openVote = poll && isVoting(poll) ? `${poll.number} ${poll.phase}` : "";
     if (openVote === this.announced) return;
     this.announced = openVote;
-    if (!openVote) return;
-    // The details of a node, or the menu, would cover the choices.
+    if (openVote) this.showVote();
+  }
+
+  /** Return to the teacher's view, and close the details or the menu, which would cover the choices. */
+  showVote() {
     this.following.back();
     this.app.selection.clear();
     this.frame?.open("text");

@@ -64,7 +64,7 @@ export class TeacherScreen {
       byId("all-settings").ariaExpanded = String(document.body.toggleAttribute("data-settings"));
       app.redraw();
     });
-    byId("quorum").append(byId("all-settings"));
+    byId("quorum").parentElement?.prepend(byId("all-settings"));
     byId("live-door").addEventListener("toggle", () => this.show());
   }
 

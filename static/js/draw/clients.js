@@ -69,10 +69,10 @@ const NAMED = 4;
 /** The space between the things on a line. */
 const GAP = 4;
 
-/** Return where a card's buttons are. @param {Layout} layout @param {Place} place @param {number} rows @returns {Box} */
-export function buttonsBox(layout, { x, y, width, height }, rows) {
+/** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
+export function buttonsBox(layout, { x, y, width, height }) {
   const { padding } = sizesOf(layout);
-  const innerHeight = rows * (BUTTON.height + BUTTON.gap) - BUTTON.gap;
+  const innerHeight = layout.buttonRows * (BUTTON.height + BUTTON.gap) - BUTTON.gap;
   const bottom = y + height - Math.min(12, padding);
   return { x: x + padding, y: bottom - innerHeight, width: width - 2 * padding, height: innerHeight };
 }

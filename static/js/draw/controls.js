@@ -54,7 +54,7 @@ export function drawControls(drawing, handlers) {
   const onClients = repeat(
     picture.clients,
     ({ id }) => id,
-    (client) => [actionButtons(client, drawing, handlers), whyButton(client, layout, handlers)],
+    (client) => [actionButtons(client, drawing), whyButton(client, layout, handlers)],
   );
   return html`${onNodes}${onClients}`;
 }
@@ -110,17 +110,15 @@ function promoteButton({ id }, layout, handlers) {
     @click=${() => handlers.promoterOf?.(id)?.()}>${t("stage.promote")}</button>`;
 }
 
-/** Draw a client's buttons, if its card has room, or if they may cover it. @param {ClientCard} client @param {Drawing} drawing @param {Handlers} handlers */
-function actionButtons({ id, name, operation }, drawing, handlers) {
+/** Draw a client's buttons, if its card has room. @param {ClientCard} client @param {Drawing} drawing */
+function actionButtons({ id, name, operation }, drawing) {
   const { picture, layout } = drawing;
   const actions = drawing.actions.get(id) ?? [];
-  const coversCard = Boolean(handlers.coversCards?.()) && layout.card !== "tiny";
-  const rowCount = coversCard ? 1 : layout.buttonRows;
-  if (!actions.length || !rowCount) return nothing;
+  if (!actions.length || !layout.buttonRows) return nothing;
 
   const isBusy = operation?.outcome === "pending" && !picture.isRushing;
-  const box = buttonsBox(layout, placeOf(layout, id), rowCount);
-  const rows = rowCount > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
+  const box = buttonsBox(layout, placeOf(layout, id));
+  const rows = layout.buttonRows > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
   const widths = rows.flatMap((row) => widthsOf(row, box.width));
   const largest = FONT_SIZES.find((size) => size * WIDTH_EMS <= Math.min(...widths)) ?? 12;
   const buttons = repeat(
@@ -129,7 +127,7 @@ function actionButtons({ id, name, operation }, drawing, handlers) {
     (action, i) => actionButton(action, { width: widths[i], largest, isBusy }, drawing),
   );
   return html`<div class="stage-actions needs-connection" role="group" data-client=${id} data-owner=${id} ?data-waiting=${isBusy}
-    ?data-covers=${coversCard} aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
+    aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
 }
 
 /** Return the width that a button needs for its label's longest word, and for a usual value. @param {Action} action */

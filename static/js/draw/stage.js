@@ -119,11 +119,10 @@ export class Stage {
     const { handlers } = this;
     const picture = this.pictureToDraw(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
-    const actionsInCards = handlers.coversCards?.() ? [] : [...actions.values()];
     const drawing = {
       ...shown,
       picture,
-      layout: this.layOut(picture, planFor(picture, actionsInCards, shown)),
+      layout: this.layOut(picture, planFor(picture, [...actions.values()], shown)),
       cut: cutLinks(shown.scene),
       actions,
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),

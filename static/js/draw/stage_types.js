@@ -50,7 +50,6 @@
  * @property {() => boolean} [inspectsNodes] whether a click on a node selects it. Otherwise, it presses its switch or tool
  * @property {(node: string) => (() => void) | null} [promoterOf] returns what its button “Promote” does; null: it has none
  * @property {(datacenter: string, nodes: string[]) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
- * @property {() => boolean} [coversCards] whether the buttons lie on top of the cards, which then need no room for them
  * @property {() => void} [onResize]
  * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain
  *   it

@@ -15,7 +15,6 @@ import { loadStyles } from "../lib/styles.js";
 import { leaderOf } from "../model/coordinators.js";
 import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
-import { isPresenting } from "./presentation.js";
 
 /** By the class of its element. @type {Record<string, () => Promise<new (app: App) => Part>>} */
 const FURTHER_VIEWS = {
@@ -172,7 +171,6 @@ export class Stages {
       onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
       inspectsNodes: () => !app.lessonControls(),
-      coversCards: () => isPresenting() && !app.introduced,
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
