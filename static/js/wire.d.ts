@@ -164,6 +164,15 @@ export interface AnswerClaim {
 }
 
 /**
+ * The label of a question's `right` choice. The rest is as in `RightAnswer`.
+ */
+export interface AnswerKey {
+  readonly right: Sentence;
+  readonly why: Sentence | null;
+  readonly possible: readonly Sentence[];
+}
+
+/**
  * Handle the message of this `step` in Be the node. Sending the same answer again changes nothing.
  *
  * Refusals: `not_now`, `unknown_choice`.
@@ -253,6 +262,7 @@ export interface AssignedItem {
   readonly title: string;
   readonly path: string;
   readonly is_graded: boolean;
+  readonly why_no_point: "after_answer" | "late" | null;
 }
 
 /**
@@ -267,6 +277,7 @@ export interface AssignedQuestion {
   readonly choice: string | null;
   readonly answer: RightAnswer | null;
   readonly notes: Note[];
+  readonly why_no_point: "after_answer" | "late" | null;
 }
 
 /**
@@ -584,6 +595,7 @@ export interface ClassResults {
  *
  * Attributes:
  *     seq: The number of its events so far.
+ *     asks_homework: Whether showing the live question's answer ends its points in an assignment.
  *     platform: The title of its course on a learning platform, if it's connected.
  *     projector: The projector's access token.
  *     next_token: The teachers' token if they replace their link.
@@ -594,6 +606,7 @@ export interface ClassSummary {
   readonly title: string;
   readonly seq: number;
   readonly now_ms: number;
+  readonly asks_homework: boolean;
   readonly has_live_sandbox: boolean;
   readonly code: string;
   readonly door: "ask" | "closed" | "open";
@@ -1496,6 +1509,7 @@ export interface Inspection {
  *     is_late: Whether it came after the deadline, or after its answer was shown.
  *     is_counted: Whether the teacher counts it anyway.
  *     receipt: The code that confirms this hand-in. It arrived at `at_ms`.
+ *     is_after_answer: Whether it's only late because its answer was shown.
  */
 export interface ItemResult {
   readonly word: "answered" | "not_passing" | "self_reported" | "solved" | "wrong";
@@ -1504,6 +1518,7 @@ export interface ItemResult {
   readonly is_counted: boolean;
   readonly receipt: string;
   readonly at_ms: number;
+  readonly is_after_answer: boolean;
 }
 
 /**
@@ -3359,6 +3374,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/lesson` ? CheckedLesson :
   Request extends `POST classes/${string}/lti` ? PlatformOffer :
   Request extends `POST classes/${string}/members` ? Admitted | AtTheDoor :
+  Request extends `POST classes/${string}/question` ? AnswerKey :
   Request extends `POST classes/${string}/sandbox` ? PackedSandbox :
   Request extends `GET account/classes` ? AccountClasses :
   Request extends `GET guarantees/counterexample` ? SearchProgress | (Demonstration & { readonly done: true }) :

@@ -77,6 +77,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("get", "/chapters/<chapter_id>"),
     _in_class("post", "/chapters/<chapter_id>", ClassChapter),
     _in_class("post", "/lesson", LessonFiles),
+    _in_class("post", "/question", views.OwnQuestion),
     _in_class("post", "/sandbox", views.Sandbox),
     _in_class("get", "/assignments"),
     _in_class("get", "/assignments/<chapter>/<key>"),

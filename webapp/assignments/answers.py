@@ -3,7 +3,7 @@
 from msgspec import Struct
 
 from engine.checks.history import Note
-from webapp.assignments.results import ItemResult
+from webapp.assignments.results import ItemResult, Lateness
 from webapp.classroom.chapters import QuestionPicture
 from webapp.lessons.question import QuestionCard, RightAnswer
 
@@ -24,6 +24,7 @@ class AssignedItem(Struct, frozen=True):
     title: str
     path: str
     is_graded: bool
+    why_no_point: Lateness | None
 
 
 class AssignedChapter(Struct, frozen=True):
@@ -68,6 +69,7 @@ class AssignedQuestion(Struct, frozen=True):
     choice: str | None
     answer: RightAnswer | None
     notes: list[Note]
+    why_no_point: Lateness | None
 
 
 class HandInReceipt(Struct, frozen=True):

@@ -26,6 +26,9 @@ from webapp.lab.exercises import HEADER
 # If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
 DecimalMark: TypeAlias = Literal["point", "comma"]
 
+# Why work gets no point: it misses the deadline, or only comes after students were shown the right answer.
+Lateness: TypeAlias = Literal["late", "after_answer"]
+
 # Spreadsheets run cells that start with these as formulas.
 _FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
 
@@ -43,6 +46,7 @@ class ItemResult(Struct, frozen=True):
         is_late: Whether it came after the deadline, or after its answer was shown.
         is_counted: Whether the teacher counts it anyway.
         receipt: The code that confirms this hand-in. It arrived at ``at_ms``.
+        is_after_answer: Whether it's only late because its answer was shown.
     """
 
     word: Literal["answered", Outcome]
@@ -51,6 +55,7 @@ class ItemResult(Struct, frozen=True):
     is_counted: bool
     receipt: str
     at_ms: int
+    is_after_answer: bool = False
 
 
 def is_hidden(state: ClassState, chapter: str, item: Item, now_ms: int) -> bool:
@@ -71,7 +76,8 @@ def results(
         hand_in = decisive(state, member, chapter, key)
         if hand_in is None:
             continue
-        is_late = _is_late(state, chapter, hand_in)
+        lateness = _lateness(state, chapter, hand_in)
+        is_late = lateness is not None
         counts = _counts(state, chapter, hand_in)
         must_hide = now_ms is not None and is_hidden(state, chapter, item, now_ms)
         word = "answered" if must_hide else hand_in.outcome
@@ -82,19 +88,31 @@ def results(
             is_counted=is_late and counts,
             receipt=hand_in.receipt,
             at_ms=hand_in.at_ms,
+            is_after_answer=lateness == "after_answer",
         )
     return by_key
 
 
-def _is_late(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
-    """Return True if a hand-in has missed its deadline, or came after students were shown the right answer."""
+def why_no_point(state: ClassState, member: Member, chapter: str, item: Item, now_ms: int) -> Lateness | None:
+    """Return why a student's work on an item doesn't count, or wouldn't if it came now. Return None if it does."""
+    if hand_in := decisive(state, member, chapter, item.key):
+        return None if _counts(state, chapter, hand_in) else _lateness(state, chapter, hand_in)
+    if not state.assignments[chapter].is_on_time(now_ms):
+        return "late"
+    was_shown = (chapter, item.key) in state.shown_ms or state.was_shown_elsewhere(chapter, item, now_ms)
+    return "after_answer" if was_shown else None
+
+
+def _lateness(state: ClassState, chapter: str, hand_in: HandedIn) -> Lateness | None:
+    if not state.assignments[chapter].is_on_time(hand_in.at_ms):
+        return "late"
     answer_shown_ms = state.shown_ms.get((chapter, hand_in.key), math.inf)
     was_shown = hand_in.was_shown_elsewhere or hand_in.at_ms > answer_shown_ms
-    return was_shown or not state.assignments[chapter].is_on_time(hand_in.at_ms)
+    return "after_answer" if was_shown else None
 
 
 def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
-    return not _is_late(state, chapter, hand_in) or hand_in.receipt in state.assignments[chapter].counted
+    return not _lateness(state, chapter, hand_in) or hand_in.receipt in state.assignments[chapter].counted
 
 
 def decisive(state: ClassState, member: Member, chapter: str, key: str) -> HandedIn | None:
@@ -174,7 +192,10 @@ def results_csv(
     def in_words(result: ItemResult) -> str:
         text = text_cell(f"hand_in.result.{result.word}")
         if result.is_late:
-            return text_cell("hand_in.counted" if result.is_counted else "hand_in.late", result=text)
+            # This includes work after a shown answer, because teachers' spreadsheets rely on the word.
+            text = text_cell("hand_in.late", result=text)
+        if result.is_counted:
+            text = text_cell("hand_in.counted", result=text)
         return text
 
     def headings() -> Iterator[str]:

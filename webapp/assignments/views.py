@@ -86,6 +86,7 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
                     title=item_title(item),
                     path=item.path,
                     is_graded=item.is_graded,
+                    why_no_point=results.why_no_point(state, member, chapter, item, now_ms),
                 )
                 for key, item in items.items()
             ],
@@ -130,10 +131,20 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
     assert isinstance(item, QuestionItem)
     earlier = hand_ins.earlier(access, chapter, key)
     choice = earlier[0].answer if earlier else None
-    is_shown = choice is not None and not results.is_hidden(classes.state(class_id), chapter, item, classes.wall_ms())
+    state = classes.state(class_id)
+    now_ms = classes.wall_ms()
+    is_shown = choice is not None and not results.is_hidden(state, chapter, item, now_ms)
     answer = question["answer"] if is_shown else None
     return JsonResponse(
-        answers.AssignedQuestion(question["card"], item.title, item.picture, choice, answer, question["notes"])
+        answers.AssignedQuestion(
+            card=question["card"],
+            text=item.title,
+            picture=item.picture,
+            choice=choice,
+            answer=answer,
+            notes=question["notes"],
+            why_no_point=results.why_no_point(state, state.members[access.actor], chapter, item, now_ms),
+        )
     )
 
 

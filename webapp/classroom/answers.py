@@ -4,6 +4,7 @@ from typing import Any
 
 from msgspec import Struct
 
+from engine.model.sentence import Sentence
 from webapp.classroom.chapters import QuestionPicture
 from webapp.classroom.events import Door
 from webapp.classroom.projections import PendingJoin
@@ -25,6 +26,14 @@ class ListedClass(Struct, frozen=True):
     id: str
     title: str
     members: int
+
+
+class AnswerKey(Struct, frozen=True):
+    """The label of a question's ``right`` choice. The rest is as in ``RightAnswer``."""
+
+    right: Sentence
+    why: Sentence | None
+    possible: tuple[Sentence, ...]
 
 
 class ItemSummary(Struct, frozen=True):
@@ -66,6 +75,7 @@ class ClassSummary(Struct, frozen=True):
 
     Attributes:
         seq: The number of its events so far.
+        asks_homework: Whether showing the live question's answer ends its points in an assignment.
         platform: The title of its course on a learning platform, if it's connected.
         projector: The projector's access token.
         next_token: The teachers' token if they replace their link.
@@ -76,6 +86,7 @@ class ClassSummary(Struct, frozen=True):
     title: str
     seq: int
     now_ms: int
+    asks_homework: bool
     has_live_sandbox: bool
     code: str
     door: Door

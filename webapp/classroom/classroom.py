@@ -8,7 +8,6 @@ from msgspec import Struct
 
 from webapp.classroom.access import Access
 from webapp.classroom.admission import PendingJoin, WaitingRoom
-from webapp.classroom.chapters import QuestionItem
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import AnswerShown, Attended, Event, LiveChanged
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
@@ -85,12 +84,10 @@ class Classroom(Loaded):
     def newly_shown(self) -> list[Event]:
         """Return an event if students are seeing the answer to a teacher's own question. A rehearsal doesn't count."""
         live = self.state.live
-        item = live.item
+        item = live.own_question
         poll = live.poll
-        if not live.chapter or not isinstance(item, QuestionItem) or not item.operation:
+        if not live.chapter or item is None or poll is None:
             return []
-        if poll is None or not poll.asked.operation or poll.asked.operation != item.next_operation:
-            return []  # The teacher has gone on to another question.
 
         is_recorded = (live.chapter, item.key) in self.state.shown_live
         if poll.is_voting or is_recorded:

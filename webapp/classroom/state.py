@@ -7,6 +7,7 @@ one member, and gives their work to the other. It can be undone.
 
 from bisect import bisect_left
 from collections.abc import Collection, Iterable
+from contextlib import suppress
 from typing import NamedTuple
 
 from msgspec import Struct, field
@@ -166,6 +167,18 @@ class Live(Struct):
     def cluster_mode(self) -> Mode:
         """The mode for the class's clusters. A challenge has its own board."""
         return "watch" if isinstance(self.item, ChallengeItem) else self.mode
+
+    @property
+    def own_question(self) -> QuestionItem | None:
+        """The item, if it's a teacher's own question with a right answer, and they haven't gone on to another one."""
+        item = self.item
+        asked = self.poll.asked.operation if self.poll else None
+        if not (asked and isinstance(item, QuestionItem) and item.operation):
+            return None
+        # The engine may no longer have its operation.
+        with suppress(Refused):
+            return item if asked == item.next_operation else None
+        return None
 
 
 class Bookmark(Struct, frozen=True):
@@ -354,6 +367,18 @@ class ClassState:
             other_id != chapter_id and self.known_items[other_id][key].content == item.content
             for (other_id, key), at_ms in shown_ms.items()
             if wall_ms is None or at_ms < wall_ms
+        )
+
+    def asks_homework(self, wall_ms: int) -> bool:
+        """Return True if the live question is in an open assignment, and gives a point until its answer is shown."""
+        item = self.live.own_question
+        return item is not None and any(
+            other.content == item.content
+            and (chapter_id, key) not in self.shown_ms
+            and not self.was_shown_elsewhere(chapter_id, other, wall_ms)
+            for chapter_id, assignment in self.assignments.items()
+            if wall_ms <= assignment.due_ms
+            for key, other in self.assigned(chapter_id).items()
         )
 
     def assigned(self, chapter_id: str) -> dict[str, Item]:

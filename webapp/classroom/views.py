@@ -29,7 +29,7 @@ from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChap
 from webapp.classroom.checking import NOTES_MAX, checked
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
 from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
-from webapp.classroom.jobs import CHALLENGES, public_challenge
+from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line, read_log
 from webapp.classroom.projections import Role
@@ -43,6 +43,7 @@ from webapp.i18n.text_validation import PICTURE_MAX
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, LessonFiles, Library
 from webapp.lessons.outline import NUMBERS
+from webapp.lessons.question import NextOperation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import pack
@@ -189,6 +190,13 @@ class Sandbox(Struct, frozen=True, forbid_unknown_fields=True):
     at_us: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None
 
 
+class OwnQuestion(Struct, frozen=True, forbid_unknown_fields=True):
+    """A question about the next ``operation`` after a ``packed`` log."""
+
+    packed: chapters.Packed
+    operation: NextOperation
+
+
 @feature.setup
 def _set_up(site: Site) -> None:
     settings = site.settings
@@ -203,6 +211,7 @@ def _set_up(site: Site) -> None:
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))
     site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
+    site.picked_texts["editor.right"] = ["question.choice.", "question.why."]
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
     site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: len(classes.loaded))
@@ -473,6 +482,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             title=state.title,
             seq=state.seq,
             now_ms=classes.wall_ms(),
+            asks_homework=state.asks_homework(classes.wall_ms()),
             has_live_sandbox=state.live.is_on and state.live.chapter is None,
             code=classroom.row.code or "",
             door=state.door,
@@ -618,6 +628,19 @@ def check_lesson(class_id: str) -> JsonResponse[CheckedLesson]:
     allowed(class_id, "manage")
     answer = site()[Classes].run_job(CheckLesson(body(LessonFiles)))
     return JsonResponse(msgspec.convert(answer, CheckedLesson))
+
+
+@feature.post("/classes/<class_id>/question")
+@costs(Cost.CREATES)
+def answer_key(class_id: str) -> JsonResponse[answers.AnswerKey]:
+    """Return the right answer to a teacher's own question, without storing it."""
+    allowed(class_id, "manage")
+    asked = body(OwnQuestion)
+    item = chapters.QuestionItem(packed=asked.packed, operation=msgspec.to_builtins(asked.operation))
+    question = site()[Classes].run_job(PoseQuestion(item))
+    answer = question["answer"]
+    label = dict(question["card"]["choices"])[answer["right"]]
+    return JsonResponse(answers.AnswerKey(label, answer["why"], answer["possible"]))
 
 
 @feature.post("/classes/<class_id>/sandbox")

@@ -293,7 +293,8 @@ def ask_next(
 ) -> tuple[QuestionCard, RightAnswer]:
     """Ask how an operation would end if it started now. Copies of the cluster run it, each with other luck.
 
-    The answer's run is the one that the cluster itself would have. ``count_work`` gets the cost of the others.
+    The card shows it starting, unless that gives its outcome away. The answer's run is the one that the cluster itself
+    would have. ``count_work`` gets the cost of the others.
 
     Raises:
         Refused: The cluster doesn't accept the operation, or there's no_outcome soon enough.
@@ -302,7 +303,9 @@ def ask_next(
     snapshot = cluster.present()
     paused_us = cluster.simulation.now_us
     (settings,) = (entity.fields for entity in snapshot if isinstance(entity.fields, ClusterState))
-    ended, changes = _run_to_outcome(cluster, operation, yield_control)
+    cluster.simulation.apply(operation)
+    start = cluster.drain()
+    ended, changes = _run_to_outcome(cluster, start, operation.client, yield_control)
     result = _result(ended)
 
     asks: Asks
@@ -315,10 +318,12 @@ def ask_next(
 
     quorums = {name: getattr(settings, name) for name in ("w", "r") if name in protocol_of(settings).settings}
     facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
+    ends_instantly = ended in operations_in(start).values()
     card = QuestionCard(
         from_us=paused_us,
         at_us=paused_us,
-        changes=snapshot,
+        # Without the new operation, the question would seem to be about the previous one.
+        changes=snapshot if ends_instantly else [*snapshot, *start],
         quorums={"n": settings.n} | quorums,
         rules=(),
         past=(),
@@ -385,14 +390,13 @@ def _result(operation: OperationState) -> str:
 
 
 def _run_to_outcome(
-    cluster: MonitoredCluster, operation: NextOperation, yield_control: Callable[[], None]
+    cluster: MonitoredCluster, start: list[Change], client: str, yield_control: Callable[[], None]
 ) -> tuple[OperationState, list[Change]]:
-    """Start an operation, and return its final state and all changes until then. Raises Refused like ``ask_next``."""
+    """Return the final state of a client's new operation, and all changes from its ``start``. Raises Refused."""
     work_max = cluster.work + AHEAD_WORK_MAX
-    cluster.simulation.apply(operation)
-    changes = cluster.drain()
+    changes = [*start]
     states = operations_in(changes)
-    operation_id = next(name for name in states if states[name].client == operation.client)
+    operation_id = next(name for name in states if states[name].client == client)
 
     state = states[operation_id]
     while state.outcome == "pending":

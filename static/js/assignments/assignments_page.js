@@ -112,7 +112,7 @@ function card(assignment, now_ms) {
  *
  * @param {boolean} isNext whether it's the first one left to do
  */
-function itemRow({ key, kind, path, title }, { chapter, results }, isNext) {
+function itemRow({ key, kind, path, title, why_no_point }, { chapter, results }, isNext) {
   const result = results[key];
   const address = path ? addressFor(path, `${id}/${chapter}/${key}`) : urlOf(`class/${id}/questions/${chapter}#${key}`);
   const linkText = t(result ? "assignment.open" : "assignment.start");
@@ -120,7 +120,9 @@ function itemRow({ key, kind, path, title }, { chapter, results }, isNext) {
   const saveCode = () => studentRequests(id).save(`assignments/${chapter}/${key}`, fileName(title, "code.py"));
   const hasCode = kind === "exercise" && result;
   const codeButton = hasCode ? html` · ${button(t("assignment.code"), saveCode, "link-button")}` : nothing;
-  return html`<li><div><b>${title}</b><small>${t(`item.${kind}`)}${receipt}${codeButton}</small></div>
+  // The card already says if the deadline has passed.
+  const warning = !result && why_no_point === "after_answer" ? ` · ${t("assignment.no_point.after_answer")}` : "";
+  return html`<li><div><b>${title}</b><small>${t(`item.${kind}`)}${warning}${receipt}${codeButton}</small></div>
       ${result ? resultBadge(result) : nothing}
       <a class=${isNext ? "button primary" : "button"} href=${address}
         aria-label="${linkText}: ${title}">${linkText}</a></li>`;

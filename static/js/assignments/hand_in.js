@@ -44,7 +44,8 @@ export function addressFor(path, item) {
 export function resultText(result) {
   const text = t(`hand_in.result.${result?.word ?? "open"}`);
   if (!result?.is_late) return text;
-  return t(result.is_counted ? "hand_in.counted" : "hand_in.late", { result: text });
+  const late = t(result.is_after_answer ? "hand_in.after_answer" : "hand_in.late", { result: text });
+  return result.is_counted ? t("hand_in.counted", { result: late }) : late;
 }
 
 /**

@@ -8,7 +8,7 @@
  */
 import { html, keyed, nothing, repeat } from "lit";
 import { readLink } from "../challenges/links.js";
-import { questionAbout } from "../course/story.js";
+import { questionAbout, reason, textOf } from "../course/story.js";
 import { byId, download, oneAtATime } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { announced, show } from "../lib/templates.js";
@@ -46,6 +46,8 @@ let others = [];
 let expandedItem;
 /** @type {WeakMap<ChapterItem, OwnLesson>} */
 const ownLessons = new WeakMap();
+/** What the editor says about each question's right answer. @type {WeakMap<ChapterItem, unknown>} */
+const answerKeys = new WeakMap();
 let query = "";
 let problem = "";
 
@@ -92,11 +94,22 @@ const save = oneAtATime(async () => {
   if (!("error" in answer)) return leave();
   // Otherwise, a reload would bring the stale draft back.
   if (answer.error?.code === "stale_chapter") writeStored(DRAFT, null, true);
-  const place = Number(answer.error?.field?.match(/^items\[(\d+)\]/)?.[1] ?? -1);
+  const [, index, name] = answer.error?.field?.match(/^items\[(\d+)\]\.?(\w*)/) ?? [];
+  const place = Number(index ?? -1);
   expandedItem = chapter.items[place];
   problem = expandedItem ? t("editor.problem", { number: place + 1, sentence: reasonOf(answer) }) : reasonOf(answer);
   draw();
+  markInvalid(answer.error?.field === "title" ? "#chapter-title" : `.editor-items [name="${name}"]`);
 });
+
+/** Mark the field that the problem is about, if there is one, until it's edited. @param {string} selector */
+function markInvalid(selector) {
+  const field = document.querySelector(selector);
+  if (!(field instanceof HTMLElement)) return;
+  field.setAttribute("aria-invalid", "true");
+  field.addEventListener("input", () => field.removeAttribute("aria-invalid"), { once: true });
+  field.focus();
+}
 
 /** The chapter is still here when the teacher comes back from the sandbox. */
 function keepDraft() {
@@ -150,11 +163,29 @@ function fields(item) {
   const preview =
     item.packed && html`<p><a target="_blank" href=${urlOf(`run#${item.packed}`)}>${t("editor.preview")}</a></p>`;
   return html`<div class="form">${ownLessons.get(item)?.draw()}${isOwnExercise ? exerciseFields(item, set) : nothing}
-    ${hasOwnTitle ? titleField(item, isOwnQuestion, set) : nothing}${preview || nothing}
+    ${hasOwnTitle ? titleField(item, isOwnQuestion, set) : nothing}
+    ${item.operation ? html`<div ${announced}>${answerKey(item)}</div>` : nothing}${preview || nothing}
     ${isOwnQuestion ? pictureFields(item.picture, limits, (picture) => set({ picture })) : nothing}
     <label class="form-field">${t("editor.notes")}
       <textarea name="notes" rows="3" maxlength=${limits.notes} .value=${item.notes ?? ""} @input=${setNotes}></textarea></label>
   </div>`;
+}
+
+/** Return a question's right answer, and why it is. The first call asks the server. @param {ChapterItem} item */
+function answerKey(item) {
+  if (!answerKeys.has(item)) {
+    answerKeys.set(item, nothing);
+    void loadAnswerKey(item);
+  }
+  return answerKeys.get(item);
+}
+
+/** @param {ChapterItem} item */
+async function loadAnswerKey(item) {
+  const key = await requests.ask("question", "POST", { packed: item.packed, operation: item.operation });
+  if ("error" in key) answerKeys.set(item, html`<p class="problem">${reasonOf(key)}</p>`);
+  else answerKeys.set(item, html`<p><b>${t("editor.right", { choice: textOf(key.right) })}</b></p>${reason(key)}`);
+  draw();
 }
 
 /** @param {ChapterItem} item @param {boolean} isOwnQuestion @param {(changes: Partial<ChapterItem>) => void} set */

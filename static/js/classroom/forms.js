@@ -75,10 +75,23 @@ export class Dialog {
 
   /** Ask before something drastic. @param {string} title @param {string} text @param {() => unknown} act */
   confirm(title, text, act) {
+    const cancel = this.box.open ? this.wayBack() : () => this.box.close();
     this.open(
       title,
       () => html`<p>${text}</p>
-        <p class="row">${button(t("class.cancel"), () => this.box.close())}${button(title, act, "danger")}</p>`,
+        <p class="row">${button(t("class.cancel"), cancel)}${button(title, act, "danger")}</p>`,
     );
+  }
+
+  /** Return a function that shows the current content again, with what has been entered in it. */
+  wayBack() {
+    const { content } = this;
+    const title = byId("class-dialog-title").textContent ?? "";
+    const inputs = () => [...this.box.querySelectorAll("input")];
+    const entered = inputs().map(({ value, checked }) => ({ value, checked }));
+    return () => {
+      this.open(title, content);
+      for (const [place, input] of inputs().entries()) Object.assign(input, entered[place]);
+    };
   }
 }

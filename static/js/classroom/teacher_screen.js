@@ -53,10 +53,11 @@ export class TeacherScreen {
     classroom.on(["class", "own_view", "roster", "item"], () => this.show());
     document.addEventListener("network", () => this.show());
     classroom.on(["class"], () => {
-      const { chapter, item } = classroom.classView ?? {};
-      // Another teacher or tab may have edited the chapter.
-      if (this.loadedFor !== `${chapter} ${item?.started}`) void this.load();
-      this.loadedFor = `${chapter} ${item?.started}`;
+      const { chapter, item, poll } = classroom.classView ?? {};
+      // Another teacher or tab may have edited the chapter, and a new question may be homework.
+      const position = `${chapter} ${item?.started} ${item?.kind === "question" && poll?.number}`;
+      if (this.loadedFor !== position) void this.load();
+      this.loadedFor = position;
     });
     classroom.on(["access_ended"], () => this.leave());
     onClick("projector", () => this.openProjector());
@@ -309,6 +310,7 @@ export class TeacherScreen {
     const privateCode = isVoting(poll) ? "poll.private" : "poll.private_answer";
     return html`<section class="card poll" id="poll">
       <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : privateCode)}</p>
+      ${isVoting(poll) && this.summary?.asks_homework ? html`<p class="card small accent advice">${t("poll.assigned")}</p>` : nothing}
       ${isHeadline ? nothing : html`<h2>${question}</h2>`}${reason(poll)}${votes(choices, tally)}
       ${poll.phase === "voting" && poll.votes ? advice : nothing}
       ${poll.phase === "voting_again" ? html`<p class="card small accent advice">${t("poll.discussing")}</p>` : nothing}

@@ -164,7 +164,7 @@ export function startQuestions(source) {
     const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
     const lesson = lessonToReview();
     return html`<div class="feedback">
-      <p><b>${verdict}</b></p>${shown ? reason(shown) : nothing}
+      <p><b>${verdict}</b> ${noPointText(question)}</p>${shown ? reason(shown) : nothing}
       ${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}
       ${answer?.wrong[choice ?? ""] ? otherRunButton() : nothing}
     </div>`;
@@ -182,13 +182,14 @@ export function startQuestions(source) {
   }
 
   /** @param {Question} question */
-  function situation({ card, choice, text, picture, notes }) {
-    const { note } = form.dataset;
+  function situation(question) {
+    const { card, choice, text, picture, notes } = question;
+    const note = noPointText(question) || form.dataset.note;
     return html`${note && !choice ? html`<p class="soft question-note">${note}</p>` : nothing}
       ${notes?.length ? html`<p class="soft">${runNotesText(notes)}</p>` : nothing}
+      ${choice ? nothing : html`<p class="unseen">${clusterAt(card)}</p>`}${story(card)}
       ${text ? html`<p>${text}</p>` : nothing}
-      ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
-      ${choice ? nothing : html`<p class="unseen">${clusterAt(card)}</p>`}${story(card)}`;
+      ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}`;
   }
 
   /** @param {Question} question */
@@ -203,8 +204,9 @@ export function startQuestions(source) {
       return html`<label class="card small choice" data-judged=${judged || nothing}><input type="radio" name="choice"
         value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span>${mark || nothing}</label>`;
     };
+    const isPaired = card.situation ? card.choices.length === 4 : !hasStory(card);
     return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks"
-      ?data-brief=${hasStory(card)} ?data-paired=${card.situation && card.choices.length === 4}>${card.choices.map(item)}</div>`;
+      ?data-brief=${hasStory(card)} ?data-paired=${isPaired}>${card.choices.map(item)}</div>`;
   }
 
   onSubmit(form, advance);
@@ -221,6 +223,9 @@ export function startQuestions(source) {
   void openUpcoming();
   return openUpcoming;
 }
+
+/** Say why an assigned question gives no point; "": it does, or it isn't assigned. @param {Question} question */
+const noPointText = ({ why_no_point }) => (why_no_point ? t(`assignment.no_point.${why_no_point}`) : "");
 
 /** Say what the stage shows when a question is asked; "": it has no cluster. @param {QuestionCard} card */
 function clusterAt({ changes, at_us }) {

@@ -39,6 +39,11 @@ def found(hall: Hall, student: Access, chapter: str = "c1") -> dict[str, results
     return results.results(hall.state, hall.state.members[student.actor], chapter, hall.state.assigned(chapter))
 
 
+def why_no_point(hall: Hall, student: Access, key: str, chapter: str = "c1") -> results.Lateness | None:
+    item = hall.state.assigned(chapter)[key]
+    return results.why_no_point(hall.state, hall.state.members[student.actor], chapter, item, hall.now_ms())
+
+
 def code(source: str, passes: bool) -> dict[str, Any]:
     return {"type": "code", "source": source, "passes": passes}
 
@@ -97,10 +102,32 @@ def test_an_answer_that_the_live_class_has_seen_gives_no_more_points(hall: Hall)
     assign(hall, 60)
     (key,) = hall.state.assigned(chapter)
     hall.hand_in(ada, chapter, key, RIGHT)
-    hall.teach(c.GoToItem(chapter, 0), c.AdvanceQuestion("running"))
+    hall.teach(c.GoToItem(chapter, 0))
+    assert hall.state.asks_homework(hall.now_ms())
+    assert not hall.state.asks_homework(hall.now_ms() + 61_000)
+    hall.teach(c.AdvanceQuestion("running"))
     hall.wait()
+    assert not hall.state.asks_homework(hall.now_ms())
+    assert [why_no_point(hall, student, key) for student in (ada, dev)] == [None, "after_answer"]
+
     hall.hand_in(dev, chapter, key, RIGHT)
     assert [found(hall, student)[key].points for student in (ada, dev)] == [1, 0]
+    assert found(hall, dev)[key].is_after_answer
+    hall.teach(c.CountLateWork(chapter, (found(hall, dev)[key].receipt,), counts=True))
+    assert why_no_point(hall, dev, key) is None
+
+
+def test_only_work_after_the_deadline_is_called_late(hall: Hall) -> None:
+    (ada, dev), chapter = hall.fill(2), hall.save(OWN)
+    assign(hall, 60)
+    (key,) = hall.state.assigned(chapter)
+    hall.hand_in(ada, chapter, key, RIGHT)
+    hall.wait(61)
+    assert [why_no_point(hall, student, key) for student in (ada, dev)] == [None, "late"]
+    hall.hand_in(dev, chapter, key, RIGHT)
+    assert why_no_point(hall, dev, key) == "late"
+    assign(hall, 60)
+    assert why_no_point(hall, dev, key) == "after_answer"
 
 
 def test_a_shown_answer_gives_no_point_in_a_copy_of_the_chapter(hall: Hall) -> None:
@@ -140,6 +167,7 @@ def test_a_copy_of_a_question_gives_points_until_its_answer_is_shown(
     if is_copied_later:
         assert key not in hall.state.assigned(assign_copy())
         copy = assign_copy(extras=(key,))
+    assert why_no_point(hall, dev, key, copy) == "after_answer"
     hall.hand_in(dev, copy, key, RIGHT)
     hall.restart()
     assert found(hall, ada, early_copy)[key].points == 1

@@ -225,7 +225,8 @@ FOR_TEACHERS = routes("GET", """
     /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
-    /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/sandbox
+    /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/question
+    /classes/<class_id>/sandbox
 """) | routes("DELETE", "/classes/<class_id> /classes/<class_id>/members/<member>")  # fmt: skip
 
 ACCOUNT_FORMS = routes("POST", """

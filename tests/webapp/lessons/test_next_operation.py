@@ -55,6 +55,9 @@ def test_the_answer_is_what_the_paused_cluster_will_do(
     assert right in labels and len({*labels.values()}) == len(card.choices) > 1
     # Students get the card before they vote.
     assert max(change.at_us for change in card.changes) <= card.at_us == at_us
+    # It shows the new operation, so that no one takes the previous one for it.
+    *_, latest = operations_in(card.changes).values()
+    assert (latest.client, latest.invoked_us, latest.outcome) == (operation.client, at_us, "pending")
 
     run.apply("teacher", operation)
     list(run.advance(answer.until_us))

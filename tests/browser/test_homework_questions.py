@@ -1,0 +1,91 @@
+"""A teacher's own question as homework: what it asks, its right answer, and when it gives no point."""
+
+import json
+from urllib.parse import urlencode
+
+import pytest
+from msgspec import to_builtins
+from msgspec.structs import replace
+from playwright.sync_api import expect
+
+from engine.model.commands import Configure, Crash, Read, Restart, Write
+from engine.model.units import SECOND
+from tests.support.assignments import QUESTION, Assigned, now_ms
+from tests.support.browser.lecture_hall import check_pages, open_assignments, open_grid, press
+from tests.support.browser.pages import PHONE, Open
+from tests.support.classroom import new_class
+from tests.support.server import Server
+from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import row_of
+from webapp.store.log_store import Entry
+
+pytestmark = pytest.mark.browser
+
+
+def second_read() -> dict[str, object]:
+    """Return a question about Ben's next read. He has read once, and two nodes are behind."""
+    writes = [Write("A", "x", "apple"), Crash("n1"), Crash("n2"), Write("A", "x", "plum")]
+    commands = [*writes, Restart("n1"), Restart("n2"), Configure(r=1), Read("B", "x")]
+    entries = [
+        Entry(seq, seq * SECOND, "teacher", json.dumps(to_builtins(command))) for seq, command in enumerate(commands, 1)
+    ]
+    packed = pack(replace(row_of("five-nodes", 1, 0), clock_us=10 * SECOND), entries)
+    return {"kind": "question", "title": "Ben is in a hurry.", "packed": packed, "operation": to_builtins(commands[-1])}
+
+
+def test_the_editor_shows_the_right_answer_and_marks_an_empty_question(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    known = new_class(server)
+    page = open_grid(open_page, known)
+    page.goto(f"{server.address}teach/{known.id}/chapter#{urlencode({'add': json.dumps(second_read())})}")
+    expect(page.locator(".editor-items")).to_contain_text("Right answer: It depends")
+    check_pages(subtests, "a question's right answer", page)
+
+    press(page, "Opinion question")
+    page.fill("#chapter-title", "Mine")
+    press(page, "Save chapter")
+    question = page.get_by_label("Your question")
+    expect(question).to_be_focused()
+    expect(question).to_have_attribute("aria-invalid", "true")
+    question.fill("Well?")
+    expect(page.locator("[aria-invalid]")).to_have_count(0)
+
+
+def test_teacher_and_students_read_that_a_shown_answer_gives_no_point(server: Server, open_page: Open) -> None:
+    week = Assigned(server, [second_read()])
+    page = open_assignments(open_page, week.known, week.known.join("Ada"), PHONE)
+    page.click(".assignment-items a")
+    expect(page.locator("#caption")).to_contain_text("Ben asks all 5 nodes")
+    expect(page.get_by_text("n = 5, w = 3, r = 1")).to_be_in_viewport(ratio=1)
+
+    week.known.do("go_to_item", chapter="c1", place=0)
+    vote = {"type": "vote", "number": 1, "choice": 0}
+    assert week.known.ask("POST", "commands", {"command": vote}, week.known.join("Ben"))["accepted"]
+    teacher = open_grid(open_page, week.known)
+    teacher.goto(f"{server.address}teach/{week.known.id}/live")
+    expect(teacher.locator("#poll")).to_contain_text("This question is assigned.")
+    press(teacher, "Run it")
+    expect(teacher.locator("#poll")).not_to_contain_text("This question is assigned.")
+
+    warning = "Your class has seen the answer, so this earns no point."
+    page.click(".assignment-link")
+    expect(page.locator(".assignment-items")).to_contain_text(warning)
+    page.click(".assignment-items a")
+    expect(page.get_by_text(warning)).to_be_in_viewport(ratio=1)
+    page.get_by_text("It depends").click()
+    page.click("#go")
+    expect(page.locator("#verdict")).to_contain_text(f"That’s right. {warning}")
+    page.click("#go")
+    expect(page.locator(".result")).to_have_text("Solved, after the answer was shown")
+
+
+def test_a_question_says_that_its_deadline_has_passed(server: Server, open_page: Open) -> None:
+    week = Assigned(server)
+    week.set_deadline(now_ms())
+    page = open_assignments(open_page, week.known, week.known.join("Ada"))
+    page.click(f".assignment-items a[href$='{QUESTION}']")
+    expect(page.locator(".question-note")).to_have_text("The deadline has passed, so this earns no point.")
+    page.locator(".choice").first.click()
+    page.click("#go")
+    expect(page.locator("#verdict")).to_contain_text("The deadline has passed, so this earns no point.")
