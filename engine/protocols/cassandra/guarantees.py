@@ -25,6 +25,7 @@ from engine.model.guarantees import (
     Rule,
     Survives,
 )
+from engine.model.settings import majority
 from engine.model.values import Level
 from engine.protocols.cassandra.known_violations import plans
 from engine.protocols.levels import block_for, can_be_left_out, homes, overlaps, shared, spare
@@ -133,6 +134,16 @@ def _needs_no_blocking_repair(settings: ClusterState) -> bool:
     return _asks_all(settings) or (settings.read_level.endswith("SERIAL") and settings.read_repair != "off")
 
 
+def _nearest_replicas_have_every_write(settings: ClusterState) -> bool:
+    """Return True if a write that asks its own data center first finds each earlier one there.
+
+    A read may have to ask farther away. But with so few replicas up nearby, a write at EACH_QUORUM is unavailable.
+    """
+    if settings.write_level != "EACH_QUORUM":
+        return False
+    return all(place.n > 0 and settings.r + majority(place.n) > place.n for place in settings.datacenters)
+
+
 def _acks(settings: ClusterState) -> list[int]:
     """Return how many replicas a write waits for, for each data center in which its coordinator may be."""
     places = [datacenter.name for datacenter in settings.datacenters if datacenter.n] or [None]
@@ -232,7 +243,9 @@ class CassandraGuarantees(Guarantees):
         # A coordinator that is a replica stores a write, even at ANY.
         can_miss = not only_misses_hints or settings.n < settings.nodes
         if name == "no_lost_writes":
-            return quorum.lost_write_risk(settings), settings.nodes > 1 and (can_miss or settings.versions != "ask")
+            can_ask_in_vain = can_miss and not _nearest_replicas_have_every_write(settings)
+            can_lose = settings.nodes > 1 and (can_ask_in_vain or settings.versions != "ask")
+            return quorum.lost_write_risk(settings), can_lose
         if need == "write_back":
             return need, True
         if NEEDS[f"{need}_locally"].is_met(settings):

@@ -175,6 +175,12 @@ def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
     _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
 
 
+def test_no_lost_write_is_claimed_if_the_nearest_replicas_have_every_write() -> None:
+    rows = card_rows(cluster([3, 3], "EACH_QUORUM", "TWO", versions="ask"))
+    assert (rows["fresh_reads"].holds, rows["no_lost_writes"].holds) == ("no", "unproven")
+    assert card_rows(cluster([3, 3], "EACH_QUORUM", "ONE", versions="ask"))["no_lost_writes"].holds == "no"
+
+
 def test_a_fix_says_if_it_needs_every_data_center() -> None:
     two, three = (fixes("fresh_reads", cluster(rf, "LOCAL_QUORUM", "LOCAL_QUORUM"))[0] for rf in ([3, 3], [3, 3, 3]))
     assert (two.settings, [row.reason for row in two.price]) == ({"write_level": "EACH_QUORUM"}, ["far_replicas"])
