@@ -147,7 +147,9 @@ function endingOf({ state, decision, steps, replies, handled, isUnavailable, sho
 function slotsOf({ state, replies, needed, have, decision, rounds, round }, coordinator) {
   // These replies are from the round before.
   if (decision !== "ok" && rounds?.[round] === "write_back") return [];
-  const counted = replies.filter(({ status }) => status === "counted").sort((a, b) => a.arrival - b.arrival);
+  const counted = replies
+    .filter(({ status, isDuplicate }) => status === "counted" && !isDuplicate)
+    .sort((a, b) => a.arrival - b.arrival);
   const isOwnCopy = needed === 1 && typeOf(state.type).writes && counted[0]?.kind === "ack";
 
   /** @type {Slot[]} */

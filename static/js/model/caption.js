@@ -394,7 +394,10 @@ function describePending(picture, operation) {
   const hasCoordinatorDecided = by && decision !== "pending";
   if (hasCoordinatorDecided) {
     const namesQuorum = decision === "ok" && !steps && !picture.hidesThreshold;
-    const quorum = namesQuorum && aboutNodes("caption.heard", visibleQuorum(picture, operation), { subject: by });
+    const isDuplicate = (/** @type {string} */ id) =>
+      operation.replies.some((reply) => reply.node === id && reply.isDuplicate);
+    const heard = visibleQuorum(picture, operation).filter((id) => !isDuplicate(id));
+    const quorum = namesQuorum && aboutNodes("caption.heard", heard, { subject: by });
     return { code: "caption.answers", sentences: [quorum || t("caption.answers.detail", facts)] };
   }
   return steps ? describePaxosRound(picture, operation) : describeFanOut(picture, operation);

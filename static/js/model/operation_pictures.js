@@ -156,6 +156,7 @@ function repliesOf(context, writtenValue) {
   const round = isRead ? Math.min(request.round, 1) : request.round;
   const kind = replyKind(context);
   const quorum = counted(request, kind === "ack" ? "ack" : "value").slice(0, quorumLimit(context));
+  const replicaOf = (/** @type {Answer} */ { node }) => request.fallbacks[node] ?? node;
 
   /** @type {Map<string, Reply>} */
   const replies = new Map();
@@ -167,6 +168,7 @@ function repliesOf(context, writtenValue) {
     const { node, reply_kind, value, version } = answer;
     if (answer.round !== round || replies.get(node)?.status === "counted") continue;
     const storedValue = version && reply_kind === "value" ? toValue(value ?? TOMBSTONE, version) : null;
+    const firstOfReplica = quorum.find((other) => replicaOf(other) === replicaOf(answer));
     replies.set(node, {
       node,
       status: statusOf(context, answer, quorum),
@@ -174,6 +176,7 @@ function repliesOf(context, writtenValue) {
       value: reply_kind === "ack" ? writtenValue : storedValue,
       promised: version && reply_kind === "stale" ? version : undefined,
       count: siblingCount(context, answer),
+      isDuplicate: firstOfReplica !== undefined && firstOfReplica.node !== node,
       arrival,
     });
   }

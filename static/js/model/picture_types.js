@@ -136,6 +136,7 @@
  * @property {Value | null} value
  * @property {Version} [promised] that higher ballot
  * @property {number} count how many siblings the answer had. `value` is the last one
+ * @property {boolean} [isDuplicate] a replica and its fallback node count as one, and the other has answered first
  * @property {number} arrival lower for a reply that arrived earlier
  *
  * @typedef {{ kind: "write" | "read", operation: Operation, isOnCard: boolean }} Area it covers the nodes that counted;

@@ -159,6 +159,8 @@ class Evidence {
       this.coordinators.every(({ id, title }) => id !== this.via || !title.includes("coordinator")) &&
       this.are(text, [this.via]);
     if (isAlone) return true;
+    // If the threshold is hidden, and the slots don't fit, the foot has no count. The card names the nodes.
+    if (!area && this.hub?.summary === "OK") return this.are(text, this.card.reason.match(/n\d+/g) ?? []);
     if (!area && this.hub?.summary)
       return this.are(text.match(/n\d+|itself/g)?.length.toString() ?? text, Array(this.hub.have));
     return this.are(text, area ?? this.sockets("counted"));
