@@ -1,7 +1,7 @@
 """What only a real browser shows of a lesson: its frame on a phone, the back button, and dragging."""
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import ready
@@ -52,6 +52,21 @@ def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open
     last.click()
     expect(last).to_be_hidden()
     expect(page.locator(".slots")).to_contain_text("Set r to 5")
+
+
+def check_heading_stays_when_crowded(text: Locator) -> None:
+    text.locator(".frame-story").evaluate("story => story.append('More text. '.repeat(200))")
+    expect(text).to_have_attribute("data-crowded", "")
+    assert text.locator("> h2").bounding_box()["height"] > 10
+
+
+@pytest.mark.slow
+def test_a_crowded_text_keeps_its_takeaway_or_score(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/five-masters#!puzzle", PHONE, "light", ready)
+    page.click("#lesson-back")
+    check_heading_stays_when_crowded(page.locator(".step[data-kind=why]:visible"))
+    page.goto(f"{server.address}challenges/double_vision")
+    check_heading_stays_when_crowded(page.locator(".frame-text", has_text="faults used"))
 
 
 def test_a_text_that_scrolls_is_a_tab_stop_with_a_name(open_page: Open, server: Server) -> None:

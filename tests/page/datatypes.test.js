@@ -4,6 +4,9 @@ import { test } from "node:test";
 import { checkCaption, readStage } from "../support/page/claims.js";
 import { incidentRun, openPage, runAt } from "../support/page/page.js";
 
+/** The width of a letter, on a page that has no canvas to measure it. */
+const LETTER_EMS = 0.56;
+
 const CRDT_CART = [
   [0, { type: "configure", datatype: "set", latency: "EVEN" }],
   [0, { type: "add_item", client: "A", key: "x", value: "apple" }],
@@ -39,6 +42,23 @@ test("an item has one color in its changes and in the set, and no sign after a v
   const colorIn = (selector) => page.one(`#stage ${selector} .item [data-color]`).dataset.color;
   assert.notEqual(colorIn("[data-node=n1]"), "none");
   assert.equal(colorIn("[data-node=n1]"), colorIn(".client[data-client=B]"));
+});
+
+test("a set's items are apart, and a socket drops its check mark before a set touches its edge", async () => {
+  const page = await openPage(await runAt(15, CRDT_CART));
+  const { first: stage } = page.app.parts.find((part) => part.first);
+  const numbers = (element, ...names) => names.map((name) => Number(element.getAttribute(name)));
+  for (let width = 480; width <= 900; width += 10) {
+    stage.size = { width, height: 260 };
+    stage.refresh();
+    const [a, b] = page.all("#stage [data-node=n1] .item rect").map((box) => numbers(box, "x", "y", "width", "height"));
+    assert.ok(Math.max(b[0] - a[0] - a[2], b[1] - a[1] - a[3]) > 2.2, `the items at ${width}`);
+    const socket = page.all("#stage .socket[data-status=counted]")[0];
+    const [left, room] = numbers(socket.querySelector("rect"), "x", "width");
+    const text = socket.querySelector("text");
+    const [middle, size] = numbers(text, "x", "font-size");
+    assert.ok(middle + (text.textContent.length * LETTER_EMS * size) / 2 < left + room - 1, `the socket at ${width}`);
+  }
 });
 
 test("the requests of an increment have its color", async () => {

@@ -207,7 +207,7 @@ test("at a goal, only an operation has a card, because the others would be empty
     ["node", "n1"],
   ]) {
     page.app.selection.select("operation", "op1");
-    await page.shows("#inspector-title", "op1");
+    await page.shows("#inspector-summary", "op1");
     page.app.selection.select(kind, id);
     await page.gone("#inspector");
   }

@@ -186,8 +186,8 @@ test("a client leads to its latest operation", async () => {
   await select(page, "client", "B", "Client Ben");
   await page.reads(SUMMARY, "OK");
   await page.press("#inspector .to", "Ben writes x = pear: OK");
-  await page.shows("#inspector-title", "op1");
-  await page.reads(SUMMARY, "Ben writes x = pear");
+  await page.reads("#inspector-title", "Ben writes x = pear");
+  await page.reads(SUMMARY, "op1");
   await page.shows("#why", "There’s no read to compare this write with.");
 });
 

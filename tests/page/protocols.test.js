@@ -85,7 +85,7 @@ test("a protocol that keeps its quorum to itself gets no counts, round trips, or
     ["op4", "The read ended without a result."],
   ]) {
     page.app.explain(id);
-    await page.shows("#inspector-title", id);
+    await page.shows("#inspector-summary", id);
     await page.shows("#why", text);
     assert.doesNotMatch(page.text("#why"), /quorum|w \+ r|too few/);
     await page.gone("#stage .area[data-kind=read]");

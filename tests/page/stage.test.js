@@ -242,6 +242,23 @@ test("with version vectors, a node is only behind if its value was replaced", as
   assert.deepEqual(await standings(missed), [...Array(4).fill("newest"), "behind"]);
 });
 
+test("“Why?” is about the read on its card, unless the card says that an earlier one was stale", async () => {
+  const page = await openStage(200, [
+    [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],
+    [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }],
+  ]);
+  const cardsWithWhy = (width, height, isMoving) => {
+    const stage = resized(page, width, height);
+    stage.draw({ ...page.app.view, isMoving });
+    return page
+      .all("#stage [data-why]")
+      .map(({ dataset }) => page.text(`#stage .client[data-client=${dataset.owner}]`));
+  };
+  assert.match(cardsWithWhy(900, 640, true)[0], /An earlier read was stale/);
+  assert.deepEqual(cardsWithWhy(360, 250, true), []);
+  for (const card of cardsWithWhy(900, 640, false)) assert.match(card, /Stale/);
+});
+
 test("“Why?” shows the cluster of that moment, until the next action", async () => {
   const page = await openStage(900, [
     [0, { type: "configure", latency: "EVEN" }],

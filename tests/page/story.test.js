@@ -149,9 +149,9 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   await page.announces(/client Ada had already replaced it with pear/);
   assert.equal(page.all("#verdict-why [data-witness]").length, 3);
   page.one("[data-witness=op2]").click();
-  await page.shows("#inspector-title", "op2");
+  await page.shows("#inspector-summary", "op2");
   page.one("#verdict-go").click();
-  await page.shows("#inspector-title", "op3");
+  await page.shows("#inspector-summary", "op3");
   assert.equal(page.document.activeElement.parentElement.id, "history");
   await page.shows("#why p", "The read missed this write");
   await until(() => page.all("#operations .operation").length === 3);
@@ -321,7 +321,7 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
  */
 async function whyOf(page, id) {
   page.app.explain(id);
-  await page.shows("#inspector-title", id);
+  await page.shows("#inspector-summary", id);
   return page.texts("#why .why-text p").join(" ");
 }
 

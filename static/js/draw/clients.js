@@ -82,10 +82,12 @@ const isVerdictLast = ({ density, card }) => density === "least" || (density ===
 
 /**
  * Return where a card's “Why?” button is, which ends the line that has no verdict; null: there's no room.
- * @param {Layout} layout @param {Place} place
+ * @param {Pick<Drawing, "layout" | "picture">} drawing @param {Place} place
  */
-export function whyBox(layout, { x, y, width }) {
+export function whyBox({ layout, picture }, { x, y, width }) {
   if (layout.card === "tiny" || layout.density === "least") return null;
+  // In a workload, it's about an earlier read, and only the reason says so.
+  if (picture.isRushing && !layout.reasonHeight) return null;
   const { padding, titleY, resultY, title } = sizesOf(layout);
   const buttonWidth = widthOf(t("card.why"), 600) * (title - 1) + 2 * padding;
   const at = { x: x + width - padding - buttonWidth / 2, y: y + (isVerdictLast(layout) ? titleY : resultY) };
@@ -274,7 +276,8 @@ function fullCard(client, words, place, drawing) {
  * “Why?” the other.
  * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
  */
-function head({ operation, staleRead }, words, place, { layout, canExplain }) {
+function head({ operation, staleRead }, words, place, drawing) {
+  const { layout, canExplain } = drawing;
   const sizes = sizesOf(layout);
   const isOneLine = sizes.titleY === sizes.resultY;
   const isLast = isVerdictLast(layout);
@@ -285,7 +288,7 @@ function head({ operation, staleRead }, words, place, { layout, canExplain }) {
 
   const verdict = verdictPill(words.verdict, operation, (right - left) * (isLast ? 0.5 : 0.7), sizes);
   const verdictLeft = words.verdict ? right - verdict.width - GAP : right;
-  const why = staleRead && canExplain ? whyBox(layout, place) : null;
+  const why = staleRead && canExplain ? whyBox(drawing, place) : null;
   const skewRight = why ? why.x - GAP : right;
   const skew = skewPill(isOneLine ? "" : words.skew, (skewRight - left) * 0.5, sizes);
   const skewLeft = skewRight - skew.width;
@@ -489,6 +492,16 @@ function socketText(node, reply, box) {
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];
   if (!value) return [[t("card.none"), "–"]];
-  if (value.style === "none") return [[sampleText(value.text), node], ICONS.ok];
+  if (value.style === "none") return shapelessText(node, sampleText(value.text), box);
   return kind === "value" ? [[value.version || sampleText(value.text)], shapeOf(value.style)] : [[value.version]];
+}
+
+/**
+ * A set or a counter has no shape, so it gets a check mark. That gives way to the value, and the value to the node's name.
+ * @param {string} node @param {string} text @param {Box} box @returns {[wordings: string[], icon?: string]}
+ */
+function shapelessText(node, text, box) {
+  const textEms = widthOf(text, 600);
+  if ((textEms + 1) * socketLetter(box) + GAP <= box.width) return [[text], ICONS.ok];
+  return textEms * SMALLEST + GAP <= box.width ? [[text]] : [[node], ICONS.ok];
 }

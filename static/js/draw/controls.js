@@ -54,7 +54,7 @@ export function drawControls(drawing, handlers) {
   const onClients = repeat(
     picture.clients,
     ({ id }) => id,
-    (client) => [actionButtons(client, drawing), whyButton(client, layout, handlers)],
+    (client) => [actionButtons(client, drawing), whyButton(client, drawing, handlers)],
   );
   return html`${onNodes}${onClients}`;
 }
@@ -193,9 +193,9 @@ function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
     @click=${() => isDisabled || run()}><span>${text}${valueTag}${levelTag}</span></button>`;
 }
 
-/** Draw the button that explains a client's stale read. @param {ClientCard} client @param {Layout} layout @param {Handlers} handlers */
-function whyButton({ id, name, staleRead }, layout, handlers) {
-  const box = handlers.onWhy && staleRead && whyBox(layout, placeOf(layout, id));
+/** Draw the button that explains a client's stale read. @param {ClientCard} client @param {Drawing} drawing @param {Handlers} handlers */
+function whyButton({ id, name, staleRead }, drawing, handlers) {
+  const box = handlers.onWhy && staleRead && whyBox(drawing, placeOf(drawing.layout, id));
   if (!box) return nothing;
   return html`<button class="button fitted danger stale-tag" type="button" data-why=${staleRead}
     data-owner=${id} .style=${placed(box)}

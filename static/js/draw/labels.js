@@ -271,7 +271,7 @@ export function inCells(things, box, draw) {
  */
 function setBox(set, items, box, largest) {
   // In a small box, the items need every pixel.
-  const inner = box.width < 70 || box.height < 2 * CELL.height ? box : grown(box, -2.5);
+  const inner = box.width < 70 || box.height < 2 * CELL.height ? box : grown(box, -1.5);
   /** @param {Value} item @param {Box} cell */
   const drawItem = (item, cell) =>
     svg`<g class=${item.text.startsWith("-") ? "item removed" : "item"}>${valueBox(item, cell, largest * 0.9)}</g>`;
@@ -294,8 +294,8 @@ function setBox(set, items, box, largest) {
     width: writerBox.width,
   });
   const contents = isRow
-    ? rowOf(room, items, 2).map((cell, i) => drawItem(items[i], cell))
-    : inCells(items, room, drawItem);
+    ? rowOf(room, items, 4).map((cell, i) => drawItem(items[i], cell))
+    : inCells(items, room, (item, cell) => drawItem(item, around(center(cell), cell.width, cell.height - 1)));
   return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 10)}${writer}${contents}</g>`;
 }
 

@@ -122,13 +122,14 @@ function clientCards(shown, selected, operationOf) {
   return withPart.map(({ id, state, latest, staleRead }) => {
     const operation = selected?.state.client === id ? selected : latest && operationOf(...latest);
     const earlier = operation && overlappingOperation(shown.scene, operation);
+    const ownStaleRead = operation?.missed ? operation.id : null;
     return {
       id,
       name: clientName(id),
       skew_us: state.skew_us,
       operation,
       earlier: earlier ? operationOf(...earlier) : null,
-      staleRead: operation?.missed && !isRushing(shown) ? operation.id : staleRead,
+      staleRead: isRushing(shown) ? staleRead : ownStaleRead,
     };
   });
 }

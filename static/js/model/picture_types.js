@@ -85,7 +85,8 @@
  * @property {number} skew_us
  * @property {Operation | null} operation its latest one, unless another one is selected
  * @property {Operation | null} earlier one that began before that, and hadn't ended by then
- * @property {string | null} staleRead the stale read that “Why?” explains
+ * @property {string | null} staleRead the stale read that “Why?” explains: the card's operation, or the latest one
+ *   while a workload plays
  * @property {{ verb: string, blank: string, verdict: string, reason: string }} [words] replace those about its operation
  *
  * @typedef {object} Coordinator a node that handles operations for clients, and counts the replies

@@ -340,6 +340,6 @@ class Gestures:
 
 
 def heading_of(thing: str) -> str:
-    """Return the inspector's heading for a node, a client, or an operation."""
+    """Return what the inspector calls a node, a client, or an operation."""
     names = {"A": "Ada", "B": "Ben", "C": "Cleo", "D": "Dev"}
     return f"Client {names.get(thing, thing)}" if thing.isupper() else thing

@@ -218,7 +218,8 @@ class Learner:
         if by.startswith("op"):
             expect(title).to_be_hidden()
         self.device.press(self.page.locator("#lesson-details"))
-        expect(title).to_have_text(heading_of(re.split("[/@]", by)[0]))
+        name = self.page.locator("#inspector-summary") if by.startswith("op") else title
+        expect(name).to_have_text(heading_of(re.split("[/@]", by)[0]))
         expect(title).to_be_visible()
         if by.startswith("op"):
             expect(self.page.locator("#why p").first).to_be_visible()

@@ -63,6 +63,22 @@ def test_a_lesson_has_its_place_in_the_course_and_its_own_title(lesson: Lesson) 
     assert [other.slug for other in LESSONS if other.title == lesson.title] == [lesson.slug]
 
 
+@each
+def test_a_heading_that_a_phone_may_hide_is_not_alone_in_naming_a_setting(lesson: Lesson) -> None:
+    for step in lesson.experiment.steps:
+        heading, *blocks = lesson.prose.sections[step.id]
+        if step.kind not in ("predict", "why"):
+            text = " ".join(map(plain, blocks))
+            assert [setting for setting in re.findall(r"\w = \d+", plain(heading)) if setting not in text] == []
+
+
+@each
+def test_a_goal_does_not_say_now_about_numbers_from_before_the_learners_changes(lesson: Lesson) -> None:
+    goals = [lesson.prose.sections[step.id] for step in lesson.experiment.steps if step.kind == "goal"]
+    measured = [plain(block) for goal in goals for block in goal.findall("p[q-number]")]
+    assert [text for text in measured if re.search(r"\bnow\b", text, re.IGNORECASE)] == []
+
+
 @pytest.fixture(scope="module")
 def translations() -> list[Translation]:
     return read_all(TRANSLATIONS)

@@ -101,7 +101,7 @@ export class Inspector {
     const details = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
-    setText(this.title, nameOf(thing));
+    setText(this.title, details?.title ?? nameOf(thing));
     setText(this.summary, details?.summary ?? t("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
     this.why.box.hidden = !isOperation || !details;

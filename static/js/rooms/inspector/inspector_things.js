@@ -6,7 +6,7 @@
  * @import { Inspection, NodeState, RecordState } from "../../wire.js"
  * @import { ThingAction } from "./thing_actions.js"
  *
- * @typedef {{ summary: string, body?: unknown }} Details
+ * @typedef {{ title?: string, summary: string, body?: unknown }} Details title: replaces the thing's name
  *
  * @typedef {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }} CardInput what the user
  *   is doing with a thing: the disabled button whose explanation they're reading, and for a link, the direction that
@@ -151,7 +151,7 @@ function linkDetails(card, view, thing) {
 /** Quorums explain an operation, in why.js. @param {InspectorCard} _card @param {View} view @param {Thing} thing */
 function operationDetails(_card, { timeline, at_us }, { id }) {
   const state = timeline.at("operation", id, at_us);
-  return state && { summary: what(state) };
+  return state && { title: what(state), summary: id };
 }
 
 /**
