@@ -16,7 +16,7 @@ class Call:
     Attributes:
         end: When the client got OK. Without that, a write may take effect at any later time, or never.
         answered: When the client got any answer.
-        versions: Those in the answer. There are several if a read got siblings.
+        versions: Those in the answer, or without one, in the request. There are several if a read got siblings.
         due: When the value's TTL is over.
         is_after_purge: Whether a tombstone of its key had been purged from a disk when it ended.
     """
@@ -63,6 +63,7 @@ def observe(changes: Iterable[Any]) -> dict[str, Key]:
     purged_keys: set[str] = set()
     # By the name of an operation.
     operations: dict[str, Any] = {}
+    invocations: dict[str, Any] = {}
     start_dates: dict[str, int] = {}
     after_purge: dict[str, bool] = {}
     for change in changes:
@@ -71,6 +72,7 @@ def observe(changes: Iterable[Any]) -> dict[str, Key]:
             skips.append((change.at_us, state.skipped_us))
         elif change.kind == "operation":
             operations[change.id] = state
+            invocations.setdefault(change.id, state)
             start_dates.setdefault(change.id, change.at_us + skips[-1][1])
             if state.outcome != "pending":
                 after_purge.setdefault(change.id, state.key in purged_keys)
@@ -86,7 +88,7 @@ def observe(changes: Iterable[Any]) -> dict[str, Key]:
         if _says_nothing(op):
             continue
         due = min(max(at, start_dates[name] + op.ttl_us - skipped) for at, skipped in skips) if op.ttl_us else inf
-        call = _call(name, op, due, after_purge.get(name, False))
+        call = _call(name, invocations[name] if op.outcome == "pending" else op, due, after_purge.get(name, False))
         key = keys.setdefault(op.key, Key())
         key.calls.append(call)
         if call.writes:
@@ -118,7 +120,7 @@ def _call(name: str, op: Any, due: float, is_after_purge: bool) -> Call:
         start=op.invoked_us,
         end=answered if op.outcome == "ok" else inf,
         answered=answered,
-        versions=tuple(record.version for record in op.siblings or [op] if record.version and answered < inf),
+        versions=tuple(record.version for record in op.siblings or [op] if record.version),
         expected=op.expected or None,
         due=due,
         compares=op.type == "cas",

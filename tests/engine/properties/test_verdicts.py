@@ -22,6 +22,7 @@ from engine.model.commands import (
     CompareAndSet,
     Configure,
     Crash,
+    Delete,
     Drop,
     Read,
     RestartAll,
@@ -138,6 +139,11 @@ ONCE_MISJUDGED = {
             10 * MS,
         ],
         seed=10400,
+    ),
+    "a delete is purged while its client still waits": Script(
+        nodes=3,
+        settings={"versions": "clock", "tombstone_gc": "timeout", "gc_grace_us": 0, "retries": 1},
+        steps=[Write("A", "x", "a"), Crash("n2"), Delete("A", "x", w=3), 10 * MS, Read("A", "x"), 10 * MS],
     ),
 }
 
