@@ -138,6 +138,8 @@ export function toast(text) {
   const box = byId("toasts", HTMLElement);
   if (box.lastElementChild?.textContent === text) box.lastElementChild.remove();
   const message = createElement("p", "card small solid toast", text);
+  // Screen readers get it from the announcer.
+  message.setAttribute("aria-hidden", "true");
   box.append(message);
   announce(text);
   setTimeout(() => message.remove(), LASTS_MS);
