@@ -54,7 +54,8 @@ export class Lookup {
       this.answer = body;
       this.problem = "";
     } else {
-      this.problem = body?.error?.sentence ?? t("inspector.no_answer");
+      // A lesson may have just replaced its room. If the room is really gone, the connection says so.
+      if (body?.error?.code !== "unknown_room") this.problem = body?.error?.sentence ?? t("inspector.no_answer");
       // Try again, but not before the server allows it.
       this.requested = "";
       this.next_ms = this.app.playhead.wall_ms() + Math.max(EVERY_MS, 1000 * (body?.error?.retry_s ?? 0));
