@@ -374,7 +374,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
   ]);
   await page.shows("#log li", "The leader now waits until 2 nodes have a write");
   const name = page.one("#stage [data-node=n1]").getAttribute("aria-label");
-  assert.match(name, / leader itself n\d 2 of 2 with answers from n1 and n\d$/);
+  assert.match(name, / leader itself n\d up 2 of 2 with answers from n1 and n\d$/);
   assert.match(
     await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
     /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,

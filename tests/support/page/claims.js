@@ -631,9 +631,11 @@ export function checkCaption(box, stage) {
   const isOfNodes = /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(
     detail.slice(detail.indexOf("Key ")),
   );
+  // A sentence about a ballot only names the nodes that propose.
+  const cards = seen.card ? [seen.card] : seen.cards.filter(({ sockets }) => headline.match(/n\d+/)?.[0] in sockets);
   const hasKey = isOfNodes
     ? seen.nodes.some(({ text }) => text.includes(`key ${key}`))
-    : seen.card?.verb.endsWith(` ${key}`);
+    : cards.some(({ verb }) => verb.endsWith(` ${key}`));
   if (key && !hasKey) wrong.push(`Key ${key}`);
   const sentences = [
     headline,
