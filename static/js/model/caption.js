@@ -295,7 +295,8 @@ const leadersIn = ({ coordinators }) => coordinators?.filter(({ isLeader }) => i
  * @param {Picture} picture @param {Operation} operation
  */
 function splitBrainCaption(picture, operation) {
-  const operations = leadersIn(picture).flatMap((leader) => leader.operations.at(-1) ?? []);
+  const leaders = leadersIn(picture).filter(({ isDown }) => !isDown);
+  const operations = leaders.flatMap((leader) => leader.operations.at(-1) ?? []);
   if (operations.length !== 2 || !operations.some(({ id }) => id === operation.id)) return null;
 
   const areOkWrites = operations.every(
@@ -374,7 +375,11 @@ function visibleQuorum(picture, operation) {
 
   const areOnStage = counted.every((id) => picture.nodes.some((node) => node.id === id));
   const areMarked = !by || picture.areas.length || isHandled(picture, operation);
-  return areOnStage && areMarked ? counted : [];
+  if (!areOnStage || !areMarked) return [];
+  if (!by || picture.areas.length) return counted;
+
+  // A coordinator's foot has one slot for a replica and its fallback node.
+  return counted.filter((id) => !operation.replies.some(({ node, isDuplicate }) => node === id && isDuplicate));
 }
 
 // Operations in progress
@@ -394,10 +399,7 @@ function describePending(picture, operation) {
   const hasCoordinatorDecided = by && decision !== "pending";
   if (hasCoordinatorDecided) {
     const namesQuorum = decision === "ok" && !steps && !picture.hidesThreshold;
-    const isDuplicate = (/** @type {string} */ id) =>
-      operation.replies.some((reply) => reply.node === id && reply.isDuplicate);
-    const heard = visibleQuorum(picture, operation).filter((id) => !isDuplicate(id));
-    const quorum = namesQuorum && aboutNodes("caption.heard", heard, { subject: by });
+    const quorum = namesQuorum && aboutNodes("caption.heard", visibleQuorum(picture, operation), { subject: by });
     return { code: "caption.answers", sentences: [quorum || t("caption.answers.detail", facts)] };
   }
   return steps ? describePaxosRound(picture, operation) : describeFanOut(picture, operation);

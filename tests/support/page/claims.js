@@ -79,6 +79,7 @@ export function readStage(svg) {
     name: textOf(card.querySelector(".name")),
     verb: textOf(card.querySelector(".verb")),
     text: textOf(card),
+    spoken: card.getAttribute("aria-label"),
     outcome: card.dataset.outcome,
     verdict: textOf(card.querySelector(".verdict")),
     reason: reasonOn(card),
@@ -108,6 +109,10 @@ export function readStage(svg) {
     cuts: all(svg, ".cut-line").length,
   };
 }
+
+/** Whether a card has the key after its verb. If a wrong clock takes that room, it's only spoken. */
+const namesKey = ({ verb, spoken }, key) =>
+  verb.endsWith(` ${key}`) || (spoken.includes(" clock ") && `${spoken} `.includes(`${verb} ${key} `));
 
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
 class Evidence {
@@ -635,7 +640,7 @@ export function checkCaption(box, stage) {
   const cards = seen.card ? [seen.card] : seen.cards.filter(({ sockets }) => headline.match(/n\d+/)?.[0] in sockets);
   const hasKey = isOfNodes
     ? seen.nodes.some(({ text }) => text.includes(`key ${key}`))
-    : cards.some(({ verb }) => verb.endsWith(` ${key}`));
+    : cards.some((card) => namesKey(card, key));
   if (key && !hasKey) wrong.push(`Key ${key}`);
   const sentences = [
     headline,

@@ -210,6 +210,20 @@ ONCE_WRONG = {
             20 * MS,
         ],
     ),
+    "one of two leaders that have said OK is down": Script(
+        nodes=3,
+        settings={"strategy": "leader", "w": 1, "failover_us": 20 * MS},
+        steps=[
+            Partition((("n1", "A"), ("n2", "n3", "B"))),
+            100 * MS,
+            Write("B", "x", "plum", via="n2"),
+            10 * MS,
+            Crash("n2"),
+            Crash("n3"),
+            Write("A", "x", "apple", via="n1"),
+            10 * MS,
+        ],
+    ),
     "a replica and its fallback node both answer, but count as one": Script(
         nodes=5,
         settings={"strategy": "coordinator", "n": 3, "w": 3, "versions": "counter", "sloppy": True, "suspect_after_us": 3 * MS},
