@@ -191,7 +191,7 @@ export async function measure(selector) {
   await drawn(root);
   if (selector) root.scrollIntoView({ block: "center", behavior: "instant" });
   if (!shownIn(root, ".stage .node, .spacetime svg, .ring svg, .world > figure li").length)
-    throw new Error(`There's no cluster to measure in: ${root.innerText}`);
+    throw new Error("There's no cluster to measure");
   return faultsIn(root);
 }
 

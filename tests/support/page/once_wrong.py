@@ -226,7 +226,14 @@ ONCE_WRONG = {
     ),
     "a replica and its fallback node both answer, but count as one": Script(
         nodes=5,
-        settings={"strategy": "coordinator", "n": 3, "w": 3, "versions": "counter", "sloppy": True, "suspect_after_us": 3 * MS},
+        settings={
+            "strategy": "coordinator",
+            "n": 3,
+            "w": 3,
+            "versions": "counter",
+            "sloppy": True,
+            "suspect_after_us": 3 * MS,
+        },
         steps=[Slow("n1", 6), Slow("n4", 2), Slow("n5", 6), Write("B", "x", "plum", via="n3"), 30 * MS],
     ),
 }
