@@ -173,13 +173,15 @@ function refusedRoute(route) {
 const backwardAtEnd = (route) => Math.sign(pointAt(route, 1).y - route.to.y);
 
 /** Draw the bar at the end of a refused request's route. @param {Trail} trail @param {Route} route @param {Drawing} drawing */
-function refusedMark({ source }, route, { picture, layout }) {
+function refusedMark({ source, target }, route, { picture, layout }) {
   const [{ width }] = layout.nodes;
   const { x } = route.to;
   const y = route.to.y - backwardAtEnd(route) * 3;
   const half = Math.min(BAR.width, width * 0.7) / 2;
+  // If a node has refused several clients, their bars are next to each other, and share the words.
+  const isFirst = picture.trails.find((trail) => trail.isRefused && trail.target === target)?.source === source;
   // Below coordinators, the lane is low, and other paths run across it.
-  const hasWords = route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
+  const hasWords = isFirst && route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
   // Messages would cross the words on a small stage, and so would those of another client.
   const isOtherWaiting = picture.clients.some(({ id, operation }) => id !== source && operation?.outcome === "pending");
   const givesWay = isOtherWaiting || layout.density !== "roomy";

@@ -122,7 +122,8 @@ class Evidence {
     this.card = this.cards.find(({ name }) => name === named);
     // A client's only socket names the node that it has asked. That node's foot counts the replies.
     const [via, ...more] = Object.keys(this.card?.sockets ?? {});
-    this.via = more.length ? undefined : via;
+    // A node that has left the cluster has no socket, but the card still names it.
+    this.via = more.length ? undefined : (via ?? this.card?.reason.match(/\bn\d+\b/)?.[0]);
     this.hub = this.coordinators.find(({ id, client }) => id === this.via && client === this.card.id);
   }
 
@@ -164,8 +165,8 @@ class Evidence {
       this.coordinators.every(({ id, title }) => id !== this.via || !title.includes("coordinator")) &&
       this.are(text, [this.via]);
     if (isAlone) return true;
-    // If the threshold is hidden, and the slots don't fit, the foot has no count. The card names the nodes.
-    if (!area && this.hub?.summary === "OK") return this.are(text, this.card.reason.match(/n\d+/g) ?? []);
+    // If the threshold is hidden, and the slots don't fit, the foot has no count. The card says who has answered.
+    if (!area && this.hub?.summary === "OK") return this.card.reason.includes(` ${text}.`);
     if (!area && this.hub?.summary)
       return this.are(text.match(/n\d+|itself/g)?.length.toString() ?? text, Array(this.hub.have));
     return this.are(text, area ?? this.sockets("counted"));
@@ -231,7 +232,7 @@ const tombstone = (text) => text.replace("the tombstone", "tombstone");
 const exist = (facts, seen) =>
   Object.values(facts)
     .flatMap((text) => text.match(/\bn\d+\b/g) ?? [])
-    .every((id) => seen.node(id));
+    .every((id) => seen.node(id) || id === seen.via);
 const pending = (facts, seen) => seen.is("pending") && exist(facts, seen);
 /** What it found may also be stale. */
 const isNotApplied = ({ card }) => card.verdict === "Not applied";

@@ -13,7 +13,7 @@ from msgspec import structs
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.read_reports import LiveReadReports
 from engine.model import commands
-from engine.model.changes import ClusterState
+from engine.model.changes import ClusterState, MessageState
 from engine.model.guarantees import LOST_DISKS, Rule
 from engine.model.units import MS
 from tests.engine.cassandra.contention import random_run
@@ -29,6 +29,11 @@ ACTIONS = 6
 MODES = ("plain", "plain", "plain", "hides_threshold", "selects_older")
 # Runs from this seed on have a counter or a set.
 MERGED = 1_000_000
+
+
+def _is_comparing_trees(run: Run) -> bool:
+    messages = (change.fields for change in run.sim.snapshot() if isinstance(change.fields, MessageState))
+    return any(message.type.startswith("merkle") and message.fate == "in_flight" for message in messages)
 
 
 def describe(seed: int) -> dict[str, object]:
@@ -75,6 +80,9 @@ def describe(seed: int) -> dict[str, object]:
         can_ask = any(node.status == "up" and node.role != "leader" for node in run.nodes.values())
         if can_ask or not isinstance(command, commands.Gossip):
             run.do(command, 100 * MS)
+            # Over slow links, comparing Merkle trees takes longer.
+            while _is_comparing_trees(run):
+                run.wait(100 * MS)
         if len(run.log) > before:
             actions.append({"from_us": began_us, "to_us": run.sim.now_us, "command": command})
     return {
