@@ -251,8 +251,10 @@ const countsItself = (seen) =>
   seen.sockets("counted").includes(seen.via) ||
   seen.node(seen.via).text.includes(`for ${seen.card.name} with answers from ${seen.via}`);
 /** Whether a node has a hint with this value. If a tombstone has no room for its version, the node's name has it. */
-const hasHint = ({ hints, text }, value) =>
-  hints.some((hint) => isValue(hint, value) && (hint !== "tombstone" || text.includes(value)));
+function hasHint({ hints, text }, value) {
+  const aboutHints = text.slice(text.indexOf("hint"));
+  return hints.some((hint) => isValue(hint, value) && (hint !== "tombstone" || aboutHints.includes(value)));
+}
 const fails = ({ have, needed }, seen) => {
   const onCard = new RegExp(`${have === "0" ? "No node" : `Only ${have}`} \\w+, and it needed ${needed}\\.`);
   const isOnCard = onCard.test(seen.card.reason) && seen.sockets("counted").length >= Number(have);
