@@ -8,6 +8,11 @@ addEventListener("load", () => {
   for (const table of document.querySelectorAll(".md-typeset__scrollwrap")) table.tabIndex = 0;
 });
 
+// Each copy button is in a <nav>. Screen readers would list all of them as places to go to.
+addEventListener("load", () => {
+  for (const box of document.querySelectorAll(".md-code__nav")) box.setAttribute("role", "none");
+});
+
 // The theme names a search result after its title, although it also shows a path and an excerpt. A name must contain the
 // visible text (WCAG 2.5.3), so let the content name it. That still begins with the title.
 for (const { shadowRoot } of document.body.children) {
