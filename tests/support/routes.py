@@ -21,6 +21,8 @@ from tests.support.services import free_port
 from webapp.app import create_app
 from webapp.assignments.lti.launches import CLAIM
 from webapp.classroom.commands import CLASS_COMMANDS
+from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import row_of
 from webapp.settings import from_environment
 
 # A request may wait behind a hundred exports.
@@ -189,6 +191,10 @@ class FullClass:
             "chapters": chapter_of(*ITEMS),
             "<chapter_id>": chapter_of(*ITEMS, OWN_LESSON),
             "lesson": OWN_LESSON["files"],
+            "question": {
+                "packed": pack(row_of("five-nodes", 1), []),
+                "operation": {"type": "read", "client": "B", "key": "x"},
+            },
             "sandbox": {"room": self.stage},
             "<key>": {"proof": BEST_ATTACK},
         }
