@@ -135,9 +135,9 @@ def _needs_no_blocking_repair(settings: ClusterState) -> bool:
 
 
 def _nearest_replicas_have_every_write(settings: ClusterState) -> bool:
-    """Return True if a write that asks its own data center first finds each earlier one there.
+    """Return True if a write always finds the latest version, because it asks the nearest replicas.
 
-    A read may have to ask farther away. But with so few replicas up nearby, a write at EACH_QUORUM is unavailable.
+    A read can still miss it if most of those are down. But then a write at EACH_QUORUM is unavailable.
     """
     if settings.write_level != "EACH_QUORUM":
         return False
@@ -243,8 +243,8 @@ class CassandraGuarantees(Guarantees):
         # A coordinator that is a replica stores a write, even at ANY.
         can_miss = not only_misses_hints or settings.n < settings.nodes
         if name == "no_lost_writes":
-            can_ask_in_vain = can_miss and not _nearest_replicas_have_every_write(settings)
-            can_lose = settings.nodes > 1 and (can_ask_in_vain or settings.versions != "ask")
+            can_miss_a_version = can_miss and not _nearest_replicas_have_every_write(settings)
+            can_lose = settings.nodes > 1 and (can_miss_a_version or settings.versions != "ask")
             return quorum.lost_write_risk(settings), can_lose
         if need == "write_back":
             return need, True

@@ -83,7 +83,7 @@ export class Dialog {
     );
   }
 
-  /** Return a function that shows the current content again, with what has been entered in it. */
+  /** Return a function that shows the current content again, with the values of its fields. */
   wayBack() {
     const { content } = this;
     const title = byId("class-dialog-title").textContent ?? "";
