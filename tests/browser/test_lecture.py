@@ -373,6 +373,7 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     # A slip on a presenter's remote doesn't end the class.
     offers(page, "End the live class")
     page.keyboard.press("PageDown")
+    expect(page.locator(".toast")).to_have_text("To end the live class, press its button.")
     with Person(server, known.join("Tom")) as tom:
         expect(page.locator("#live-ask")).to_be_visible()
         page.keyboard.press("q")

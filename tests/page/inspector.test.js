@@ -139,7 +139,7 @@ test("a follower can be promoted to leader", async () => {
 test("a message can be held, duplicated, delivered, and dropped", async () => {
   const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
   const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
-  await select(page, "message", first);
+  await select(page, "message", first, `Message ${first}`);
   await page.shows(SUMMARY, /^write request, Ada → n\d · in flight$/);
   assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
   await page.shows("#inspector .facts", /x = pear v1/);

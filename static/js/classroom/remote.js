@@ -12,7 +12,7 @@
 import { html, nothing, render } from "lit";
 import { nextQuestions } from "../course/story.js";
 import { closePops } from "../lib/dialogs.js";
-import { byId, hasModifier, setText } from "../lib/dom.js";
+import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 import { isBusy, usedBy } from "../rooms/inspector/keys.js";
@@ -80,7 +80,8 @@ export class Remote {
     const isRisky = name === "next" && key !== " " && this.moves.next?.isFinal;
     if (key === "q" && !this.ask.hidden) this.ask.open = !this.ask.open;
     else if (!name || !isFree) return;
-    else if (!repeat && !isRisky) void this.press(name);
+    else if (isRisky) toast(t("live.end_needs_button"));
+    else if (!repeat) void this.press(name);
     event.preventDefault();
     event.stopPropagation();
   }

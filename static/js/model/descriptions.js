@@ -14,6 +14,7 @@ import { versionLabel } from "./values.js";
 /** @param {Thing} thing */
 export function nameOf({ kind, id }) {
   if (kind === "client") return t("clients.name", { client: clientName(id) });
+  if (kind === "message") return t("inspector.message", { id });
   const [source, target] = endsOf(id);
   return kind === "link" ? t("inspector.link", { source: clientName(source), target: clientName(target) }) : id;
 }
