@@ -95,11 +95,11 @@ def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
     translated = etree.fromstring(f"<x>{language.text(lesson.context, source(block))}</x>")
     for value in translated.iter("q-value"):
         value.set("data-value", plain(value))
-        value.text = _sample(value.text or "", language)
+        value.text = sample_text(value.text or "", language)
     return translated
 
 
-def _sample(value: str, language: Language) -> str:
+def sample_text(value: str, language: Language) -> str:
     """Return the word that the picture has for a value, like ``sampleText`` in static/js/lib/words.js."""
     # In the catalog, # stands for the first number in a value.
     number = re.search(r"\d+", value)
@@ -165,7 +165,7 @@ def _render_mark(mark: Element, lesson: Lesson, language: Language) -> None:
                 mark.set("data-side", side)
         case "q-run":
             mark.tag = "span"
-            mark.text = _sample(lesson.result(name, in_comparison=bool(side)), language)
+            mark.text = sample_text(lesson.result(name, in_comparison=bool(side)), language)
             mark.set("class", "number")
         case "q-term":
             mark.tag = "button"
@@ -233,7 +233,7 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
         section.set("data-outcome", language.words["lesson.no_way"])
     for number in section.findall(".//*[@data-number]"):
         result = lesson.result(number.get("data-number"), in_comparison="data-side" in number.attrib)
-        text = listed(result.split(), language) if number.get("class") == "nodes" else _sample(result, language)
+        text = listed(result.split(), language) if number.get("class") == "nodes" else sample_text(result, language)
         number.addprevious(etree.Element("span", {"data-scripted": text}))
     for element in section.iterfind(".//*[@data-applies]"):
         element.set("data-on-paper", str(applies(element, partial(lesson.result, in_comparison=False))).lower())

@@ -16,6 +16,7 @@ from tests.support.server import Server
 from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.lessons.experiment import Cue, LessonStep
 from webapp.lessons.lesson import Lesson, shown
+from webapp.lessons.rendering import sample_text
 
 # Let virtual time pass. In between, the room is paused, so it doesn't matter how long a gesture takes.
 PASS = f"""async (ms) => {{
@@ -310,8 +311,7 @@ class Learner:
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] [data-do^={kind}]")
             if not OPERATION_TYPES[kind].takes_value:
                 return buttons
-            value = cue.command.value
-            return buttons.filter(has_text=self.language.words.get(f"sample.{value}", value))
+            return buttons.filter(has_text=sample_text(cue.command.value or "", self.language))
         if not self._is_off_stage(cue):
             return None
         options = [command for command in self.step.commands if self._is_off_stage(replace(cue, command=command))]
