@@ -106,7 +106,12 @@ def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, view
 def test_clicks_reach_every_clip_in_webkit(server: Server, webkit: WebKit) -> None:
     webkit.open(server.address, NARROW)
     webkit.wait_for("#promise.loaded")
-    check_walk(webkit.evaluate(f"({WALK})()"))
+    # The driver limits the time of each script, and the whole walk can take longer.
+    webkit.evaluate(f"void (window.walked = ({WALK})(window.endings = []).finally(() => (window.isOver = true)))")
+    while not webkit.evaluate("window.isOver"):
+        clip_count = webkit.evaluate("endings.length")
+        webkit.wait(f"window.isOver || endings.length > {clip_count}")
+    check_walk(webkit.evaluate("walked"))
 
 
 def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server, open_page: Open) -> None:

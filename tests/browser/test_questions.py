@@ -16,8 +16,10 @@ pytestmark = pytest.mark.browser
 
 # Opens the first question again, with another kind and seed. Returns how many pixels of it are out of sight.
 HIDDEN_PIXELS = """async query => {
-  window.realFetch ??= window.fetch;
-  window.fetch = (url, options) => realFetch(String(url).replace(/kind=.*/, query), options);
+  // On a site without a server, the engine in the browser answers.
+  const source = window.quorumscopeEngine ?? window;
+  window.realFetch ??= source.fetch.bind(source);
+  source.fetch = (url, options) => realFetch(String(url).replace(/kind=.*/, query), options);
   document.querySelector(".frame-steps button").click();
   do await new Promise(requestAnimationFrame); while (!document.querySelector("#choices"));
   const story = document.querySelector(".frame-story");

@@ -1,8 +1,9 @@
 /**
  * Click through the essay until every clip of every figure has played. Runs in the page.
+ * @param {object[]} endings grows with each clip, so that a caller can watch the progress
  * @returns {Promise<{ figure: string, clip: number, link: string, nodes: string[], caption: string, fits: boolean }[]>}
  */
-export async function walk() {
+export async function walk(endings = []) {
   const file = await (await fetch(document.getElementById("main").dataset.figures)).json();
   const recordings = { ...file, opening: JSON.parse(document.getElementById("boot").text).opening };
   const until = async (condition) => {
@@ -60,7 +61,6 @@ export async function walk() {
     };
   };
 
-  const endings = [];
   for (const [figure, { clips }] of Object.entries(recordings)) {
     const root = document.querySelector(`[data-figure=${figure}]`);
     root.scrollIntoView({ behavior: "instant" });
