@@ -147,6 +147,9 @@ def is_same_row(rule: Rule, before: ClusterState, after: ClusterState) -> bool:
     # Only levels can tell data centers apart, so no other strategy has a local row.
     if rule.is_local and after.strategy not in rule.strategies:
         return False
+    # A leader answers reads from its own disk, and writes nothing back, whatever `read_repair` says.
+    if "write_back" in rule.needs and after.strategy == "leader":
+        return False
     return (
         missing(rule, before) == missing(rule, after)
         and (lacks(rule.guarantee, before) == ()) == (lacks(rule.guarantee, after) == ())
