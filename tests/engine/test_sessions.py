@@ -4,6 +4,7 @@ from itertools import product
 from typing import Any
 
 import pytest
+from msgspec import structs
 
 from engine.checks import from_changes, sessions
 from engine.checks.guarantees import RULES
@@ -118,13 +119,17 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
 
 def first_violation(changes: list[Change], client: str, code: str) -> list[int | None]:
     """Return the end time of the first read that fails the offline check, or an empty list."""
-    # The writes of other clients can explain a read. Without their reads, they violate nothing.
-    own = {
-        operation.id: operation for operation in from_changes(changes) if operation.client == client or operation.writes
+    # The writes of other clients can explain a read, and their reads show when a value was known. Give each of those
+    # reads a session of its own, so that it violates nothing.
+    history = {
+        operation.id: operation
+        if operation.client == client or operation.writes
+        else structs.replace(operation, client=operation.id)
+        for operation in from_changes(changes)
     }
-    verdict = sessions(own.values())[code]
+    verdict = sessions(history.values())[code]
     assert verdict.word != "unknown"
-    return [own[name].end_us for name in verdict.witness[:1]]
+    return [history[name].end_us for name in verdict.witness[:1]]
 
 
 SESSION_RULES = [rule for rule in RULES if "session" in rule.needs]
