@@ -119,8 +119,8 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
 
 def first_violation(changes: list[Change], client: str, code: str) -> list[int | None]:
     """Return the end time of the first read that fails the offline check, or an empty list."""
-    # The writes of other clients can explain a read, and their reads show when a value was known. Give each of those
-    # reads a session of its own, so that it violates nothing.
+    # The writes of other clients can explain a read, and their reads show when a value was known. Put each of those
+    # reads in a separate session, so that it can't violate anything.
     history = {
         operation.id: operation
         if operation.client == client or operation.writes
