@@ -10,9 +10,7 @@ second Cam was merged into the first. Eli and Hana haven't handed in anything.
 """
 
 import re
-import subprocess
 from collections.abc import Iterator
-from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -20,33 +18,18 @@ import requests
 
 from tests.support.classroom import Class, Person
 from tests.support.clients import Client
-from tests.support.next_version import NextVersion
-from tests.support.server import CONSOLE, UNLIMITED, Server
-from tests.support.services import Postgres
-from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database
+from tests.support.server import Server
+from tests.support.stability import TERM, TERM_SITE, UPGRADES, upgrade
 
 pytestmark = [pytest.mark.server, pytest.mark.slow]
 
 STUDENTS = TERM_SITE["students"]
 
 
-@pytest.fixture(
-    params=["database", "backup", "new engine", pytest.param("backup on PostgreSQL", marks=pytest.mark.deploy)]
-)
+@pytest.fixture(params=UPGRADES)
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Server]:
-    settings = KEEP_ALL | UNLIMITED | {"QUORUMSCOPE_ACCOUNTS": "password"}
-    if request.param == "new engine":
-        settings |= NextVersion(tmp_path / "later").with_new_engine().settings
-    with ExitStack() as running:
-        if "PostgreSQL" in request.param:
-            settings["DATABASE_URL"] = running.enter_context(Postgres(tmp_path)).create("term")
-        server = Server(tmp_path, **settings)
-        if "backup" in request.param:
-            subprocess.run([CONSOLE, "restore", TERM / "backup.jsonl.gz"], env=server.environment, check=True)
-        else:
-            create_database(tmp_path, TERM)
-        yield running.enter_context(server)
-    assert server.complaints == ""
+    with upgrade(TERM, request.param, tmp_path, QUORUMSCOPE_ACCOUNTS="password") as server:
+        yield server
 
 
 def test_the_term_goes_on(upgraded: Server) -> None:

@@ -67,7 +67,8 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(consumer({}).get_public_keyset() if url.path == "/jwks" else status)
 
     def authorize(self, query: dict[str, str], click: dict[str, str]) -> None:
-        edx, items = consumer(click), f"http://{self.headers['Host']}/items"
+        edx = consumer(click)
+        items = click.get("line_items", f"http://{self.headers['Host']}/items")
         edx.set_user_data(click["user"], click["role"], click.get("name"))
         edx.set_resource_link_claim("link")
         edx.set_context_claim(click["course"], context_title=click["course"])
@@ -94,7 +95,8 @@ class Handler(BaseHTTPRequestHandler):
         elif self.path == "/token":
             self.answer(consumer({}).access_token(dict(parse_qsl(body))))
         else:
-            assert self.path == "/items/1/scores"
+            # A tool that uses this server as its proxy sends the whole URL.
+            assert urlsplit(self.path).path == "/items/1/scores"
             assert consumer({}).check_token(self.headers["Authorization"].removeprefix("Bearer "), [SCORE_SCOPE])
             score = json.loads(body)
             if score["userId"] == "has-left":

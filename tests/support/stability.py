@@ -2,10 +2,17 @@
 
 import json
 import sqlite3
-from contextlib import closing
+import subprocess
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
+import pytest
+
 from tests.support import ROOT
+from tests.support.next_version import NextVersion
+from tests.support.server import CONSOLE, UNLIMITED, Server
+from tests.support.services import Postgres
 
 SAMPLES = ROOT / "tests" / "stability"
 VERSION_2 = SAMPLES / "version_2.0.0"
@@ -14,6 +21,12 @@ VERSION_3 = SAMPLES / "version_3.0.0"
 # A site in the middle of a term, and its IDs and tokens. tests/stability/test_term.py tells its story.
 TERM = VERSION_2 / "term"
 TERM_SITE = json.loads((TERM / "site.json").read_bytes())
+
+# The same for a class that's connected by LTI. Its story is in tests/stability/test_connected_term.py.
+CONNECTED_TERM = VERSION_3 / "term"
+CONNECTED_SITE = json.loads((CONNECTED_TERM / "site.json").read_bytes())
+
+UPGRADES = ["database", "backup", "new engine", pytest.param("backup on PostgreSQL", marks=pytest.mark.deploy)]
 
 # Otherwise, a server would delete the samples once they're old enough.
 KEEP_ALL = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0", "QUORUMSCOPE_KEEP_CLASSES": "0"}
@@ -33,3 +46,21 @@ def lines(file: Path) -> list[str]:
 def create_database(folder: Path, version: Path) -> None:
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as database:
         database.executescript((version / "site.sql").read_text(encoding="utf-8"))
+
+
+@contextmanager
+def upgrade(sample: Path, way: str, folder: Path, **settings: str) -> Iterator[Server]:
+    """Serve a sample site after one of the ``UPGRADES``. The server must have nothing to complain about."""
+    settings |= KEEP_ALL | UNLIMITED
+    if way == "new engine":
+        settings |= NextVersion(folder / "later").with_new_engine().settings
+    with ExitStack() as running:
+        if "PostgreSQL" in way:
+            settings["DATABASE_URL"] = running.enter_context(Postgres(folder)).create("term")
+        server = Server(folder, **settings)
+        if "backup" in way:
+            subprocess.run([CONSOLE, "restore", sample / "backup.jsonl.gz"], env=server.environment, check=True)
+        else:
+            create_database(folder, sample)
+        yield running.enter_context(server)
+    assert server.complaints == ""

@@ -1,0 +1,73 @@
+"""The learning platform of ``open_edx.py``, and launches from it without a browser."""
+
+import html
+import re
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+import requests
+from jwcrypto.jwk import JWK
+
+from tests.support.server import ANSWER_WITHIN_S
+from tools.programs import open_edx_python
+
+
+class Launch:
+    """The form that the platform has the browser send, and the browser's cookie."""
+
+    def __init__(self, course_page: str) -> None:
+        login = html.unescape(re.findall(r'src="(.*?)"', requests.get(course_page).text)[0])
+        url, _, query = login.partition("?")
+        form_type = {"Content-Type": "application/x-www-form-urlencoded", "Sec-Fetch-Site": "cross-site"}
+        started = requests.post(url, query, headers=form_type, allow_redirects=False)
+        self.cookie = started.headers["Set-Cookie"].partition(";")[0]
+        form = requests.get(started.headers["Location"]).text
+        self.action = re.findall(r'action="(.*?)"', form)[0]
+        self.fields = dict(re.findall(r'name="(.*?)" value="(.*?)"', form))
+
+    def send(self) -> requests.Response:
+        headers = {"Cookie": self.cookie, "Sec-Fetch-Site": "cross-site", "Accept": "text/html"}
+        routed = requests.post(self.action, self.fields, headers=headers, allow_redirects=False)
+        if routed.status_code != 307:
+            return routed
+        url = self.action.removesuffix("/lti/launch") + routed.headers["Location"]
+        return requests.post(url, self.fields, headers=headers, allow_redirects=False)
+
+    def token(self) -> str:
+        answer = self.send()
+        assert answer.status_code == 303, answer.text
+        return answer.headers["Location"].split("#student=")[1]
+
+    def refusal(self) -> str:
+        answer = self.send()
+        assert 400 <= answer.status_code < 500
+        return answer.text
+
+
+def register(folder: Path, registration: str) -> dict[str, str]:
+    """Save a registration next to a new private key, and return a server's settings for it."""
+    (folder / "lti.pem").write_bytes(JWK.generate(kty="RSA", size=2048).export_to_pem(True, None))
+    (folder / "lti.toml").write_text(registration)
+    return {"QUORUMSCOPE_LTI": str(folder / "lti.toml")}
+
+
+def until(is_true: Callable[[], object]) -> None:
+    give_up_s = time.monotonic() + ANSWER_WITHIN_S
+    while not is_true():
+        assert time.monotonic() < give_up_s
+        time.sleep(0.05)
+
+
+@pytest.fixture(scope="module")
+def platform() -> Iterator[str]:
+    script = Path(__file__).with_name("open_edx.py")
+    with subprocess.Popen([open_edx_python(), "-I", script], stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            # For a browser, this is another site than 127.0.0.1.
+            yield f"http://localhost:{int(process.stdout.readline())}"
+        finally:
+            process.kill()
