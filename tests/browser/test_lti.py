@@ -11,8 +11,8 @@ from playwright.sync_api import Page, expect
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, Assigned, now_ms
 from tests.support.browser.lecture_hall import dialog, open_grid, press, solve_slow_mail
 from tests.support.browser.pages import Open
-from tests.support.lti import Launch, platform, register, until
-from tests.support.server import Server
+from tests.support.lti import Launch, platform, register
+from tests.support.server import Server, until
 
 __all__ = ["platform"]
 

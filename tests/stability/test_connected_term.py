@@ -23,8 +23,8 @@ import requests
 from tests.support.assignments import ATTACK, BEST_ATTACK
 from tests.support.classroom import Class, Person
 from tests.support.http_client import Answer, fetch
-from tests.support.lti import Launch, platform, register, until
-from tests.support.server import Server
+from tests.support.lti import Launch, platform, register
+from tests.support.server import Server, until
 from tests.support.services import free_port
 from tests.support.stability import CONNECTED_SITE, CONNECTED_TERM, UPGRADES, upgrade
 

@@ -3,15 +3,13 @@
 import html
 import re
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import requests
 from jwcrypto.jwk import JWK
 
-from tests.support.server import ANSWER_WITHIN_S
 from tools.programs import open_edx_python
 
 
@@ -52,13 +50,6 @@ def register(folder: Path, registration: str) -> dict[str, str]:
     (folder / "lti.pem").write_bytes(JWK.generate(kty="RSA", size=2048).export_to_pem(True, None))
     (folder / "lti.toml").write_text(registration)
     return {"QUORUMSCOPE_LTI": str(folder / "lti.toml")}
-
-
-def until(is_true: Callable[[], object]) -> None:
-    give_up_s = time.monotonic() + ANSWER_WITHIN_S
-    while not is_true():
-        assert time.monotonic() < give_up_s
-        time.sleep(0.05)
 
 
 @pytest.fixture(scope="module")

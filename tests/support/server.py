@@ -224,6 +224,13 @@ class Server:
 StartServer = Callable[..., Server]
 
 
+def until(is_true: Callable[[], object]) -> None:
+    give_up_s = time.monotonic() + ANSWER_WITHIN_S
+    while not is_true():
+        assert time.monotonic() < give_up_s
+        time.sleep(0.05)
+
+
 @functools.cache
 def _preloaded() -> Preloaded:
     preloaded = Preloaded()

@@ -14,11 +14,12 @@ from jwcrypto.jwk import JWK
 from playwright.sync_api import Browser, expect
 
 from engine.model.outcomes import Refused
-from tests.support import ROOT
+from tests.support.lti import platform
 from tests.support.server import CONSOLE, Server
-from tools.programs import open_edx_python
 from webapp.assignments.lti.platforms import Platforms
 from webapp.cli.doctor import check_platforms
+
+__all__ = ["platform"]
 
 pytestmark = pytest.mark.deploy
 
@@ -33,17 +34,6 @@ auth_login_url = "{0}/authorize"
 auth_token_url = "{0}/token"
 key_set_url = "{0}/jwks"
 """
-
-
-@pytest.fixture(scope="module")
-def platform() -> Iterator[str]:
-    script = ROOT / "tests" / "support" / "open_edx.py"
-    with subprocess.Popen([open_edx_python(), "-I", script], stdout=subprocess.PIPE, text=True) as process:
-        try:
-            assert process.stdout
-            yield f"http://localhost:{int(process.stdout.readline())}"
-        finally:
-            process.kill()
 
 
 @pytest.fixture(scope="module")
