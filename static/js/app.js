@@ -26,7 +26,6 @@
  * @property {import("./wire.js").Frame} [first_frame] what a new room would begin with
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]
- * @property {boolean} [audience] whether viewers of a class may connect to any worker
  * @property {Record<string, number>} [limits] the longest texts in a class
  *
  * @typedef {object} LessonPlan the page's lesson, without its prose

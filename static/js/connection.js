@@ -115,9 +115,7 @@ export class Connection {
    */
   route(at) {
     const { classroom } = this.where;
-    let home = classroom ? classroom.id : this.room;
-    // If viewers can use any worker, they need no route.
-    if (classroom?.isAudience) home = "";
+    const home = classroom ? classroom.id : this.room;
     const { lang, dataset } = document.documentElement;
     return { lang, version: dataset.version ?? "", at: at ?? home ?? "" };
   }

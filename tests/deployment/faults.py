@@ -22,7 +22,11 @@ ACTS_EVERY_S = 0.25
 
 
 class Drill:
-    """Rooms on both workers and a class, each with someone who acts and someone who watches."""
+    """Rooms on both workers and a class on worker a, each with someone who acts and someone who watches.
+
+    Attributes:
+        projector_link: The address of the class's projector, with its access token.
+    """
 
     def __init__(self, site: TwoWorkers, rooms: int = 2) -> None:
         self.site = site
@@ -38,16 +42,19 @@ class Drill:
         self.until(lambda: all(visitor.heard for visitor in self.visitors))
 
     def _class_begins(self) -> None:
-        made = self.site.ask("POST", "classes", {"title": "Quorums"})
+        made = self.site.ask("POST", "classes?at=a", {"title": "Quorums"})
         class_id, code, teacher = made["class_id"], made["code"], made["token"]
         found = self.site.ask("POST", "classes/find", {"code": code})
         assert found == {"class_id": class_id}
         member = self.site.ask("POST", f"classes/{class_id}/members", {"code": code, "name": "Anna"})["token"]
         listed = self.site.ask("GET", f"classes/{class_id}/export", Authorization=f"Bearer {teacher}")["rooms"]
         (stage,) = (room["id"] for room in listed)
-        assert stage[0] == class_id[0]
+        assert stage[0] == class_id[0] == "a"
         self.come(stage, token=teacher, class_id=class_id, commands=writes("teacher"))
         self.come(stage, token=member, class_id=class_id)
+        projector = self.site.ask("GET", f"classes/{class_id}", Authorization=f"Bearer {teacher}")["projector"]
+        self.come(stage, token=projector, class_id=class_id)
+        self.projector_link = f"{self.site.address}class/{class_id}/projector#viewer={projector}"
 
     def come(self, room: str, **how: Any) -> Visitor:
         visitor = Visitor(self.site, room, acts_every_s=ACTS_EVERY_S, **how)
@@ -120,7 +127,8 @@ class Drill:
             self.suffer(f"worker {sign} is killed", lambda sign=sign: self.kill(sign))
             self.suffer(f"worker {sign} is back", lambda sign=sign: self.bring_back(sign))
         self.suffer("PostgreSQL restarts", self.site.postgres.restart)
-        self.suffer("Redis restarts", self.site.redis.restart)
+        if self.site.redis:
+            self.suffer("Redis restarts", self.site.redis.restart)
         self.suffer("all is routed to b", lambda: self.route(all_to_b=True))
         self.suffer("and back", lambda: self.route(all_to_b=False))
 
@@ -143,7 +151,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=10)
     rounds = parser.parse_args().rounds
-    with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running() as site:
+    with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running(with_redis=True) as site:
         drill = Drill(site, rooms=5)
         for number in range(1, rounds + 1):
             print(f"Round {number}", flush=True)

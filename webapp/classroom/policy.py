@@ -10,7 +10,7 @@ from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, InClass
 from webapp.classroom.sockets import ClassSockets
 from webapp.rooms.registry import Rooms
-from webapp.rooms.requests import Copy, Join, Peek, Resync, Seen, SendCommand, titled
+from webapp.rooms.requests import Copy, Join, Peek, Seen, SendCommand
 from webapp.rooms.sockets import Viewer
 from webapp.server.endpoints import Parts
 from webapp.server.policy import Handler
@@ -24,16 +24,10 @@ class ClassPolicy:
         self._site = site
 
     def answer(self, viewer: Viewer, event: str, request: Struct, handle: Handler) -> Struct:
-        """Answer a socket event of someone in a class. Raises Refused: wrong_worker, or why it isn't allowed."""
-        if isinstance(request, Seen | Enter):
-            return handle(viewer, request)
-        sockets = self._site[ClassSockets]
-        access = sockets.access[viewer.sid]
-        if sockets.relay and viewer.is_relayed and isinstance(request, Join | Resync):
-            return titled(sockets.relay.receiver.answer(viewer, access, request), viewer.language)
-        self._check(access, viewer.room, event, request)
-        if viewer.is_relayed:
-            raise Refused("wrong_worker")
+        """Answer a socket event of someone in a class. Raises Refused if it isn't allowed."""
+        if not isinstance(request, Seen | Enter):
+            access = self._site[ClassSockets].access[viewer.sid]
+            self._check(access, viewer.room, event, request)
         return handle(viewer, request)
 
     def _check(self, access: Access, room: str | None, event: str, request: Struct) -> None:

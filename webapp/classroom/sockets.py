@@ -1,7 +1,6 @@
 """The socket events of classes. ``policy`` checks each event of a connection that has entered one."""
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from engine.model.outcomes import Refused
 from webapp.classroom.access import Access, current
@@ -14,13 +13,9 @@ from webapp.server.requests import Done, rejected
 from webapp.server.site import Site
 from webapp.store.log_store import StoreFailed
 
-if TYPE_CHECKING:
-    # It needs Redis, which is optional.
-    from webapp.classroom.relay import Relay
-
 
 class ClassSockets:
-    """The connections in a class, with their ``access``. With Redis, ``relay`` connects those at other workers."""
+    """The connections in a class, with their ``access``."""
 
     def __init__(self, site: Site, classes: Classes) -> None:
         self._site = site
@@ -30,16 +25,6 @@ class ClassSockets:
         self.access: dict[str, Access] = {}
         site.sockets.on(Enter, self._enter)
         site.sockets.on(InClass, self._do)
-        self.relay: Relay | None = None
-        if site.settings.redis_url:
-            from webapp.classroom import relay
-
-            channel = relay.Channel(site.settings.redis_url)
-            self.relay = relay.Relay(channel, classes)
-            self._room_sockets.feeds.on_publish.append(self.relay.publish)
-            classes.emit.append(self.relay.emit)
-            classes.on_access_ended.append(self.relay.end_access)
-            site.tasks += [channel.send_forever, self.relay.receive_forever]
         site.sockets.on_disconnect.append(self._leave)
         self._room_sockets.on_move.append(self._on_move)
         classes.emit.append(lambda event, value, to: site.socketio.emit(event, value, to=to))
@@ -48,20 +33,17 @@ class ClassSockets:
         classes.on_moved.append(self._stop_watching)
 
     def _enter(self, viewer: Viewer, request: Enter) -> Entered:
-        """Move a connection into the class of a token. A viewer of another worker's class watches it by the relay."""
+        """Move a connection into the class of a token."""
         access = self._classes.access(request.token)
-        # A viewer may be at another worker, and can watch an old cluster, too.
+        viewer.check_shard(access.class_id)
+        # A viewer can watch an old cluster, too.
         if access.role != "viewer":
-            viewer.check_shard(access.class_id)
             self._classes.teaching.renew_stage(access.class_id)
         # Hold the lock, so that access can't be revoked between the check and entering.
         with self._rooms.lock:
-            relay = self.relay if self.relay and self.relay.receiver.should_relay(viewer, access) else None
-            if relay is None:
-                viewer.check_shard(access.class_id)
-                access = current(access, self._classes.state(access.class_id))
-                # This can be refused, so do it before the connection changes.
-                self._classes.use(access.class_id)
+            access = current(access, self._classes.state(access.class_id))
+            # This can be refused, so do it before the connection changes.
+            self._classes.use(access.class_id)
             if viewer.sid not in self._room_sockets.viewers:
                 raise Refused("not_in_a_room")
             self._leave(viewer)
@@ -70,13 +52,10 @@ class ClassSockets:
             viewer.realm = access.class_id
             viewer.role = access.role
             viewer.holder = access.holder
-            if relay is not None:
-                relay.receiver.enter(viewer, access)
-            else:
-                for audience in _audiences(access):
-                    self._site.socketio.server.enter_room(viewer.sid, audience)
-                self._classes.arrive(access, viewer.sid)
-                self._classes.read(access.class_id).send_overview(access, viewer.sid)
+            for audience in _audiences(access):
+                self._site.socketio.server.enter_room(viewer.sid, audience)
+            self._classes.arrive(access, viewer.sid)
+            self._classes.read(access.class_id).send_overview(access, viewer.sid)
         return Entered(access.class_id, access.role)
 
     def _do(self, viewer: Viewer, request: InClass) -> Done:
@@ -103,8 +82,6 @@ class ClassSockets:
             viewer.realm = None
             viewer.role = ""
             viewer.holder = ""
-            if self.relay is not None:
-                self.relay.receiver.leave(viewer, access)
             self._classes.depart(access, viewer.sid)
             for audience in _audiences(access):
                 self._site.socketio.server.leave_room(viewer.sid, audience, namespace="/")

@@ -363,7 +363,7 @@ def projector(class_id: str) -> str:
 
 
 def _live_page(name: str, class_id: str, slug: str | None) -> str:
-    boot = sandbox_boot(scenario=None) | {"audience": site()[ClassSockets].relay is not None}
+    boot = sandbox_boot(scenario=None)
     template_values: dict[str, Any] = {}
     if slug is not None:
         template_values = lesson_boot(site()[Library].get(slug))

@@ -19,7 +19,6 @@ from weakref import WeakValueDictionary
 import msgspec
 
 from engine import ENGINE_VERSION
-from engine.checks.history import Note
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.rooms.commands import Compare, Pause, RoomCommand
@@ -409,12 +408,6 @@ class Rooms:
             enter(room.keyframe())
             scenario = room.run.scenario
             return Joined(room_id, scenario.name, scenario.title, room.row.seed, room.run.notes)
-
-    def notes(self, room_id: str) -> list[Note]:
-        """Return the notes of a room's run, as in ``Joined``. A room that isn't loaded has none."""
-        with self.lock:
-            room = self._loaded(room_id)
-            return room.run.notes if room else []
 
     def publish_changes(self, room: Room) -> None:
         """Send what's new to all viewers. Needs the lock."""

@@ -218,7 +218,7 @@ class RoomRequests(ABC, Generic[V]):
         joined = self.rooms.join(room, partial(self.subscribe, viewer))
         if previous_room:
             self.rooms.leave(previous_room)
-        return titled(joined, viewer.language)
+        return _titled(joined, viewer.language)
 
     def count_created(self, viewer: V) -> None:
         """Count another room toward the viewer's limit, if there is one. Raises Refused."""
@@ -281,7 +281,7 @@ class RoomRequests(ABC, Generic[V]):
             case SendCommand(command):
                 return self.rooms.submit(room, viewer.actor, command)
             case Resync():
-                return titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
+                return _titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
             case Fork(at_us, command, running, name):
                 branch = self._sharing.fork(room, viewer.actor, at_us, command, running, name)
                 joined = self.watch(viewer, branch, is_new=True)
@@ -302,6 +302,6 @@ class RoomRequests(ABC, Generic[V]):
         raise TypeError(f"nothing answers {type(request).__name__}")
 
 
-def titled(joined: Joined, language: Language) -> Joined:
+def _titled(joined: Joined, language: Language) -> Joined:
     """Return the answer with the room's title in a language."""
     return structs.replace(joined, title=language.title(joined.scenario, joined.title))

@@ -48,14 +48,12 @@ class Viewer(Connection, requests.Requester):
     """A connection, and which frames of its room it has read.
 
     Attributes:
-        is_relayed: Whether it watches a room of another worker. Then it has no ``room`` here.
         epoch: The epoch of the frames.
         seen: The latest frame that it has reported.
         polled: The latest frame when the server last asked.
         behind_after: If it has fallen behind, the last frame that it was sent.
     """
 
-    is_relayed = False
     epoch = ""
     seen = 0
     polled = 0
@@ -66,7 +64,7 @@ class Viewer(Connection, requests.Requester):
         self.actor = self.own_name = f"viewer-{secrets.token_hex(4)}"
 
     def destination(self) -> str | None:
-        return None if self.is_relayed else self.realm or self.room
+        return self.realm or self.room
 
 
 class _Feed:
@@ -95,10 +93,9 @@ class _Feed:
 
 
 class Broadcaster:
-    """The feeds of all rooms that have viewers. ``on_publish`` gets every frame, for viewers at other workers."""
+    """The feeds of all rooms that have viewers."""
 
     def __init__(self, metrics: Metrics) -> None:
-        self.on_publish: Listeners[[Frame]] = Listeners()
         metrics.gauge("viewers_behind", "Viewers that get no new frames until they catch up.", lambda: self.behind)
         self._frames = metrics.counter("frames_sent", "Frames sent, counted once per viewer.")
         self._direct = metrics.counter("frames_direct", "Frames written directly to a socket.")
@@ -141,7 +138,6 @@ class Broadcaster:
 
     def publish(self, frame: Frame) -> None:
         """Send a frame to the room's viewers, except those that have fallen behind."""
-        self.on_publish(frame)
         feed = self._feeds.get(frame.room)
         if feed is None:
             return
@@ -330,4 +326,4 @@ class RoomSockets(requests.RoomRequests[Viewer]):
             self.leave(viewer)
 
     def _count_viewers(self) -> int:
-        return sum(viewer.room is not None or viewer.is_relayed for viewer in list(self.viewers.values()))
+        return sum(viewer.room is not None for viewer in list(self.viewers.values()))

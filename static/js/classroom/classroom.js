@@ -31,7 +31,7 @@ export function openClass(boot, role) {
   if (token === null) return null;
   // Not at every lesson, because hundreds of students open its page at the same moment.
   if (!linkToken && !boot.lesson) void renewCookie(id, role);
-  const classroom = new Classroom(id, token, boot.audience === true && role === "viewer");
+  const classroom = new Classroom(id, token);
   // Store a token from the address only after it has opened this class. Otherwise it could replace a valid one.
   classroom.on(["class", "own_view"], () => {
     const { classView, ownView } = classroom;

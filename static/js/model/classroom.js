@@ -16,12 +16,10 @@ export class Classroom {
   /**
    * @param {string} id
    * @param {string} token the access token
-   * @param {boolean} isAudience whether any worker of the site can serve it
    */
-  constructor(id, token, isAudience) {
+  constructor(id, token) {
     this.id = id;
     this.token = token;
-    this.isAudience = isAudience;
     /** @type {ClassConnection | null} */
     this.connection = null;
     /** @type {ClassView | null} */

@@ -97,14 +97,17 @@ class TwoWorkers(PublicSite):
     """Workers a and b, and services that can be stopped, killed, and restarted."""
 
     proxy: Caddy
+    redis: Redis | None = None
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["TwoWorkers"]:
+    def running(self, *, with_redis: bool) -> Iterator["TwoWorkers"]:
         with ExitStack() as stack:
             self.postgres = stack.enter_context(Postgres(self.folder / "postgres"))
-            self.redis = stack.enter_context(Redis(self.folder / "redis"))
             instead = {"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"}
-            shared = settings(instead) | {"DATABASE_URL": self.postgres.url, "REDIS_URL": self.redis.url}
+            shared = settings(instead) | {"DATABASE_URL": self.postgres.url}
+            if with_redis:
+                self.redis = stack.enter_context(Redis(self.folder / "redis"))
+                shared["REDIS_URL"] = self.redis.url
             self.workers: dict[str, Server] = {}
             for sign in "ab":
                 server = Server(self.folder / f"data-{sign}", **shared, QUORUMSCOPE_WORKER=sign)
