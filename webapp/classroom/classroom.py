@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import TypeAlias
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from webapp.classroom.access import Access
 from webapp.classroom.admission import PendingJoin, WaitingRoom
@@ -20,6 +20,10 @@ UPDATE_EVERY_S = 0.1
 
 # How many updates per second a class sends to its connections. In large classes, each one gets them less often.
 UPDATES_PER_S = 2_000
+
+# The same for updates that only tell students how many have come or voted. Those would take most of a slow server's
+# time, just when everyone is waiting for it.
+COUNTS_PER_S = 250
 
 # How often to send teachers the list of students.
 ROSTER_EVERY_S = 0.25
@@ -54,6 +58,10 @@ class Classroom(Loaded):
         # The latest updates sent, to the whole class and to each connection.
         self._sent_class_view: ClassView | None = None
         self._sent_own_views: dict[str, OwnView] = {}
+        # What all students have, apart from the counts, and when they last got those.
+        self._sent_without_counts: ClassView | None = None
+        self._counts_sent_s = 0.0
+        self._has_unsent_counts = False
         self._sent_stage = self.state.stage
         self._sent_waiting: list[PendingJoin] = []
         self._has_changed = self._has_roster_changed = False
@@ -142,6 +150,8 @@ class Classroom(Loaded):
         if view != self._sent_class_view:
             # If the state changes back before the next update, this connection still needs that update.
             self._sent_class_view = None
+        if _without_counts(view) != self._sent_without_counts:
+            self._sent_without_counts = None
         own = own_view(self.state, access.role, access.member, self.raised_hands)
         events: list[tuple[str, Struct]] = [("class", view), ("own_view", own)]
         if self._teacher_view is not None:
@@ -169,7 +179,11 @@ class Classroom(Loaded):
 
     def _is_update_due(self, wall_s: float) -> bool:
         interval_s = max(UPDATE_EVERY_S, len(self.here) / UPDATES_PER_S)
-        return self._has_changed and wall_s - self._updated_s >= interval_s
+        has_news = self._has_changed or self._are_counts_due(wall_s)
+        return has_news and wall_s - self._updated_s >= interval_s
+
+    def _are_counts_due(self, wall_s: float) -> bool:
+        return self._has_unsent_counts and wall_s - self._counts_sent_s >= len(self.here) / COUNTS_PER_S
 
     def tick(self, wall_s: float) -> list[str]:
         """Send updates if they're due. Return the connections for which the rooms of the class may have changed."""
@@ -197,30 +211,53 @@ class Classroom(Loaded):
     def _update(self) -> list[str]:
         """Send each connection only what changed for it. When a student answers, most others just get a new count.
 
-        Return the connections whose own view has changed, or all of them if there's a new class cluster.
+        Return the connections whose room or mode has changed, or all of them if there's a new class cluster.
         """
         moved: list[str] = []
         view = self._view()
-        if view != self._sent_class_view:
-            self._sent_class_view = view
-            self._emit("class", view, everyone(self.row.id))
+        self._update_class_view(view, self._updated_s)
         # Sending can reveal that a connection is dead, which removes it from ``here``.
         for sid, access in list(self.here.items()):
             own = own_view(self.state, access.role, access.member, self.raised_hands)
-            if self._sent_own_views.get(sid) != own:
+            sent = self._sent_own_views.get(sid)
+            if sent != own:
                 self._sent_own_views[sid] = own
                 self._emit("own_view", own, sid)
+            if sent is None or (sent.room, sent.mode) != (own.room, own.mode):
                 moved.append(sid)
         if view.stage != self._sent_stage:
             self._sent_stage = view.stage
             return list(self.here)
         return moved
 
+    def _update_class_view(self, view: ClassView, wall_s: float) -> None:
+        """Send a new view of the class. If only its counts are new, students may have to wait for them."""
+        is_new = view != self._sent_class_view
+        self._sent_class_view = view
+        if is_new:
+            self._has_unsent_counts = True
+
+        without_counts = _without_counts(view)
+        if without_counts != self._sent_without_counts or self._are_counts_due(wall_s):
+            self._sent_without_counts = without_counts
+            self._counts_sent_s = wall_s
+            self._has_unsent_counts = False
+            self._emit("class", view, everyone(self.row.id))
+        elif is_new:
+            for sid, access in list(self.here.items()):
+                if access.role != "student":
+                    self._emit("class", view, sid)
+
     def _view(self) -> ClassView:
         return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here), self.has_teacher)
 
     def _roster(self) -> Roster:
         return roster(self.state, self.members_here, [*self.raised_hands], self.waiting.requests)
+
+
+def _without_counts(view: ClassView) -> ClassView:
+    poll = structs.replace(view.poll, votes=0) if view.poll else None
+    return structs.replace(view, members=0, here=0, poll=poll)
 
 
 def everyone(class_id: str) -> str:

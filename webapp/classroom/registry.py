@@ -423,7 +423,7 @@ class Classes:
             # Log the new class cluster with the event that sets it.
             stage = next((event.room for event in new_events if isinstance(event, events.StageChanged)), state.stage)
             wall_ms = self.wall_ms()
-            at_us = self.rooms.row(stage).clock_us
+            at_us = self.rooms.clock_us(stage)
             entries = [
                 ClassEntry(seq, wall_ms, actor, stage, at_us, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(new_events, start=state.seq + 1)

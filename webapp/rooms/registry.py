@@ -182,6 +182,12 @@ class Rooms:
                 raise Refused("unknown_room", "room")
             return self._with_current_clock(row)
 
+    def clock_us(self, room_id: str) -> Us:
+        """Return a room's virtual time. If it's loaded, that needs no query. Raises Refused("unknown_room")."""
+        with self.lock:
+            room = self._loaded(room_id)
+            return room.now_us if room else self.row(room_id).clock_us
+
     def log(self, room_id: str, until_us: Us | None = None) -> tuple[RoomRow, list[Entry]]:
         """Return a room or recording and its log, up to a time or until now. Raises Refused("unknown_room")."""
         entries: list[Entry] = []

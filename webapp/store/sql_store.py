@@ -16,7 +16,7 @@ from msgspec import Struct, structs, to_builtins
 from sqlalchemy import Connection, bindparam, case, delete, func, insert, inspect, or_, select, update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.schema import Column, MetaData, Table
-from sqlalchemy.sql import ColumnElement, Select
+from sqlalchemy.sql import ColumnElement, Insert, Select
 from sqlalchemy.types import BigInteger
 
 from engine.model.units import Us
@@ -64,21 +64,34 @@ _CLASS = select(*(classes.c[field] for field in ClassRow.__struct_fields__))
 _ENTRIES: _Query = select(*(log.c[field] for field in Entry.__struct_fields__)).order_by(log.c.seq)
 _CLASS_LOG: _Query = select(*(class_log.c[field] for field in ClassEntry.__struct_fields__)).order_by(class_log.c.seq)
 
-# These two run often, so SQLAlchemy prepares them only once.
-#
-# Append with a single statement, so that nothing can come between the check of seq and owner and the insert. In
-# PostgreSQL, it locks the room's row. So a process that claims the room waits, and then reads the new entry, too.
-_IS_OWN_ROOM = (rooms.c.id == bindparam("id_", type_=SafeText)) & (rooms.c.owner == bindparam("me", type_=SafeText))
-_APPEND = insert(log).from_select(
-    ["room", *Entry.__struct_fields__],
-    select(rooms.c.id, *(bindparam(f"{field}_", type_=log.c[field].type) for field in Entry.__struct_fields__))
-    .where(_IS_OWN_ROOM, bindparam("seq_", type_=BigInteger) == 1 + _LENGTH)
-    .with_for_update(of=rooms, key_share=True),
-)
+
+def _is_own(table: Table) -> ColumnElement[bool]:
+    """Select the room or class ``id_``, if its owner is ``me``."""
+    return (table.c.id == bindparam("id_", type_=SafeText)) & (table.c.owner == bindparam("me", type_=SafeText))
+
+
+def _append_statement(owned: Table, column: Column[str], fields: Sequence[str]) -> Insert:
+    """Return the statement that appends to the log of a room or class. Its ID is in this ``column`` of the log.
+
+    It's a single statement, so that nothing can come between the check of seq and owner and the insert. In PostgreSQL,
+    it locks the owned row. So a process that claims that row waits, and then reads the new entry, too.
+    """
+    entries = column.table
+    length = select(func.coalesce(func.max(entries.c.seq), 0)).where(column == owned.c.id).scalar_subquery()
+    is_next = bindparam("seq_", type_=BigInteger) == 1 + length
+    values = [bindparam(f"{field}_", type_=entries.c[field].type) for field in fields]
+    new_entry = select(owned.c.id, *values).where(_is_own(owned), is_next).with_for_update(of=owned, key_share=True)
+    return insert(entries).from_select([column.name, *fields], new_entry)
+
+
+# These run often, so SQLAlchemy prepares them only once.
+_ROOM_BY_ID = _ROOM.where(rooms.c.id == bindparam("id_", type_=SafeText))
+_APPEND = _append_statement(rooms, log.c.room, Entry.__struct_fields__)
+_APPEND_TO_CLASS = _append_statement(classes, class_log.c["class"], ClassEntry.__struct_fields__)
 _CLOCK = bindparam("clock_us_", type_=BigInteger)
 _LATER_CLOCK = case((rooms.c.clock_us < _CLOCK, _CLOCK), else_=rooms.c.clock_us)
 _SAVE_CLOCK = (
-    update(rooms).where(_IS_OWN_ROOM).values(clock_us=_LATER_CLOCK, used_ms=bindparam("now_ms", type_=BigInteger))
+    update(rooms).where(_is_own(rooms)).values(clock_us=_LATER_CLOCK, used_ms=bindparam("now_ms", type_=BigInteger))
 )
 
 
@@ -126,6 +139,16 @@ class SqlOwnership:
     def owner_of(self, name: str) -> str | None:
         return self.database.fetch_value(select(self.table.c.owner).where(self.table.c.id == name))
 
+    def _try_append(self, connection: Connection, statement: Insert, name: str, entry: Entry | ClassEntry) -> bool:
+        """Run an ``_append_statement``. Return False if the seq isn't the next one, or the log has another owner."""
+        fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
+        fields |= {"id_": name, "me": self.owner}
+        try:
+            return connection.execute(statement, fields).rowcount == 1
+        except IntegrityError:
+            # Another process stored an entry with the same seq at the same moment.
+            return False
+
 
 class SqlLogStore(SqlOwnership):
     """A LogStore. The rooms' lock ensures that one thread at a time uses it."""
@@ -149,8 +172,9 @@ class SqlLogStore(SqlOwnership):
             _drop_rooms(connection, [room_id])
 
     def room(self, room_id: str) -> RoomRow | None:
-        rows = self.database.fetch_all(_ROOM.where(rooms.c.id == room_id))
-        return _room_of(rows[0]) if rows else None
+        with self.database.connect() as connection:
+            row = connection.execute(_ROOM_BY_ID, {"id_": room_id}).first()
+        return _room_of(row) if row else None
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
         of_tree = _ROOM.add_columns(_ENTRY_COUNT).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
@@ -165,12 +189,9 @@ class SqlLogStore(SqlOwnership):
 
     def append(self, room_id: str, entry: Entry) -> None:
         """Append an entry. Raises SeqTaken if its seq isn't the next one, or if another process owns the room."""
-        fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
-        fields |= {"id_": room_id, "me": self.owner}
         try:
-            # An IntegrityError means that another process stored an entry with the same seq at the same moment.
-            with self.database.connect() as connection, suppress(IntegrityError):
-                if connection.execute(_APPEND, fields).rowcount == 1:
+            with self.database.connect() as connection:
+                if self._try_append(connection, _APPEND, room_id, entry):
                     return
         except ConnectionBroke:
             # The entry may have been stored or not, so look for it.
@@ -327,12 +348,14 @@ class SqlClassStore(SqlOwnership):
 
     def append_to_class(self, class_id: str, entries: Sequence[ClassEntry]) -> None:
         """Append entries, all or nothing. Raises SeqTaken like ``append``."""
-        with self.database.transaction() as connection:
-            owner = connection.execute(_lock(class_id)).scalar()
-            next_seq = connection.execute(_class_length(class_id)).scalar_one() + 1
-            if owner != self.owner or entries[0].seq != next_seq:
-                raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
-            connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
+        first, *others = entries
+        # Most events come alone, such as votes, and a single statement needs no transaction.
+        connect = self.database.transaction if others else self.database.connect
+        with connect() as connection:
+            if not self._try_append(connection, _APPEND_TO_CLASS, class_id, first):
+                raise SeqTaken(f"seq {first.seq} of class {class_id} is not the next one, or it is another's")
+            if others:
+                connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in others])
 
     def append_as_operator(self, class_id: str, events: Iterable[str]) -> None:
         """Append events without owning the class. Its owner loses it, and so reads them."""

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+import sqlalchemy
 from flask_socketio.test_client import SocketIOTestClient
 
 from engine.model.commands import Crash
@@ -86,6 +87,45 @@ def test_larger_classes_get_fewer_updates(hall: Hall) -> None:
         hall.teach(c.RenameClass(title))
         hall.wait(seconds)
     assert titles_sent(hall) == ["One", "Three"]
+
+
+def test_in_a_large_class_only_the_counts_for_students_wait(hall: Hall) -> None:
+    def votes_sent_within(seconds: float) -> dict[str, int]:
+        hall.emitted.clear()
+        hall.wait(seconds)
+        return {to: value.poll.votes for event, value, to in hall.emitted if event == "class"}
+
+    anna, ben = hall.fill(2)
+    for number in range(400):
+        hall.classes.arrive(ben, f"{number}")
+    hall.classes.arrive(hall.viewer, "projector")
+    hall.teach(SANDBOX, c.AskQuestion())
+    hall.wait()
+
+    hall.do(anna, c.Vote(1, 3))
+    assert votes_sent_within(0.3) == {"teacher": 1, "projector": 1}
+    assert [(to, value.choice) for event, value, to in hall.emitted if event == "own_view"] == [("m1", 3)]
+    assert votes_sent_within(0.3) == {}
+    assert votes_sent_within(2) == {f"class:{hall.id}": 1}
+    hall.teach(c.AdvanceQuestion("answered"))
+    assert votes_sent_within(0.3) == {f"class:{hall.id}": 1}
+    assert votes_sent_within(2) == {}
+
+
+def test_a_vote_takes_one_statement_and_moves_no_one(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(SANDBOX, c.AskQuestion())
+    hall.wait()
+    moved: list[str] = []
+    hall.classes.on_moved.append(moved.extend)
+    statements: list[object] = []
+    engine = hall.site.store.database.engine
+    sqlalchemy.event.listen(engine, "before_cursor_execute", lambda *statement: statements.append(statement))
+
+    hall.do(anna, c.Vote(1, 0))
+    assert len(statements) == 1
+    hall.wait()
+    assert moved == []
 
 
 def test_people_who_enter_between_updates_learn_about_reverted_changes(hall: Hall) -> None:

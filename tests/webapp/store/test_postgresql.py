@@ -5,17 +5,18 @@ import subprocess
 import sys
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 
 import pytest
 from sqlalchemy import text
 
 from tests.support.services import Postgres
-from tests.support.store import NUMBERS, entry, room
+from tests.support.store import NUMBERS, class_entry, entry, room
 from webapp.store.database import Database
-from webapp.store.log_store import DiskFull, SeqTaken, StoreFailed
+from webapp.store.log_store import ClassRow, DiskFull, SeqTaken, StoreFailed
 from webapp.store.schema import REVISION, ensure_tables
-from webapp.store.sql_store import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 
 @pytest.fixture
@@ -117,6 +118,21 @@ def test_a_former_owner_cannot_append_after_the_new_one_has_read_the_log(url: st
     other.close()
     assert outcome == ["taken"]
     assert logs.entries("a") == []
+
+
+@pytest.mark.parametrize("seqs", [[1], [1, 2]])
+def test_events_wait_for_a_claim_of_their_class_and_are_refused(url: str, logs: SqlLogStore, seqs: list[int]) -> None:
+    classes = SqlClassStore(logs)
+    classes.create_class(ClassRow("c", "CODE"))
+    classes.claim("c")
+    other = Database(url)
+    with ThreadPoolExecutor() as threads, other.transaction() as connection:
+        connection.exec_driver_sql("UPDATE classes SET owner = 'other' WHERE id = 'c'")
+        appending = threads.submit(classes.append_to_class, "c", [class_entry(seq) for seq in seqs])
+        assert wait([appending], timeout=0.5).not_done
+    other.close()
+    assert isinstance(appending.exception(), SeqTaken)
+    assert classes.class_entries("c") == []
 
 
 def test_after_a_restart_of_the_database_the_next_call_works(postgres: Postgres, logs: SqlLogStore) -> None:
