@@ -1,6 +1,9 @@
 /**
  * The connection to the server: requests with their answers, and frames in order.
  *
+ * A request has no time limit, because sending it again would make a slow server slower. If the server's pings stop,
+ * Socket.IO closes the connection, which ends all requests.
+ *
  * @import { Classroom } from "./model/classroom.js"
  * @import { Reconnect, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./wire.js"
  */
@@ -8,7 +11,6 @@ import { engine } from "./lib/http.js";
 import { openSocket } from "./lib/socket.js";
 import { addresses } from "./lib/urls.js";
 
-const ANSWER_MS = 8000;
 /** Delay before reconnecting after the server has closed the connection. */
 const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
@@ -49,6 +51,9 @@ export class Connection {
     this.epoch = "";
     this.number = 0;
     this.isResyncing = false;
+    /** How often the connection was lost, and how often the page has asked for a room. Both end older retries. */
+    this.losses = 0;
+    this.moves = 0;
     /** Whether to enter a room as soon as there's a connection. */
     this.isWanted = !where.waits;
     /** Requests from before the first connection, which follow the one for the room. @type {(() => void)[] | null} */
@@ -84,6 +89,9 @@ export class Connection {
   listen() {
     this.socket.on("connect", () => this.connected());
     this.socket.on("disconnect", (reason) => {
+      this.losses += 1;
+      // If a request reveals the loss, as on a phone that wakes up, Socket.IO would keep it for the next connection.
+      this.socket.sendBuffer = [];
       this.listeners.onLost();
       if (reason === "io server disconnect") this.reconnect({ in_ms: CLOSED_MS });
     });
@@ -143,7 +151,7 @@ export class Connection {
   /** Enter a class, and join the room that the class assigns. @param {Classroom} classroom */
   async enterClass(classroom) {
     const roomBefore = this.room;
-    const answer = await this.call("enter", { token: classroom.token }, ACCESS_ENDED);
+    const answer = await this.callWithRetries("enter", { token: classroom.token }, ACCESS_ENDED);
     if (ACCESS_ENDED.has(answer?.error?.code)) classroom.receive("access_ended", answer.error);
     if (!answer || answer.error) return answer;
     // An update of the class may have led to another room before this answer.
@@ -187,7 +195,12 @@ export class Connection {
       this.isWanted = true;
       this.early = null;
     }
-    const answer = await this.call(event, request, expected);
+    if (event !== "command") this.moves += 1;
+    const { moves } = this;
+    const answer =
+      event === "join"
+        ? await this.callWithRetries(event, request, expected, () => this.moves === moves)
+        : await this.call(event, request, expected);
     if (answer && "room" in answer) {
       this.room = answer.room;
       this.socket.io.opts.query = this.route();
@@ -233,6 +246,28 @@ export class Connection {
   }
 
   /**
+   * Like `call`, but repeat the request for as long as the server says to try later, and the connection lasts.
+   * @param {string} event
+   * @param {object} request
+   * @param {Set<string>} [expected]
+   * @param {() => boolean} [isStillWanted]
+   */
+  async callWithRetries(event, request, expected, isStillWanted = () => true) {
+    const { losses } = this;
+    const silent = new Set(expected);
+    let answer = await this.call(event, request, silent);
+    while (answer?.error?.retry_s) {
+      // The user only needs to see each reason once.
+      silent.add(answer.error.code);
+      const wait_s = answer.error.retry_s;
+      await new Promise((done) => setTimeout(done, wait_s * 1000));
+      if (this.losses !== losses || !isStillWanted()) break;
+      answer = await this.call(event, request, silent);
+    }
+    return answer;
+  }
+
+  /**
    * Send a request. If the page hasn't entered its room yet, enter it first.
    * @param {string} event
    * @param {object} request
@@ -249,7 +284,7 @@ export class Connection {
     if (!this.socket.connected) return null;
     let answer;
     try {
-      answer = await this.socket.timeout(ANSWER_MS).emitWithAck(event, request);
+      answer = await this.socket.emitWithAck(event, request);
     } catch {
       return null;
     }

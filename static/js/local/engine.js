@@ -260,11 +260,6 @@ class LocalSocket {
     for (const entry of this.listeners) if (entry.event === event) entry.listener(value);
   }
 
-  /** No answer gets lost, so there's no time limit. */
-  timeout() {
-    return this;
-  }
-
   /** @param {string} event @param {Record<string, any>} request */
   async emitWithAck(event, request) {
     const worker = this.engine.start();
