@@ -30,6 +30,9 @@ from webapp.rooms.commands import Pace
 
 ANSWER_WITHIN_S = 30.0
 
+# A page gives up on a connection that gets no ping for this long.
+PING_WITHIN_S = 20.0
+
 
 class NotAccepted(Exception):
     """The server refused a request. The message is the error code."""
@@ -106,11 +109,23 @@ class Watched:
 
 
 class Crowd:
-    """The server and the watched rooms, which all connections of a process share."""
+    """The server and the watched rooms, which all connections of a process share.
 
-    def __init__(self, address: str, *, acknowledges: bool = True) -> None:
+    With ``needs_pings``, they give up on a silent server, as pages do.
+    """
+
+    def __init__(
+        self,
+        address: str,
+        *,
+        acknowledges: bool = True,
+        needs_pings: bool = False,
+        answer_within_s: float = ANSWER_WITHIN_S,
+    ) -> None:
         self.address = address
         self.acknowledges = acknowledges
+        self.needs_pings = needs_pings
+        self.answer_within_s = answer_within_s
         self.rooms: defaultdict[str, Watched] = defaultdict(Watched)
         # How many requests had to be repeated, and the error codes of refused operations.
         self.waits = 0
@@ -160,11 +175,19 @@ class Line(WSListener):
         self._rested_at_us = 0
         self._ids = 0
         self._answers: dict[int, asyncio.Future[Any]] = {}
+        self._ping_timer: asyncio.TimerHandle | None = None
 
     # Incoming
 
     def on_ws_connected(self, transport: WSTransport) -> None:
         self.transport = transport
+        self._expect_ping()
+
+    def _expect_ping(self) -> None:
+        if self._ping_timer is not None:
+            self._ping_timer.cancel()
+        if self._crowd.needs_pings:
+            self._ping_timer = asyncio.get_running_loop().call_later(PING_WITHIN_S, self.drop)
 
     def on_ws_disconnected(self, _transport: WSTransport) -> None:
         self.is_closed = True
@@ -189,6 +212,7 @@ class Line(WSListener):
                 self.emit("seen", epoch=self.epoch, number=self.number)
         elif packet == b"2":
             self.send("3")
+            self._expect_ping()
         elif packet.startswith(b"43"):
             begin = packet.index(b"[")
             answer = self._answers.pop(int(packet[2:begin]), None)
@@ -230,11 +254,13 @@ class Line(WSListener):
 
     async def ask(self, event: str, /, **fields: Any) -> dict[str, Any]:
         """Send a request and return the answer."""
+        if self.is_closed:
+            raise ConnectionError("the connection was closed")
         self._ids += 1
         answer = self._answers[self._ids] = asyncio.get_running_loop().create_future()
         self.transport.send(WSMsgType.TEXT, f"42{self._ids}".encode() + msgspec.json.encode([event, fields]))
         # Not wait_for: in Python 3.11, it misses a cancellation if the answer comes at the same moment.
-        async with asyncio.timeout(ANSWER_WITHIN_S):
+        async with asyncio.timeout(self._crowd.answer_within_s):
             response: dict[str, Any] = await answer
             return response
 
@@ -274,7 +300,7 @@ class Line(WSListener):
         return {} if packet is None else msgspec.json.decode(packet[2:])[1]
 
     async def until(self, holds: Callable[[], bool]) -> None:
-        async with asyncio.timeout(ANSWER_WITHIN_S):
+        async with asyncio.timeout(self._crowd.answer_within_s):
             while not holds():
                 if self.is_closed:
                     raise ConnectionError("the connection was closed")

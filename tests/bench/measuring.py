@@ -4,8 +4,10 @@ import asyncio
 import math
 import os
 import statistics
+import threading
 import time
 from collections.abc import AsyncIterator, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, contextmanager
 from pathlib import Path
 
@@ -16,6 +18,10 @@ from tests.support.server import Server
 
 # Only Linux lets a process choose its cores.
 _CORES = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
+
+_THROTTLE_EVERY_S = 0.01
+# A throttled process can't save up its share for longer than this. Linux has the same period for containers.
+_THROTTLE_PERIOD_S = 0.1
 
 
 class Lags:
@@ -40,6 +46,11 @@ class Spent(Struct):
     crowd: float = 0.0
     seconds: float = 0.0
     server_mb: float = 0.0
+
+    @property
+    def server_ms(self) -> float:
+        """The server's CPU time."""
+        return 1000 * self.seconds * self.server / 100
 
 
 @asynccontextmanager
@@ -102,6 +113,39 @@ def on_a_core() -> Iterator[None]:
         yield
     finally:
         os.sched_setaffinity(0, _CORES[1:])
+
+
+@contextmanager
+def throttled(pid: int, share: float) -> Iterator[None]:
+    """Suspend a process whenever it has used more than its share of a core. Unlike a cgroup, that needs no root."""
+    if share >= 1:
+        yield
+        return
+    process = psutil.Process(pid)
+    is_over = threading.Event()
+    with ThreadPoolExecutor() as threads:
+        throttling = threads.submit(_throttle, process, share, is_over)
+        try:
+            yield
+        finally:
+            is_over.set()
+            throttling.result()
+
+
+def _throttle(process: psutil.Process, share: float, is_over: threading.Event) -> None:
+    allowed_s = cpu_s(process)
+    checked_s = time.monotonic()
+    while not is_over.wait(_THROTTLE_EVERY_S):
+        now_s = time.monotonic()
+        used_s = cpu_s(process)
+        allowed_s += share * (now_s - checked_s)
+        allowed_s = min(allowed_s, used_s + share * _THROTTLE_PERIOD_S)
+        checked_s = now_s
+        if used_s > allowed_s:
+            process.suspend()
+        else:
+            process.resume()
+    process.resume()
 
 
 def cores() -> str:
