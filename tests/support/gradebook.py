@@ -9,7 +9,7 @@ from engine.model.outcomes import Refused
 from webapp.assignments import results
 from webapp.classroom import commands, editing, events, handlers
 from webapp.classroom.chapters import ClassChapter, ExerciseItem, Item, LessonItem, QuestionItem
-from webapp.classroom.state import ClassState
+from webapp.classroom.state import ClassState, CodeInLog
 
 ADA = "m1"
 BEN = "m2"
@@ -27,6 +27,7 @@ class Gradebook:
 
     def __init__(self, *items: Item) -> None:
         self.state = ClassState()
+        self.log: list[events.Event] = []
         self.now_ms = 0
         for member, name in ((ADA, "Ada"), (BEN, "Ben"), (CLEO, "Cleo")):
             self.record(events.MemberJoined(member, name))
@@ -41,6 +42,13 @@ class Gradebook:
     def record(self, *new_events: events.Event) -> None:
         for event in new_events:
             self.state.apply(event, self.now_ms)
+            self.log.append(event)
+
+    def with_code(self, hand_in: events.HandedIn) -> events.HandedIn:
+        assert isinstance(hand_in, CodeInLog)
+        event = self.log[hand_in.seq - 1]
+        assert isinstance(event, events.HandedIn)
+        return event
 
     def teach(self, *class_commands: commands.ClassCommand) -> None:
         for command in class_commands:

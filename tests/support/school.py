@@ -161,6 +161,9 @@ class Hall(School):
     def hand_in(self, student: Access, chapter: str, key: str, proof: object) -> HandedIn | None:
         return self.hand_ins.hand_in(student, chapter, key, msgspec.convert(proof, Proof))
 
+    def with_code(self, hand_in: HandedIn) -> HandedIn:
+        return self.classes.with_code(self.id, hand_in)
+
     def erase(self, member: str) -> None:
         erase_student(self.classes.store, self.site.store, self.id, self.state, member)
 

@@ -23,7 +23,7 @@ from webapp.classroom.events import ANY_CHAPTER, HandedIn, Outcome
 from webapp.classroom.jobs import CHALLENGES, JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
 from webapp.classroom.own_lessons import class_of
 from webapp.classroom.registry import Classes
-from webapp.classroom.state import ClassState
+from webapp.classroom.state import ClassState, CodeInLog
 from webapp.lessons.puzzle import puzzle_of
 from webapp.server.jobs import Answer, Job
 
@@ -154,8 +154,9 @@ class HandIns:
             earlier = self.earlier(access, chapter, item.key)
             if isinstance(item, chapters.ExerciseItem):
                 # Only compare it with the last one, because earlier code can become the latest again.
-                if earlier and _repeats(new, earlier[-1]) and earlier[-1].outcome == outcome:
-                    return earlier[-1]
+                last = self.classes.with_code(access.class_id, earlier[-1]) if earlier else None
+                if last and _repeats(new, last) and last.outcome == outcome:
+                    return last
                 self._check_room_for(access, new)
             else:
                 for hand_in in earlier:
@@ -169,11 +170,10 @@ class HandIns:
     def _check_room_for(self, access: Access, new: HandedIn) -> None:
         """Raise Refused("too_much_code") if new code would take a student over their limit."""
         member = self.classes.state(access.class_id).members[access.actor]
-        hand_ins = chain([new], *member.hand_ins.values())
-        with_code = [hand_in for hand_in in hand_ins if hand_in.outcome in ("self_reported", "not_passing")]
-        code_bytes = sum(len(json.encode(hand_in)) for hand_in in with_code)
+        hand_ins = chain(*member.hand_ins.values())
+        stored_bytes = sum(hand_in.event_bytes for hand_in in hand_ins if isinstance(hand_in, CodeInLog))
         bytes_max = CODE_BYTES_MAX if new.outcome == "self_reported" else CODE_BYTES_MAX // 2
-        if code_bytes > bytes_max:
+        if stored_bytes + len(json.encode(new)) > bytes_max:
             raise Refused("too_much_code", "source")
 
     def solve(self, access: Access, key: str, proof: Proof) -> HandedIn | None:

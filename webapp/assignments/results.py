@@ -128,8 +128,7 @@ def decisive(state: ClassState, member: Member, chapter: str, key: str) -> Hande
 
     counts = partial(_counts, state, chapter)
     first_outcome = hand_ins[0].outcome
-    is_code = first_outcome not in ("solved", "wrong")
-    if is_code:
+    if hand_ins[0].is_code:
         return max(hand_ins, key=lambda code: (code.outcome == "self_reported", counts(code), code.at_ms))
 
     # A merged student can have several. If only a later one counts, it decides, but it can't change the outcome.
@@ -242,7 +241,9 @@ def safe_cell(cell: str) -> str:
     return _FORMULA_START.sub(r"\1'", cell)
 
 
-def code_archive(state: ClassState, yield_control: Callable[[], None] = lambda: None) -> bytes:
+def code_archive(
+    state: ClassState, with_code: Callable[[HandedIn], HandedIn], yield_control: Callable[[], None] = lambda: None
+) -> bytes:
     """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise.
 
     A teacher's own exercises are outside of ``hand-ins``, so that they aren't checked as a student's code.
@@ -252,12 +253,17 @@ def code_archive(state: ClassState, yield_control: Callable[[], None] = lambda: 
         for chapter, items in assigned(state).items():
             for item in items.values():
                 if isinstance(item, ExerciseItem):
-                    _add_exercise(archive, state, chapter, item, yield_control)
+                    _add_exercise(archive, state, chapter, item, with_code, yield_control)
     return content.getvalue()
 
 
 def _add_exercise(
-    archive: ZipFile, state: ClassState, chapter: str, item: ExerciseItem, yield_control: Callable[[], None]
+    archive: ZipFile,
+    state: ClassState,
+    chapter: str,
+    item: ExerciseItem,
+    with_code: Callable[[HandedIn], HandedIn],
+    yield_control: Callable[[], None],
 ) -> None:
     """Add each student's decisive code for an exercise. If it's a teacher's own, also add the exercise's file."""
     if item.file is None:
@@ -277,7 +283,7 @@ def _add_exercise(
         late_mark = "" if _counts(state, chapter, hand_in) else "late"
         file_name = _file_name(member.name, member.student_id, member.id, late_mark)
         # This first line chooses the checks, so a student can't.
-        archive.writestr(f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{hand_in.answer}")
+        archive.writestr(f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{with_code(hand_in).answer}")
 
 
 def _file_name(*parts: str) -> str:

@@ -1,5 +1,6 @@
 """A class's page for teachers and for students, and their requests. Those need an access token, as in the classroom."""
 
+from functools import partial
 from typing import cast
 
 from flask import Response
@@ -124,7 +125,8 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
     if isinstance(hand_ins.item(access, chapter, key), ExerciseItem):
         state = classes.state(class_id)
         decisive_code = results.decisive(state, state.members[access.actor], chapter, key)
-        return Response(decisive_code.answer if decisive_code else "", mimetype="text/plain")
+        source = classes.with_code(class_id, decisive_code).answer if decisive_code else ""
+        return Response(source, mimetype="text/plain")
 
     question, _seed = hand_ins.question(access, chapter, key)
     item = hand_ins.item(access, chapter, key)
@@ -252,5 +254,8 @@ def results_table(class_id: str) -> Response:
 def code(class_id: str) -> Response:
     """Return the students' code for the lab's exercises."""
     allowed(class_id, "manage")
-    archive = results.code_archive(site()[Classes].state(class_id), site()[Rooms].yield_control)
+    classes = site()[Classes]
+    archive = results.code_archive(
+        classes.state(class_id), partial(classes.with_code, class_id), site()[Rooms].yield_control
+    )
     return responses.download(Response(archive, mimetype="application/zip"), f"class-{class_id}-code.zip")

@@ -9,7 +9,8 @@ from msgspec import Struct, structs
 from webapp.classroom.access import Access
 from webapp.classroom.admission import PendingJoin, WaitingRoom
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import AnswerShown, Attended, Event, LiveChanged
+from webapp.classroom.events import AnswerShown, Attended, ChapterSaved, Event, LiveChanged
+from webapp.classroom.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, added_bytes
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import LECTURE_MS, ClassState
 from webapp.rooms.ownership import Loaded
@@ -38,7 +39,8 @@ class Classroom(Loaded):
     Attributes:
         stored_seq: How long the log was when this process began to read it.
         event_counts: The number of events by actor.
-        teacher_bytes: The size of the teachers' events.
+        teacher_bytes: The size of the teachers' events in the log or in memory, whichever is larger.
+        teaching_bytes: The memory for those of them that don't save a chapter.
         here: Each connection's access.
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
@@ -51,6 +53,8 @@ class Classroom(Loaded):
         self.stored_seq = stored_seq
         self.event_counts = Counter[str]()
         self.teacher_bytes = 0
+        self.teaching_bytes = 0
+        self._state_bytes = EMPTY_CLASS_BYTES
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
@@ -70,6 +74,13 @@ class Classroom(Loaded):
     @property
     def is_unused(self) -> bool:
         return not self.here
+
+    @property
+    def memory_bytes(self) -> int:
+        """About how much memory the class takes, without its connections and rooms. It errs on the high side."""
+        activity = self.state.live.activity
+        groups = len(activity.groups) + 1 if activity else 0
+        return self._state_bytes + GROUP_BYTES * groups
 
     @property
     def members_here(self) -> set[str]:
@@ -106,13 +117,22 @@ class Classroom(Loaded):
     def apply(self, entries: Sequence[ClassEntry], events: Sequence[Event]) -> None:
         """Apply events that have been stored."""
         for entry, event in zip(entries, events, strict=True):
+            self._count(entry, event)
             self.state.apply(event, entry.wall_ms)
-            self.event_counts[entry.actor] += 1
-            if entry.actor == "teacher":
-                self.teacher_bytes += len(entry.event)
             if isinstance(event, LiveChanged):
                 self.raised_hands.clear()
         self._has_changed = self._has_roster_changed = True
+
+    def _count(self, entry: ClassEntry, event: Event) -> None:
+        """Count an event toward the limits, before the state applies it."""
+        self.event_counts[entry.actor] += 1
+        memory_bytes = added_bytes(self.state, event)
+        self._state_bytes += memory_bytes
+        if entry.actor != "teacher":
+            return
+        self.teacher_bytes += max(len(entry.event), memory_bytes)
+        if not isinstance(event, ChapterSaved):
+            self.teaching_bytes += memory_bytes
 
     def set_hand(self, member: str, up: bool) -> None:
         # Raising a raised hand doesn't lose the place in line.

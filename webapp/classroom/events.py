@@ -268,7 +268,7 @@ class LateWorkCounted(_Event, frozen=True):
     counts: bool
 
 
-class HandedIn(_Event, frozen=True):
+class HandedIn(_Event, frozen=True, gc=False):
     """A student's attempt at an item, which arrived at ``at_ms``.
 
     ``answer`` is their code, or their choice in the question with this ``seed``. ``was_shown_elsewhere`` says that the
@@ -284,6 +284,10 @@ class HandedIn(_Event, frozen=True):
     answer: str = ""
     seed: int = 0
     was_shown_elsewhere: bool = False
+
+    @property
+    def is_code(self) -> bool:
+        return self.outcome in ("self_reported", "not_passing")
 
 
 class PlatformCourse(Struct, frozen=True):

@@ -28,8 +28,9 @@ from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event, read_event
 from webapp.classroom.live import Teaching
+from webapp.classroom.memory import added_bytes
 from webapp.classroom.own_lessons import class_of, parsed
-from webapp.classroom.state import ClassState
+from webapp.classroom.state import ClassState, CodeInLog
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
@@ -53,6 +54,9 @@ EVENTS_OF_MEMBER_MAX = 2_000
 
 # Each save stores the whole chapter again.
 TEACHER_MEGABYTES_MAX = 30
+
+# Even if chapters have used all of that, a term can go on with this much for questions, assignments, and merges.
+TEACHING_BYTES = 3_000_000
 
 # How many events to read under the lock. That takes a few milliseconds.
 EVENTS_AT_ONCE = 125
@@ -251,6 +255,15 @@ class Classes:
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
 
+    def with_code(self, class_id: str, hand_in: events.HandedIn) -> events.HandedIn:
+        """Return a hand-in of a class's state as it is in the log. If it has just been erased, it has no code."""
+        if not isinstance(hand_in, CodeInLog):
+            return hand_in
+        with self.storage() as store:
+            stored = store.class_event(class_id, hand_in.seq)
+        event = read_event(stored) if stored else None
+        return event if isinstance(event, events.HandedIn) else hand_in
+
     def own_lesson(self, slug: str) -> Lesson | None:
         """Return a lesson that a teacher has added to a chapter. Raises Refused("unknown_class")."""
         if (class_id := class_of(slug)) is None:
@@ -446,15 +459,25 @@ class Classes:
                 self.on_access_ended(sid, access, refused)
 
 
+def _fits(classroom: Classroom, event: Event) -> bool:
+    """Return False if a teacher's event can be large, and would take the class over its megabytes."""
+    match event:
+        case events.ChapterSaved(content=ClassChapter()) | events.LateWorkCounted():
+            has_reserve = False
+        case events.QuestionAsked() | events.Assigned() | events.MemberEdited() | events.MemberRemoved(into=str()):
+            has_reserve = classroom.teaching_bytes < TEACHING_BYTES
+        case _:
+            return True
+    return has_reserve or classroom.teacher_bytes + added_bytes(classroom.state, event) <= TEACHER_MEGABYTES_MAX * 10**6
+
+
 def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -> None:
     """Raise Refused if the log has no room. Other students can't keep one from joining or handing in."""
     first = new_events[0]
     if isinstance(first, events.HandedIn | events.MemberJoined | events.GradeSent):
         return
 
-    saves_chapter = isinstance(first, events.ChapterSaved) and first.content is not None
-    can_be_large = saves_chapter or isinstance(first, events.LateWorkCounted)
-    if can_be_large and classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
+    if actor == "teacher" and not all(_fits(classroom, event) for event in new_events):
         raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
 
     is_student = actor in classroom.state.members

@@ -8,9 +8,10 @@ one member, and gives their work to the other. It can be undone.
 from bisect import bisect_left
 from collections.abc import Collection, Iterable
 from contextlib import suppress
+from sys import intern
 from typing import NamedTuple
 
-from msgspec import Struct, field
+from msgspec import Struct, field, json, structs
 
 from engine.model.outcomes import Refused
 from webapp.classroom import course_2_0, events
@@ -41,6 +42,13 @@ from webapp.i18n.text_validation import lookalike_key
 
 # A student who comes back within this time is still at the same lecture.
 LECTURE_MS = 4 * 3_600_000
+
+
+class CodeInLog(HandedIn, frozen=True):
+    """A hand-in without its code, of which a class can have 120 MB. It has the ``seq`` and the size of its event."""
+
+    seq: int = 0
+    event_bytes: int = 0
 
 
 class Merge(Struct):
@@ -269,6 +277,8 @@ class ClassState:
         self.deleted_assignments: dict[str, Assignment] = {}
         # The chapter and the key of each item that has had a hand-in, even if that was erased.
         self.answered: set[tuple[str, str]] = set()
+        # One copy of each of these pairs, which all hand-ins share.
+        self._shared_keys: dict[tuple[str, str], tuple[str, str]] = {}
         self.receipts: set[str] = set()
         # By the chapter and the item's key: when the live class or an earlier deadline showed the answer.
         self.shown_ms: dict[tuple[str, str], int] = {}
@@ -549,7 +559,7 @@ class ClassState:
                 elif phase == "closed":
                     live.poll = None
             case events.Voted(member_id, choice) if live.poll:
-                live.poll.votes[-1][member_id] = choice
+                live.poll.votes[-1][intern(member_id)] = choice
             case events.Solved(member_id):
                 # Remove it first, so that the new one comes last.
                 live.solutions.pop(member_id, None)
@@ -647,12 +657,19 @@ class ClassState:
     def _hand_in(self, event: HandedIn) -> None:
         """Add a hand-in to its student, and to each student that they were merged into."""
         chapter_and_key = event.chapter, event.key
+        chapter_and_key = self._shared_keys.setdefault(chapter_and_key, chapter_and_key)
+        chapter_id, key = chapter_and_key
+        kept = structs.replace(event, member=intern(event.member), chapter=chapter_id, key=key)
+        if event.is_code:
+            without_code = structs.replace(kept, answer="")
+            kept = CodeInLog(**structs.asdict(without_code), seq=self.seq, event_bytes=len(json.encode(event)))
+
         self.answered.add(chapter_and_key)
         self.receipts.add(event.receipt)
         member_id: str | None = event.member
         while member_id:
             member = self.members[member_id]
-            member.hand_ins.setdefault(chapter_and_key, []).append(event)
+            member.hand_ins.setdefault(chapter_and_key, []).append(kept)
             member_id = member.into
 
     def _note_shown(self, wall_ms: int) -> None:

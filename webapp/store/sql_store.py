@@ -332,6 +332,10 @@ class SqlClassStore(SqlOwnership):
     def class_length(self, class_id: str) -> int:
         return self.database.fetch_value(_class_length(class_id))
 
+    def class_event(self, class_id: str, seq: int) -> str | None:
+        is_this_entry = (class_log.c["class"] == class_id) & (class_log.c.seq == seq)
+        return self.database.fetch_value(select(class_log.c.event).where(is_this_entry))
+
     def class_entries(self, class_id: str, after: int = 0, count: int | None = None) -> list[ClassEntry]:
         """Return the entries that follow the seq ``after``: all, or up to ``count`` of them, and fewer large ones."""
         seq = class_log.c.seq

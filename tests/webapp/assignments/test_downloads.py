@@ -19,7 +19,7 @@ def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:
 
 
 def files(book: Gradebook) -> dict[str, str]:
-    with ZipFile(io.BytesIO(results.code_archive(book.state))) as archive:
+    with ZipFile(io.BytesIO(results.code_archive(book.state, book.with_code))) as archive:
         return {name: archive.read(name).decode() for name in archive.namelist()}
 
 
@@ -103,5 +103,5 @@ def test_other_tasks_can_run_after_each_question_chapter_and_student() -> None:
     book.record(events.QuestionAsked(("A", "B")))
     pauses: list[str] = []
     results.results_csv(book.state, {"c1": ""}, str, "point", ENGLISH, lambda: pauses.append("table"))
-    results.code_archive(book.state, lambda: pauses.append("archive"))
+    results.code_archive(book.state, book.with_code, lambda: pauses.append("archive"))
     assert (pauses.count("table"), pauses.count("archive")) == (1 + 1 + 3, 3)

@@ -88,7 +88,7 @@ def test_a_proof_is_stored_once_however_often_it_is_sent(
     assert len(stored.receipt) == 8
     assert set(stored.receipt) <= set(CODE_LETTERS)
     assert hand_in(hall, ada, item, proof) == stored
-    assert hall.hand_ins.earlier(ada, "c1", item.key) == [stored]
+    assert [hall.with_code(earlier) for earlier in hall.hand_ins.earlier(ada, "c1", item.key)] == [stored]
 
 
 def test_a_proof_must_fit_its_item(hall: Hall, ada: Access) -> None:

@@ -293,7 +293,7 @@ def test_the_archive_has_the_last_code_that_passed_in_time(hall: Hall) -> None:
         hall.hand_in(ada, chapter, EXERCISE, code(source, passes))
         hall.wait(10)
     hall.hand_in(ben, chapter, EXERCISE, code("only", False))
-    with ZipFile(io.BytesIO(results.code_archive(hall.state))) as files:
+    with ZipFile(io.BytesIO(results.code_archive(hall.state, hall.with_code))) as files:
         last_lines = {name.rpartition("/")[2]: files.read(name).split()[-1] for name in files.namelist()}
     assert last_lines == {"Student-1-m1.py": b"first", "Student-2-m2-late.py": b"only"}
 
@@ -304,7 +304,7 @@ def test_code_in_the_archive_names_the_file_of_a_teachers_own_exercise(hall: Hal
     key, _ = hall.state.assigned(chapter)
     hall.hand_in(ada, chapter, key, code("mine", True))
     name = f"c1-Ada-s-log-{key.removeprefix('exercise-')}"
-    with ZipFile(io.BytesIO(results.code_archive(hall.state))) as files:
+    with ZipFile(io.BytesIO(results.code_archive(hall.state, hall.with_code))) as files:
         assert files.read(f"hand-ins/{name}/Ada-m1.py").decode() == f"# Exercise: ../../exercises/{name}.py\nmine"
         assert files.read(f"exercises/{name}.py").decode() == OWN_EXERCISE["file"]
 

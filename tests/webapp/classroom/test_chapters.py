@@ -112,14 +112,14 @@ def test_the_chapters_of_a_class_cannot_fill_the_disk(hall: Hall, monkeypatch: p
     with pytest.raises(Refused, match="too_many_chapters"):
         hall.save(POLL)
     monkeypatch.setattr(registry, "TEACHER_MEGABYTES_MAX", 1)
-    large = POLL | {"picture": PICTURE | {"url": url("png", PNG + bytes(60_000))}}
-    for notes in ("First", "Second"):
-        hall.save(*[large | {"notes": notes}] * 7, chapter_id=chapters[0])
+    large = [POLL | {"picture": PICTURE | {"url": url("png", PNG + bytes(60_000 + extra))}} for extra in range(13)]
+    for items in (large[:5], large[5:10]):
+        hall.save(*items, chapter_id=chapters[0])
     # A deleted chapter stays in the log.
     hall.restart()
     hall.teach(c.DeleteChapter(chapters[0]))
     with pytest.raises(Refused, match="chapters_full"):
-        hall.save(POLL)
+        hall.save(*large[10:])
 
 
 def test_a_chapter_can_change_or_go_while_it_is_live_but_those_of_the_course_cannot(hall: Hall) -> None:
