@@ -12,6 +12,7 @@ from webapp.assignments import answers, results
 from webapp.assignments.hand_ins import HandIns, Proof
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.chapters import BUILT_IN, ExerciseItem, QuestionItem
+from webapp.classroom.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
 from webapp.course.views import reviews
@@ -141,7 +142,7 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
         answers.AssignedQuestion(
             card=question["card"],
             text=item.title,
-            picture=item.picture,
+            picture=item_with_pictures(item, classes.pictures(class_id)).picture,
             choice=choice,
             answer=answer,
             notes=question["notes"],

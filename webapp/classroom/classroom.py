@@ -10,7 +10,8 @@ from webapp.classroom.access import Access
 from webapp.classroom.admission import PendingJoin, WaitingRoom
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import AnswerShown, Attended, ChapterSaved, Event, LiveChanged
-from webapp.classroom.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, added_bytes
+from webapp.classroom.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, PICTURE_BYTES, added_bytes
+from webapp.classroom.pictures import picture_sizes
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import LECTURE_MS, ClassState
 from webapp.rooms.ownership import Loaded
@@ -39,8 +40,8 @@ class Classroom(Loaded):
     Attributes:
         stored_seq: How long the log was when this process began to read it.
         event_counts: The number of events by actor.
-        teacher_bytes: The size of the teachers' events in the log or in memory, whichever is larger.
-        teaching_bytes: The memory for those of them that don't save a chapter.
+        teacher_bytes: The size of teachers' events in the log or in memory, whichever is larger, and of each picture.
+        teaching_bytes: The memory for their events that don't save a chapter.
         here: Each connection's access.
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
@@ -55,6 +56,7 @@ class Classroom(Loaded):
         self.teacher_bytes = 0
         self.teaching_bytes = 0
         self._state_bytes = EMPTY_CLASS_BYTES
+        self._picture_digests: set[str] = set()
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
@@ -80,7 +82,7 @@ class Classroom(Loaded):
         """About how much memory the class takes, without its connections and rooms. It errs on the high side."""
         activity = self.state.live.activity
         groups = len(activity.groups) + 1 if activity else 0
-        return self._state_bytes + GROUP_BYTES * groups
+        return self._state_bytes + GROUP_BYTES * groups + PICTURE_BYTES * len(self._picture_digests)
 
     @property
     def members_here(self) -> set[str]:
@@ -131,8 +133,17 @@ class Classroom(Loaded):
         if entry.actor != "teacher":
             return
         self.teacher_bytes += max(len(entry.event), memory_bytes)
-        if not isinstance(event, ChapterSaved):
+        if isinstance(event, ChapterSaved):
+            new_pictures = self.new_pictures(entry.event)
+            self.teacher_bytes += sum(new_pictures.values())
+            self._picture_digests.update(new_pictures)
+        else:
             self.teaching_bytes += memory_bytes
+
+    def new_pictures(self, event_json: str) -> dict[str, int]:
+        """Return the bytes of each picture that an event adds to the class, by its digest."""
+        sizes = picture_sizes(event_json)
+        return {digest: size for digest, size in sizes.items() if digest not in self._picture_digests}
 
     def set_hand(self, member: str, up: bool) -> None:
         # Raising a raised hand doesn't lose the place in line.

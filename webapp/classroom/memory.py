@@ -16,6 +16,8 @@ from webapp.classroom.state import ClassState, Member
 EMPTY_CLASS_BYTES = 20_000
 # Each group in Be the node runs its own cluster.
 GROUP_BYTES = 120_000
+# A class only holds the digest of a picture.
+PICTURE_BYTES = 200
 
 # What the state builds around the contents of an event.
 _MEMBER_BYTES = 700

@@ -4,13 +4,15 @@ Anyone can send such files. The server's own process only parses them after ``Ch
 """
 
 import re
+import threading
 from collections.abc import Iterator
-from functools import lru_cache
 from hashlib import sha256
 from pathlib import Path
 
 from msgspec import Struct, json, structs
 
+from webapp.classroom.memory import size_of
+from webapp.classroom.pictures import ReadPicture, text_with_pictures
 from webapp.lessons.checking import check
 from webapp.lessons.experiment import BrokenLesson, LessonProblem
 from webapp.lessons.lesson import Lesson, LessonFiles
@@ -22,6 +24,11 @@ ELEMENTS_MAX = 2_000
 PROBLEMS_MAX = 100
 # In characters. A problem's reason can quote the teacher's file.
 REASON_MAX = 1_000
+
+# For all parsed lessons together. One like those of the course takes about 100 kB.
+PARSED_BYTES_MAX = 5_000_000
+# What lxml needs for a tag with the texts around it, or for an attribute.
+_NODE_BYTES = 400
 
 _SLUG = re.compile(r"own-((?:[2-7][0-9a-f])+)-[0-9a-f]{16}")
 
@@ -38,10 +45,38 @@ def class_of(slug: str) -> str | None:
     return bytes.fromhex(match[1]).decode() if match else None
 
 
-@lru_cache(maxsize=50)
 def parsed(slug: str, files: LessonFiles) -> Lesson:
     """Return the lesson in these files. Raises BrokenLesson."""
     return Lesson(Path(f"00-{slug}"), files)
+
+
+class ParsedLessons:
+    """The lessons that were used last. They hold no runs, because the server's own process never runs them."""
+
+    def __init__(self) -> None:
+        # Each with its size in bytes, the most recently used last.
+        self._lessons: dict[tuple[str, LessonFiles], tuple[Lesson, int]] = {}
+        self._lock = threading.Lock()
+
+    def get(self, slug: str, files: LessonFiles, read_picture: ReadPicture) -> Lesson:
+        """Return the lesson in the files of a saved item. Raises BrokenLesson."""
+        key = slug, files
+        lesson, size = self._lessons.get(key) or _parsed_with_size(slug, files, read_picture)
+        with self._lock:
+            self._lessons.pop(key, None)
+            self._lessons[key] = lesson, size
+            while sum(size for _, size in self._lessons.values()) > PARSED_BYTES_MAX:
+                del self._lessons[next(iter(self._lessons))]
+        return lesson
+
+
+def _parsed_with_size(slug: str, files: LessonFiles, read_picture: ReadPicture) -> tuple[Lesson, int]:
+    html = text_with_pictures(files.html, read_picture)
+    lesson = parsed(slug, structs.replace(files, html=html))
+    nodes = sum(1 + len(element.attrib) for element in lesson.prose.root.iter())
+    # The parser's buffers grow by doubling.
+    tree_bytes = 2 * len(html.encode()) + _NODE_BYTES * nodes
+    return lesson, tree_bytes + size_of((files, lesson.experiment, lesson.title, lesson.prose.claim))
 
 
 class UsableLesson(Struct, frozen=True):

@@ -9,7 +9,7 @@ Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, ``_
 
 import logging
 import threading
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
@@ -29,7 +29,8 @@ from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event, read_event
 from webapp.classroom.live import Teaching
 from webapp.classroom.memory import added_bytes
-from webapp.classroom.own_lessons import class_of, parsed
+from webapp.classroom.own_lessons import ParsedLessons, class_of
+from webapp.classroom.pictures import ReadPicture, chapter_with_pictures, without_pictures
 from webapp.classroom.state import ClassState, CodeInLog
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
@@ -52,7 +53,7 @@ LOG_OF_TEACHERS = 10_000
 # Keeps one student from filling the log for everyone. A lecture takes a few dozen events.
 EVENTS_OF_MEMBER_MAX = 2_000
 
-# Each save stores the whole chapter again.
+# Each save stores the whole chapter again, except for its pictures.
 TEACHER_MEGABYTES_MAX = 30
 
 # Even if chapters have used all of that, a term can go on with this much for questions, assignments, and merges.
@@ -101,6 +102,8 @@ class Classes:
         self.on_moved: Listeners[[list[str]]] = Listeners()
         self.on_access_ended: Listeners[[str, Access, Refused]] = Listeners()
         self.tokens = Tokens(self.store.secret(TOKEN_SECRET))
+        self._picture_secret = self.store.secret("pictures")
+        self._own_lessons = ParsedLessons()
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
         # The classes that this process has read, perhaps only in part, but doesn't own.
         self._cached: dict[str, Classroom] = {}
@@ -264,6 +267,23 @@ class Classes:
         event = read_event(stored) if stored else None
         return event if isinstance(event, events.HandedIn) else hand_in
 
+    def pictures(self, class_id: str) -> ReadPicture:
+        """Return a function that reads a class's pictures. It raises Refused("unknown_class") after a deletion."""
+
+        def read(digest: str) -> str | None:
+            with self.storage() as store:
+                url = store.picture(class_id, digest)
+            if url is None:
+                self.row(class_id)
+            return url
+
+        return read
+
+    def chapter_files(self, class_id: str) -> Iterator[ClassChapter]:
+        """Yield a teacher's own chapters with their pictures, one at a time. Call this without the lock."""
+        for chapter in self.preload(class_id).state.own_chapters.values():
+            yield chapter_with_pictures(chapter, self.pictures(class_id))
+
     def own_lesson(self, slug: str) -> Lesson | None:
         """Return a lesson that a teacher has added to a chapter. Raises Refused("unknown_class")."""
         if (class_id := class_of(slug)) is None:
@@ -272,7 +292,7 @@ class Classes:
         for chapter_id in state.own_chapters:
             for item in state.known_items[chapter_id].values():
                 if isinstance(item, LessonItem) and item.name == slug and item.files:
-                    return parsed(slug, item.files)
+                    return self._own_lessons.get(slug, item.files, self.pictures(class_id))
         return None
 
     def _own(self, class_id: str) -> Classroom:
@@ -411,18 +431,19 @@ class Classes:
         Raises:
             Refused: unknown_chapter, stale_chapter, too_many_chapters, or like ``allow`` and ``record``.
         """
+        chapter, pictures = without_pictures(checked, self._picture_secret)
         with self.rooms.lock:
             self.allow(access, "manage")
             state = self._own(access.class_id).state
             if chapter_id is not None and chapter_id not in state.own_chapters:
                 raise Refused("unknown_chapter", "chapter")
             chapter_id = chapter_id or f"c{state.saves + 1}"
-            saved = editing.save(state, access.class_id, chapter_id, checked, version)
-            self.record(access.class_id, access.actor, saved)
+            saved = editing.save(state, access.class_id, chapter_id, chapter, version)
+            self.record(access.class_id, access.actor, saved, pictures)
         return chapter_id
 
-    def record(self, class_id: str, actor: str, new_events: Sequence[Event]) -> None:
-        """Store events, then apply them. After an error, nothing has changed.
+    def record(self, class_id: str, actor: str, new_events: Sequence[Event], pictures: Mapping[str, str] = {}) -> None:
+        """Store events with their pictures, then apply them. After an error, nothing has changed.
 
         Raises:
             Refused: chapters_full, member_full, log_full, moved if another process has the class, or a StoreFailed.
@@ -442,7 +463,7 @@ class Classes:
                 for seq, event in enumerate(new_events, start=state.seq + 1)
             ]
             try:
-                store.append_to_class(class_id, entries)
+                store.append_to_class(class_id, entries, pictures)
             except SeqTaken:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None
@@ -468,7 +489,9 @@ def _fits(classroom: Classroom, event: Event) -> bool:
             has_reserve = classroom.teaching_bytes < TEACHING_BYTES
         case _:
             return True
-    return has_reserve or classroom.teacher_bytes + added_bytes(classroom.state, event) <= TEACHER_MEGABYTES_MAX * 10**6
+    new_pictures = classroom.new_pictures(msgspec.json.encode(event).decode())
+    new_bytes = added_bytes(classroom.state, event) + sum(new_pictures.values())
+    return has_reserve or classroom.teacher_bytes + new_bytes <= TEACHER_MEGABYTES_MAX * 1_000_000
 
 
 def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -> None:

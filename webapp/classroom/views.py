@@ -10,7 +10,6 @@ from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from datetime import timedelta
 from functools import partial
 from io import BytesIO
-from itertools import islice
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -32,8 +31,9 @@ from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, Platfo
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line, read_log
+from webapp.classroom.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
 from webapp.classroom.projections import Role
-from webapp.classroom.registry import EVENTS_AT_ONCE, Classes
+from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
 from webapp.classroom.state import ClassState
@@ -414,11 +414,11 @@ def create() -> JsonResponse[answers.CreatedClass]:
     form = body(CreateClass)
     classes = site()[Classes]
     account = require_account() if Accounts in site() else None
-    chapters_to_copy: list[ClassChapter] = []
+    chapters_to_copy: Iterable[ClassChapter] = []
     if form.copy_of:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
-        chapters_to_copy += classes.state(source.class_id).own_chapters.values()
+        chapters_to_copy = classes.chapter_files(source.class_id)
     row, token = classes.create(form.title, site().settings.worker, chapters_to_copy)
     code = row.code or ""
     site()[JoinLimits].note_use(request.remote_addr or "", code)
@@ -544,7 +544,8 @@ def live_item(class_id: str) -> JsonResponse[answers.LiveItem]:
     if (item := site()[Classes].state(class_id).live.item) is None:
         raise Refused("unknown_item")
     challenge = public_challenge(item) if isinstance(item, chapters.ChallengeItem) else None
-    picture = item.picture if isinstance(item, chapters.QuestionItem) else None
+    read_picture = site()[Classes].pictures(class_id)
+    picture = item_with_pictures(item, read_picture).picture if isinstance(item, chapters.QuestionItem) else None
     return JsonResponse(answers.LiveItem(item.key, item_title(item), item.path, picture, challenge))
 
 
@@ -606,6 +607,7 @@ def chapter_file(class_id: str, chapter_id: str) -> JsonResponse[ClassChapter]:
         if version > len(state.versions.get(chapter_id, ())):
             raise Refused("unknown_chapter", "version")
         chapter = state.versions[chapter_id][version - 1].chapter
+    chapter = chapter_with_pictures(chapter, site()[Classes].pictures(class_id))
     return JsonResponse(structs.replace(chapter, title=chapter_title(chapter_id, chapter)))
 
 
@@ -681,11 +683,9 @@ def _exported(classes: Classes, class_id: str) -> Iterator[bytes]:
     head = {"quorumscope_class": EXPORT_VERSION, "class": classes.row(class_id)}
     yield msgspec.json.encode(head).removesuffix(b"}") + b',"log":['
     log = read_log(classes.store, class_id, classes.step)
-    separator = b""
-    while lines := [log_line(entry) for entry in islice(log, EVENTS_AT_ONCE)]:
-        # Without its brackets, each batch continues the same list.
-        yield separator + msgspec.json.encode(lines)[1:-1]
-        separator = b","
+    for place, entry in enumerate(log):
+        whole = structs.replace(entry, event=text_with_pictures(entry.event, classes.pictures(class_id)))
+        yield (b"," if place else b"") + msgspec.json.encode(log_line(whole))
     yield b'],"rooms":['
     for place, (row, entries) in enumerate(_room_logs(classes, class_id)):
         with classes.step() as store:

@@ -37,7 +37,7 @@ from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import database_file, existing_file
-from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables
+from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables, revision_of
 from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import secrets
 
@@ -219,11 +219,14 @@ def check_database(settings: ServerSettings) -> tuple[Finding, bytes | None]:
                 return problem(f"The database is empty. {NO_DATABASE}"), None
             # This fails if the database is read-only.
             with database.transaction() as connection:
+                revision = revision_of(connection)
                 secret = connection.scalar(select(secrets.c.secret).where(secrets.c.name == SECRET))
     except OtherTables as error:
         return problem(f"Can't use the database: {error}."), None
     except StoreFailed as error:
         return problem(f"Can't use the database: {error}. Correct that, or restore a backup."), None
+    if revision != REVISION:
+        return ok("The database works."), secret
     return ok(f"The database works, and has the tables of this version ({REVISION})."), secret
 
 

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Iterator
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -14,6 +15,7 @@ from webapp.classroom.checking import checked_item
 from webapp.classroom.events import read_event
 from webapp.classroom.jobs import CHALLENGES
 from webapp.classroom.personal_data import read_log
+from webapp.classroom.pictures import item_with_pictures
 from webapp.classroom.state import ClassState, fold
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.catalog import counted
@@ -21,11 +23,17 @@ from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Library, built_in
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.scenarios import is_from_other_engine
+from webapp.store.schema import REVISION, revision_of
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 
 def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str]:
     """Yield a sentence for each effect. This only reads. Raises StoreFailed, or BrokenLesson for ``own_lessons``."""
+    with logs.database.connect() as connection:
+        revision = revision_of(connection)
+    if revision != REVISION:
+        yield "The server will add tables when it starts. After that, the old version needs a backup from before."
+
     library = Library(own_lessons, base=built_in())
     lessons = {lesson.slug for lesson in library}
     old_rooms = {info.row.id: info.row for info in logs.all_rooms() if is_from_other_engine(info.row)}
@@ -40,7 +48,7 @@ def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str
             continue
         if state.live.is_on and state.stage in old_rooms:
             live_classes += 1
-        yield from _effects_on_own_items(row.id, state, library, old_runs)
+        yield from _effects_on_own_items(store, row.id, state, library, old_runs)
         if missing := _missing_assigned_items(state, lessons):
             yield f"The class {row.id} has assigned items that this site no longer has: {', '.join(missing)}."
 
@@ -51,10 +59,12 @@ def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str
         yield f"The class cluster and the students' copies will be replaced in {counted(live_classes, 'live class')}."
 
 
-def _effects_on_own_items(class_id: str, state: ClassState, library: Library, old_runs: Counter[str]) -> Iterator[str]:
+def _effects_on_own_items(
+    store: SqlClassStore, class_id: str, state: ClassState, library: Library, old_runs: Counter[str]
+) -> Iterator[str]:
     """Yield a sentence for each of a teacher's items that breaks. Count those from another engine in ``old_runs``."""
     for place, item in _own_items(state):
-        if not _still_works(item, library):
+        if not _still_works(item_with_pictures(item, partial(store.picture, class_id)), library):
             yield f"In the class {class_id}, the {item.kind} in {place} no longer works. Tell its teacher."
         elif packed := _old_sandbox(item):
             old_runs["chapter item"] += 1

@@ -20,7 +20,7 @@ from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, deco
 from webapp.server.policy import Policy
 from webapp.server.transport.sockets import Connection, Sockets
 from webapp.settings import ServerSettings
-from webapp.store.opening import open_database
+from webapp.store.opening import open_upgraded
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 TICK_S = 0.03
@@ -73,7 +73,7 @@ class Site(Parts):
         self.settings = settings
         self.policy: Policy[Any] = policy(self)
         self.metrics = Metrics()
-        self.store = SqlLogStore(open_database(settings))
+        self.store = SqlLogStore(open_upgraded(settings))
         # Only one thread at a time may use the database.
         self.lock = FairLock()
         self._store_monitor = StoreMonitor(self.metrics)

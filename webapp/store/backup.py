@@ -18,7 +18,7 @@ from msgspec import Struct
 from sqlalchemy import Connection, LargeBinary, Table, bindparam, delete, insert, select, update
 
 from webapp.store.database import BATCH, Database, read_in_batches
-from webapp.store.schema import REVISION
+from webapp.store.schema import REVISION, TABLES, revision_of, upgrade
 from webapp.store.tables import BACKED_UP, SafeText, accounts, classes, rooms
 
 FORMAT = 1
@@ -59,8 +59,10 @@ def write_backup(database: Database, counts: dict[str, int] | None = None) -> It
     # Read the whole database in a single state, whatever others write in the meantime.
     begin = "BEGIN" if database.is_sqlite else "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction(begin) as connection:
-        yield _line(BackupHeader(FORMAT, REVISION, datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
-        for table in BACKED_UP:
+        # Until a server has upgraded the database, the version before can restore the backup, too.
+        revision = revision_of(connection)
+        yield _line(BackupHeader(FORMAT, revision, datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
+        for table in TABLES[revision]:
             name = str(table.name)
             columns = [str(column.name) for column in table.columns]
             yield _line(TableHeader(name, columns))
@@ -86,9 +88,10 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
     header = reader.next(BackupHeader, "not the header of a backup")
     if header.quorumscope_backup != FORMAT:
         raise reader.error(f"backup format {header.quorumscope_backup} is not supported, only format {FORMAT}")
-    if header.schema != REVISION:
+    if header.schema not in TABLES:
         raise reader.error(f"the backup has schema {header.schema}, but this version needs {REVISION}")
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:
+        upgrade(connection)
         if not slow.is_sqlite:
             # Other writers have to wait, or their rows are seen below.
             tables = ", ".join(table.name for table in BACKED_UP)
@@ -98,13 +101,13 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
         # A server that has been started here has already created its secrets.
         for table in reversed(BACKED_UP):
             connection.execute(delete(table))
-        return _restore(connection, reader)
+        return _restore(connection, reader, TABLES[header.schema])
 
 
-def _restore(connection: Connection, reader: "_BackupReader") -> dict[str, int]:
+def _restore(connection: Connection, reader: "_BackupReader", tables: Iterable[Table]) -> dict[str, int]:
     """Read all tables into the database, and compare their sizes with the last line. Return those sizes."""
     counts: dict[str, int] = {}
-    for table in BACKED_UP:
+    for table in tables:
         header = reader.next(TableHeader, f"expected the table {table.name}")
         if (header.table, header.columns) != (table.name, [column.name for column in table.columns]):
             raise reader.error(f"expected the table {table.name} with its columns")

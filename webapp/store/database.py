@@ -135,6 +135,12 @@ class Database:
         self.engine.dispose()
 
 
+def lock_until_commit(connection: Connection, lock: int) -> None:
+    """Wait for all other transactions that have the lock with this number. SQLite has only one writer anyway."""
+    if connection.dialect.name != "sqlite":
+        connection.exec_driver_sql(f"SELECT pg_advisory_xact_lock({lock})")
+
+
 def read_in_batches(fetch: Callable[[Select[Any]], Sequence[Any]], query: Any, *keys: Column[Any]) -> Iterator[Any]:
     """Yield the rows, sorted by the keys, with a query for each batch. With pg8000, a cursor would read all of them."""
     first_batch = query.order_by(*keys).limit(BATCH)

@@ -2,14 +2,14 @@
 
 import logging
 import os
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 
 from webapp import system
 from webapp.settings import ServerSettings
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
-from webapp.store.schema import NoDatabase, ensure_tables
+from webapp.store.schema import NoDatabase, ensure_tables, upgrade
 
 # The permissions of other users of the machine.
 _OTHERS = 0o077
@@ -49,6 +49,18 @@ def open_database(settings: ServerSettings, *, create: bool = True) -> Database:
     if settings.database_url:
         return _ready(Database(settings.database_url), create)
     return open_file(database_file(settings) if create else existing_file(settings), create=create)
+
+
+def open_upgraded(settings: ServerSettings) -> Database:
+    """Open the database for a server, which needs the latest tables. Raises StoreFailed."""
+    database = open_database(settings)
+    try:
+        with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:
+            upgrade(connection)
+    except BaseException:
+        database.close()
+        raise
+    return database
 
 
 def open_file(path: Path, *, create: bool = True) -> Database:

@@ -1,18 +1,24 @@
-"""Create the tables of a database, and refuse a database that has another revision of them.
+"""Create or upgrade the tables of a database, and refuse a database that has an unknown revision of them.
 
-There are no migrations yet. A change to ``tables.py`` that existing databases lack needs a new ``REVISION``, and the
-first migration. A test compares a database of this revision with ``tables.py``.
+A change to ``tables.py`` needs a new ``REVISION``. So far, revisions only add tables. A test upgrades a database of the
+first one, and compares it with ``tables.py``.
 """
 
 from contextlib import closing
 
-from sqlalchemy import Connection, inspect
+from sqlalchemy import Connection, Table, inspect
 
-from webapp.store.database import Database
+from webapp.store.database import Database, lock_until_commit
 from webapp.store.log_store import StoreFailed
-from webapp.store.tables import metadata
+from webapp.store.tables import BACKED_UP, class_pictures, metadata, pictures
 
-REVISION = "0009"
+REVISION = "0010"
+
+# The revisions that this version can use, each with its tables. Versions 2.0 and 3.0 have the first.
+TABLES: dict[str, tuple[Table, ...]] = {
+    "0009": tuple(table for table in BACKED_UP if table not in (pictures, class_pictures)),
+    REVISION: BACKED_UP,
+}
 
 # The lock that a process holds while it creates the tables.
 _CREATION_LOCK = 7_168_014_225
@@ -33,7 +39,7 @@ class OtherTables(StoreFailed):
 
 
 def has_tables(database: Database) -> bool:
-    """Return True if the database has the tables of this version, and False if it's empty. This changes no byte of it.
+    """Return True if the database has tables, and False if it's empty. This changes no byte of it.
 
     Raises:
         StoreFailed: This version can't use the database, because it's too old or too new.
@@ -49,10 +55,28 @@ def _has_tables(connection: Connection) -> bool:
         if "rooms" in tables:
             raise OtherTables("unknown")
         return False
-    revision: str = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar_one()
-    if revision != REVISION:
-        raise OtherTables(revision)
+    revision_of(connection)
     return True
+
+
+def revision_of(connection: Connection) -> str:
+    """Return the revision of a database that has tables. Raises OtherTables if this version can't use it."""
+    revision: str = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar_one()
+    if revision not in TABLES:
+        raise OtherTables(revision)
+    return revision
+
+
+def upgrade(connection: Connection) -> None:
+    """Add the tables that an earlier revision lacks. Call this inside a transaction.
+
+    The earlier version then refuses the database. So only a server and ``restore`` do this, and no other command.
+    """
+    lock_until_commit(connection, _CREATION_LOCK)
+    existing = TABLES[revision_of(connection)]
+    if missing := [table for table in TABLES[REVISION] if table not in existing]:
+        metadata.create_all(connection, missing, checkfirst=False)
+        connection.exec_driver_sql(f"UPDATE alembic_version SET version_num = '{REVISION}'")
 
 
 def ensure_tables(database: Database, *, create: bool = True) -> None:
@@ -65,8 +89,7 @@ def ensure_tables(database: Database, *, create: bool = True) -> None:
     if not create:
         raise NoDatabase("the database is empty")
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:
-        if not database.is_sqlite:
-            connection.exec_driver_sql(f"SELECT pg_advisory_xact_lock({_CREATION_LOCK})")
+        lock_until_commit(connection, _CREATION_LOCK)
         # Another process may have been first.
         if not _has_tables(connection):
             metadata.create_all(connection, checkfirst=False)

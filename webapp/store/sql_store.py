@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any, TypeAlias, TypeVar
 
 from msgspec import Struct, structs, to_builtins
@@ -34,6 +35,7 @@ from webapp.store.log_store import (
     SeqTaken,
     Step,
 )
+from webapp.store.pictures import add_pictures, drop_pictures, picture_digests
 from webapp.store.rows import struct_of
 from webapp.store.tables import SafeText, class_log, class_replays, classes, log, replaced_codes, rooms
 
@@ -44,6 +46,7 @@ _OWNER_GONE_MS = 24 * _USED_EVERY_MS
 # Deleting this many rooms with this many entries each takes a few milliseconds.
 _ROOMS_AT_ONCE = 25
 _SHORT_LOG = 50
+_PICTURES_AT_ONCE = 10
 
 # One saved chapter can be this large.
 _CHARACTERS_AT_ONCE = 1_000_000
@@ -350,16 +353,27 @@ class SqlClassStore(SqlOwnership):
             entries = entries.where(seq <= last_seq.scalar_subquery())
         return [ClassEntry(*row) for row in self.database.fetch_all(entries)]
 
-    def append_to_class(self, class_id: str, entries: Sequence[ClassEntry]) -> None:
-        """Append entries, all or nothing. Raises SeqTaken like ``append``."""
+    def append_to_class(self, class_id: str, entries: Sequence[ClassEntry], pictures: Mapping[str, str] = {}) -> None:
+        """Append entries with the URLs of their pictures by digest, all or nothing. Raises SeqTaken like ``append``."""
         first, *others = entries
         # Most events come alone, such as votes, and a single statement needs no transaction.
-        connect = self.database.transaction if others else self.database.connect
+        connect = self.database.transaction if others or pictures else self.database.connect
         with connect() as connection:
             if not self._try_append(connection, _APPEND_TO_CLASS, class_id, first):
                 raise SeqTaken(f"seq {first.seq} of class {class_id} is not the next one, or it is another's")
             if others:
                 connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in others])
+            if pictures:
+                add_pictures(connection, class_id, pictures)
+
+    def picture(self, class_id: str, digest: str) -> str | None:
+        """Return the URL of a picture, if this class has it."""
+        of_class = (
+            select(tables.pictures.c.url)
+            .join(tables.class_pictures)
+            .where(tables.class_pictures.c["class"] == class_id)
+        )
+        return self.database.fetch_value(of_class.where(tables.pictures.c.digest == digest))
 
     def append_as_operator(self, class_id: str, events: Iterable[str]) -> None:
         """Append events without owning the class. Its owner loses it, and so reads them."""
@@ -418,7 +432,7 @@ class SqlClassStore(SqlOwnership):
             self.database.execute(marked)
 
     def delete_class(self, class_id: str, step: Step = nullcontext) -> None:
-        """Delete a class permanently, with its log, its rooms, and their logs.
+        """Delete a class permanently, with its log, its pictures, its rooms, and their logs.
 
         That happens in pieces. One transaction would hold up everyone, and need as much free space as the class has.
         """
@@ -426,7 +440,10 @@ class SqlClassStore(SqlOwnership):
             self.mark_deleted(class_id)
             length = self.class_length(class_id)
             class_rooms = self.database.fetch_all(select(rooms.c.id, _ENTRY_COUNT).where(rooms.c.class_id == class_id))
+            with self.database.connect() as connection:
+                digests = picture_digests(connection, class_id)
         self._delete_log(class_log.c["class"], class_id, length, step)
+        self._in_pieces(partial(drop_pictures, class_id), digests, _PICTURES_AT_ONCE, step)
         for room in class_rooms:
             if room.entries > _SHORT_LOG:
                 self._delete_log(log.c.room, room.id, room.entries, step)
@@ -467,6 +484,8 @@ class SqlClassStore(SqlOwnership):
             connection.execute(_lock(class_id))
             for ids in _batches(connection.execute(select(rooms.c.id).where(rooms.c.class_id == class_id)).scalars()):
                 _drop_rooms(connection, ids)
+            for digests in _batches(picture_digests(connection, class_id)):
+                drop_pictures(class_id, connection, digests)
             for table in (class_replays, class_log, tables.account_classes, replaced_codes):
                 connection.execute(delete(table).where(table.c["class"] == class_id))
             connection.execute(delete(classes).where(classes.c.id == class_id))

@@ -100,6 +100,21 @@ class_log = _table(
     sqlite_with_rowid=False,
 )
 
+pictures = _table(
+    "pictures",
+    Column("digest", SafeText, primary_key=True),
+    # A data: URL.
+    Column("url", SafeText, nullable=False),
+)
+
+class_pictures = _table(
+    "class_pictures",
+    Column("class", SafeText, ForeignKey("classes.id"), primary_key=True),
+    Column("digest", SafeText, ForeignKey("pictures.digest"), primary_key=True),
+    Index("classes_by_picture", "digest"),
+    sqlite_with_rowid=False,
+)
+
 class_replays = _table(
     "class_replays",
     Column("id", SafeText, primary_key=True),

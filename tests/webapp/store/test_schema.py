@@ -16,7 +16,7 @@ from webapp.settings import ServerSettings
 from webapp.store.database import Database
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
-from webapp.store.schema import REVISION, ensure_tables
+from webapp.store.schema import ensure_tables, upgrade
 from webapp.store.tables import metadata
 
 REFUSAL = "from another version of Quorumscope"
@@ -44,7 +44,7 @@ def old_site(tmp_path: Path, state: str, change: str = "") -> Path:
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as db:
         if state != "dumped":
             db.execute("PRAGMA journal_mode = WAL")
-        db.executescript((SAMPLES / f"revision_{REVISION}.sql").read_text())
+        db.executescript((SAMPLES / "revision_0009.sql").read_text())
         db.executescript(f"UPDATE alembic_version SET version_num = '0008'; {change}")
         if state == "killed":
             return shutil.copytree(folder, tmp_path / "killed?#% site")
@@ -98,9 +98,11 @@ def structure(database: Database) -> dict[str, object]:
         }
 
 
-def test_a_database_of_this_revision_has_the_tables_in_the_code(tmp_path: Path) -> None:
+def test_an_upgraded_database_has_the_tables_in_the_code(tmp_path: Path) -> None:
     """It may have others, which the code no longer uses."""
     with closing(sqlite3.connect(tmp_path / "old.sqlite3")) as db:
-        db.executescript((SAMPLES / f"revision_{REVISION}.sql").read_text() + "CREATE TABLE unused (id TEXT);")
+        db.executescript((SAMPLES / "revision_0009.sql").read_text() + "CREATE TABLE unused (id TEXT);")
     with closing(open_file(tmp_path / "old.sqlite3")) as old, closing(open_file(tmp_path / "new.sqlite3")) as new:
+        with old.transaction() as connection:
+            upgrade(connection)
         assert structure(old) == structure(new), "a change to a table needs a new revision, and a migration"
