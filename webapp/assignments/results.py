@@ -10,18 +10,18 @@ import io
 import math
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, partial
 from typing import Literal, TypeAlias
-from zipfile import ZIP_DEFLATED, ZipFile
 
 from msgspec import Struct
 
 from webapp.classroom.chapters import ExerciseItem, Item
 from webapp.classroom.events import HandedIn, Outcome
-from webapp.classroom.state import ClassState, Member, Poll, has_one_answer
+from webapp.classroom.state import ClassState, Member, Poll, ReadState, has_one_answer
 from webapp.i18n.catalog import Language, sentence
 from webapp.lab.exercises import HEADER
+from webapp.server.pieces import zip_pieces
 
 # If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
 DecimalMark: TypeAlias = Literal["point", "comma"]
@@ -149,6 +149,15 @@ def assigned(state: ClassState) -> dict[str, dict[str, Item]]:
     return {chapter: state.assigned(chapter) for chapter in state.chapters if chapter in state.assignments}
 
 
+def assigned_keys(state: ClassState) -> dict[str, list[str]]:
+    return {chapter: list(items) for chapter, items in assigned(state).items()}
+
+
+def by_chapter(state: ClassState, member: Member, keys: Mapping[str, list[str]]) -> dict[str, dict[str, ItemResult]]:
+    """Return a student's results in the items of ``assigned_keys``."""
+    return {chapter: results(state, member, chapter, state.items(chapter, keys[chapter])) for chapter in keys}
+
+
 def by_name(state: ClassState) -> list[Member]:
     return sorted(state.students, key=lambda member: member.name.casefold())
 
@@ -164,29 +173,26 @@ def live_answers(state: ClassState, yield_control: Callable[[], None]) -> Iterat
 
 
 def results_csv(
-    state: ClassState,
+    read_state: ReadState,
     titles: Mapping[str, str],
     title_of: Callable[[Item], str],
     decimal: DecimalMark,
     words: Language,
     yield_control: Callable[[], None] = lambda: None,
-) -> str:
-    """Return a row for each student. It starts with a byte order mark, so that spreadsheets read it as UTF-8.
+) -> Iterator[str]:
+    """Yield a row for each student. It starts with a byte order mark, so that spreadsheets read it as UTF-8.
 
     Args:
         titles: The chapters' titles by their IDs.
     """
-    chapters = assigned(state)
-    answers = Counter[str]()
-    right_answers = Counter[str]()
-    for member_id, _, is_right in live_answers(state, yield_control):
-        answers[member_id] += 1
-        if is_right:
-            right_answers[member_id] += 1
+    chapters = assigned_keys(read_state())
+    member_ids = [member.id for member in by_name(read_state())]
+    answers, right_answers = _count_live_answers(read_state(), yield_control)
 
-    @cache
-    def text_cell(code: str, **facts: str | int) -> str:
+    def heading(code: str, **facts: str | int) -> str:
         return safe_cell(sentence(code, facts, words))
+
+    text_cell = cache(heading)
 
     def in_words(result: ItemResult) -> str:
         text = text_cell(f"hand_in.result.{result.word}")
@@ -198,25 +204,27 @@ def results_csv(
         return text
 
     def headings() -> Iterator[str]:
-        total_max = sum(points_max(items) for items in chapters.values())
-        yield text_cell("results.name")
-        yield text_cell("results.student_id")
-        yield text_cell("results.points_of", title=text_cell("results.total"), max=total_max)
-        for chapter, items in chapters.items():
+        maxima = {chapter: points_max(read_state().items(chapter, keys)) for chapter, keys in chapters.items()}
+        yield heading("results.name")
+        yield heading("results.student_id")
+        yield heading("results.points_of", title=heading("results.total"), max=sum(maxima.values()))
+        for chapter, keys in chapters.items():
             yield_control()
-            yield text_cell("results.points_of", title=titles[chapter], max=points_max(items))
-            for item in items.values():
-                yield text_cell("results.column", chapter=titles[chapter], title=title_of(item))
-        yield text_cell("results.attended")
-        yield text_cell("results.live_answers")
-        yield text_cell("results.live_right")
+            yield heading("results.points_of", title=titles[chapter], max=maxima[chapter])
+            for key in keys:
+                title = title_of(read_state().known_items[chapter][key])
+                yield heading("results.column", chapter=titles[chapter], title=title)
+        yield heading("results.attended")
+        yield heading("results.live_answers")
+        yield heading("results.live_right")
 
-    def cells(member: Member) -> Iterator[str | int]:
-        by_chapter = {chapter: results(state, member, chapter, items) for chapter, items in chapters.items()}
+    def cells(state: ClassState, member_id: str) -> Iterator[str | int]:
+        member = state.members[member_id]
+        own_results = by_chapter(state, member, chapters)
         yield safe_cell(member.name)
         yield safe_cell(member.student_id)
-        yield sum(points(item_results) for item_results in by_chapter.values())
-        for chapter, item_results in by_chapter.items():
+        yield sum(points(item_results) for item_results in own_results.values())
+        for chapter, item_results in own_results.items():
             yield points(item_results)
             for key in chapters[chapter]:
                 yield in_words(item_results[key]) if key in item_results else ""
@@ -224,13 +232,32 @@ def results_csv(
         yield answers[member.id]
         yield right_answers[member.id]
 
-    file = io.StringIO()
-    writer = csv.writer(file, delimiter=";" if decimal == "comma" else ",")
-    writer.writerow([*headings()])
-    for member in by_name(state):
+    delimiter = ";" if decimal == "comma" else ","
+    # The headings alone can have megabytes.
+    for place, text in enumerate(headings()):
+        yield delimiter if place else "\ufeff"
+        yield _csv_row([text], delimiter).removesuffix("\r\n")
+    yield "\r\n"
+    for member_id in member_ids:
         yield_control()
-        writer.writerow(cells(member))
-    return f"\ufeff{file.getvalue()}"
+        yield _csv_row(cells(read_state(), member_id), delimiter)
+
+
+def _count_live_answers(state: ClassState, yield_control: Callable[[], None]) -> tuple[Counter[str], Counter[str]]:
+    """Return how many live answers each student has, and how many right ones."""
+    answers = Counter[str]()
+    right_answers = Counter[str]()
+    for member_id, _, is_right in live_answers(state, yield_control):
+        answers[member_id] += 1
+        if is_right:
+            right_answers[member_id] += 1
+    return answers, right_answers
+
+
+def _csv_row(cells: Iterable[str | int], delimiter: str) -> str:
+    row = io.StringIO()
+    csv.writer(row, delimiter=delimiter).writerow(cells)
+    return row.getvalue()
 
 
 def safe_cell(cell: str) -> str:
@@ -242,30 +269,31 @@ def safe_cell(cell: str) -> str:
 
 
 def code_archive(
-    state: ClassState, with_code: Callable[[HandedIn], HandedIn], yield_control: Callable[[], None] = lambda: None
-) -> bytes:
-    """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise.
+    read_state: ReadState, with_code: Callable[[HandedIn], HandedIn], yield_control: Callable[[], None] = lambda: None
+) -> Iterator[bytes]:
+    """Yield a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise.
 
     A teacher's own exercises are outside of ``hand-ins``, so that they aren't checked as a student's code.
     """
-    content = io.BytesIO()
-    with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-        for chapter, items in assigned(state).items():
-            for item in items.values():
+
+    def files() -> Iterator[tuple[str, str]]:
+        for chapter, keys in assigned_keys(read_state()).items():
+            for key in keys:
+                item = read_state().known_items[chapter][key]
                 if isinstance(item, ExerciseItem):
-                    _add_exercise(archive, state, chapter, item, with_code, yield_control)
-    return content.getvalue()
+                    yield from _exercise_files(read_state, chapter, item, with_code, yield_control)
+
+    return zip_pieces(files())
 
 
-def _add_exercise(
-    archive: ZipFile,
-    state: ClassState,
+def _exercise_files(
+    read_state: ReadState,
     chapter: str,
     item: ExerciseItem,
     with_code: Callable[[HandedIn], HandedIn],
     yield_control: Callable[[], None],
-) -> None:
-    """Add each student's decisive code for an exercise. If it's a teacher's own, also add the exercise's file."""
+) -> Iterator[tuple[str, str]]:
+    """Yield each student's decisive code for an exercise. If it's a teacher's own, also yield the exercise's file."""
     if item.file is None:
         folder = f"{chapter}-{item.name}"
         name_or_path = item.name
@@ -273,17 +301,23 @@ def _add_exercise(
         item_id = item.key.removeprefix("exercise-")
         folder = _file_name(chapter, item.title[:_FOLDER_TITLE_MAX], item_id)
         name_or_path = f"../../exercises/{folder}.py"
-        archive.writestr(f"exercises/{folder}.py", item.file)
+        yield f"exercises/{folder}.py", item.file
 
-    for member in state.students:
-        yield_control()
+    def student_file(state: ClassState, member_id: str) -> tuple[str, str] | None:
+        member = state.members[member_id]
         hand_in = decisive(state, member, chapter, item.key)
         if hand_in is None:
-            continue
+            return None
         late_mark = "" if _counts(state, chapter, hand_in) else "late"
         file_name = _file_name(member.name, member.student_id, member.id, late_mark)
         # This first line chooses the checks, so a student can't.
-        archive.writestr(f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{with_code(hand_in).answer}")
+        return f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{with_code(hand_in).answer}"
+
+    member_ids = [member.id for member in read_state().students]
+    for member_id in member_ids:
+        yield_control()
+        if file := student_file(read_state(), member_id):
+            yield file
 
 
 def _file_name(*parts: str) -> str:

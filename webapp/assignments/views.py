@@ -1,10 +1,9 @@
 """A class's page for teachers and for students, and their requests. Those need an access token, as in the classroom."""
 
 from functools import partial
-from typing import cast
 
 from flask import Response
-from msgspec import Raw, Struct, json
+from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
@@ -14,6 +13,7 @@ from webapp.assignments.results import DecimalMark
 from webapp.classroom.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
+from webapp.classroom.state import ReadState
 from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
 from webapp.course.views import reviews
 from webapp.i18n.languages import current_language
@@ -24,6 +24,7 @@ from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
 from webapp.server.jobs import Answer, Job
 from webapp.server.limits.scheduling import visitor
+from webapp.server.pieces import lazy
 from webapp.server.requests import register_status
 from webapp.server.site import Site, arguments, body, site
 
@@ -76,27 +77,8 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
     now_ms = classes.wall_ms()
     state = classroom.state
     member = classroom.state.members[access.actor]
-    assignments = [
-        answers.AssignedChapter(
-            chapter=chapter,
-            title=chapter_title(chapter, state.chapters[chapter]),
-            due_ms=state.assignments[chapter].due_ms,
-            items=[
-                answers.AssignedItem(
-                    key=key,
-                    kind=item.kind,
-                    title=item_title(item),
-                    path=item.path,
-                    is_graded=item.is_graded,
-                    why_no_point=results.why_no_point(state, member, chapter, item, now_ms),
-                )
-                for key, item in items.items()
-            ],
-            results=results.results(state, member, chapter, items, now_ms),
-        )
-        for chapter, items in results.assigned(state).items()
-    ]
-    return JsonResponse(
+    describe = partial(_assigned_chapter, classes.reader(class_id), member.id, now_ms)
+    return responses.large_json(
         answers.AssignmentSheet(
             title=state.title,
             name=member.name,
@@ -108,8 +90,31 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
             may_set_id=state.may_set_id(member),
             is_taught=classroom.is_taught,
             now_ms=now_ms,
-            assignments=assignments,
+            assignments=lazy(map(describe, list(state.chapters))),
         )
+    )
+
+
+def _assigned_chapter(
+    read_state: ReadState, member_id: str, now_ms: int, chapter: str
+) -> answers.AssignedChapter | None:
+    state = read_state()
+    if chapter not in state.assignments:
+        return None
+    member = state.members[member_id]
+    items = state.assigned(chapter)
+    reasons = {key: results.why_no_point(state, member, chapter, item, now_ms) for key, item in items.items()}
+
+    def described(key: str) -> answers.AssignedItem:
+        item = read_state().known_items[chapter][key]
+        return answers.AssignedItem(key, item.kind, item_title(item), item.path, item.is_graded, reasons[key])
+
+    return answers.AssignedChapter(
+        chapter=chapter,
+        title=chapter_title(chapter, state.chapters[chapter]),
+        due_ms=state.assignments[chapter].due_ms,
+        items=lazy(map(described, list(items))),
+        results=results.results(state, member, chapter, items, now_ms),
     )
 
 
@@ -194,17 +199,17 @@ def teacher_page(class_id: str) -> str:
 def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
     """Return the results of all students."""
     allowed(class_id, "manage")
-    state = site()[Classes].state(class_id)
-    seq = state.seq
+    read_state = site()[Classes].reader(class_id)
+    state = read_state()
     from_platform = set(state.users.values())
-    chapters = results.assigned(state)
+    keys = results.assigned_keys(state)
 
-    # Encode the rows one by one, so that other tasks can run in between.
-    rows: list[Raw] = []
-    for member in results.by_name(state):
+    def student_row(member_id: str) -> answers.StudentResults:
         site()[Rooms].yield_control()
-        claimed = state.claimed_by(member)
-        row = answers.StudentResults(
+        current = read_state()
+        member = current.members[member_id]
+        claimed = current.claimed_by(member)
+        return answers.StudentResults(
             id=member.id,
             name=member.name,
             joined_ms=member.joined_ms,
@@ -212,12 +217,18 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
             is_linked=member.id in from_platform,
             claims=claimed.id if claimed else None,
             attended=member.attended,
-            results={chapter: results.results(state, member, chapter, items) for chapter, items in chapters.items()},
+            results=results.by_chapter(current, member, keys),
         )
-        rows.append(Raw(json.encode(row)))
-    removed = (member for member in state.members.values() if member.removed and not member.is_erased)
-    removed_rows = [answers.RemovedStudent(member.id, member.name, member.joined_ms, member.into) for member in removed]
-    return responses.large_json(answers.ClassResults(seq, cast(list[answers.StudentResults], rows), removed_rows))
+
+    def removed_row(member_id: str) -> answers.RemovedStudent:
+        member = read_state().members[member_id]
+        return answers.RemovedStudent(member.id, member.name, member.joined_ms, member.into)
+
+    student_ids = [member.id for member in results.by_name(state)]
+    removed_ids = [member.id for member in state.members.values() if member.removed and not member.is_erased]
+    students = lazy(map(student_row, student_ids))
+    removed = lazy(map(removed_row, removed_ids))
+    return responses.large_json(answers.ClassResults(state.seq, students, removed))
 
 
 @feature.get("/classes/<class_id>/members/<member>/results")
@@ -227,27 +238,29 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
     token = site()[Classes].tokens.issue(class_id, state, "student", state.student(member).id)
-    live_answers = [
-        answers.LiveAnswer(
-            at_ms=poll.asked_ms,
-            title=poll.asked.text or (item_title(poll.item) if poll.item else None),
-            is_right=is_right,
-        )
-        for voter, poll, is_right in results.live_answers(state, site()[Rooms].yield_control)
-        if voter == member
-    ]
-    return JsonResponse(answers.StudentDetails(live_answers, token))
+    all_answers = results.live_answers(state, site()[Rooms].yield_control)
+    was_right = {poll.number: is_right for voter, poll, is_right in all_answers if voter == member}
+    read_state = site()[Classes].reader(class_id)
+
+    def described(number: int) -> answers.LiveAnswer:
+        poll = read_state().polls[number - 1]
+        title = poll.asked.text or (item_title(poll.item) if poll.item else None)
+        return answers.LiveAnswer(poll.asked_ms, title, was_right[number])
+
+    return responses.large_json(answers.StudentDetails(lazy(map(described, was_right)), token))
 
 
 @feature.get("/classes/<class_id>/results.csv")
 @costs(Cost.LONG | Cost.LARGE)
 def results_table(class_id: str) -> Response:
     allowed(class_id, "manage")
-    state = site()[Classes].state(class_id)
-    titles = {name: chapter_title(name, chapter) for name, chapter in state.chapters.items()}
+    read_state = site()[Classes].reader(class_id)
+    titles = {name: chapter_title(name, chapter) for name, chapter in read_state().chapters.items()}
     decimal = arguments(CsvArguments).decimal
-    table = results.results_csv(state, titles, item_title, decimal, current_language(), site()[Rooms].yield_control)
-    return responses.download(Response(table, mimetype="text/csv"), f"class-{class_id}-results.csv")
+    table = results.results_csv(
+        read_state, titles, item_title, decimal, current_language(), site()[Rooms].yield_control
+    )
+    return responses.download(responses.large(map(str.encode, table), "text/csv"), f"class-{class_id}-results.csv")
 
 
 @feature.get("/classes/<class_id>/code.zip")
@@ -257,6 +270,6 @@ def code(class_id: str) -> Response:
     allowed(class_id, "manage")
     classes = site()[Classes]
     archive = results.code_archive(
-        classes.state(class_id), partial(classes.with_code, class_id), site()[Rooms].yield_control
+        classes.reader(class_id), partial(classes.with_code, class_id), site()[Rooms].yield_control
     )
-    return responses.download(Response(archive, mimetype="application/zip"), f"class-{class_id}-code.zip")
+    return responses.download(responses.large(archive, "application/zip"), f"class-{class_id}-code.zip")

@@ -11,6 +11,7 @@ from webapp.classroom import chapters
 from webapp.classroom.chapters import PACKED_MAX, ClassChapter, Item
 from webapp.classroom.commands import QUESTION_MAX, TITLE_MAX
 from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReadExercise, ReplaySandbox
+from webapp.classroom.memory import size_of
 from webapp.classroom.own_lessons import CheckLesson
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.text_validation import clean, each_text, line, picture
@@ -21,6 +22,8 @@ from webapp.server.jobs import Answer, Job
 
 NOTES_MAX = 2_000
 PICTURES_MAX = 10
+# In memory, for all of a chapter's own challenges. One usually takes 10 kB, but nested lists would take 700 kB.
+CHALLENGE_BYTES_MAX = 1_500_000
 # Each takes a job to check.
 OWN_LESSONS_MAX = 5
 # For all sandboxes of a chapter together, in changes. Otherwise, one request could cost as much as 50 of the largest.
@@ -51,7 +54,11 @@ def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[
 
 
 def _check_totals(items: Collection[Item]) -> None:
-    """Check the limits for all items together. Raises Refused: too_many_lessons, too_many_pictures, long_exercises."""
+    """Check the limits for all items together.
+
+    Raises:
+        Refused: too_many_lessons, too_many_pictures, long_exercises, or invalid.
+    """
     own_lessons = [item for item in items if isinstance(item, chapters.LessonItem) and item.files]
     if len(own_lessons) > OWN_LESSONS_MAX:
         raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
@@ -64,6 +71,10 @@ def _check_totals(items: Collection[Item]) -> None:
     exercise_files = [item.file for item in items if isinstance(item, chapters.ExerciseItem) and item.file]
     if sum(len(file) for file in exercise_files) > FILE_MAX:
         raise Refused("long_exercises", "items", max=FILE_MAX)
+
+    challenges = [item.custom for item in items if isinstance(item, chapters.ChallengeItem)]
+    if size_of(challenges) > CHALLENGE_BYTES_MAX:
+        raise Refused("invalid", "items", reason="Expected smaller challenges")
 
 
 def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:

@@ -7,10 +7,11 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
 from functools import partial
+from itertools import chain
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
-from msgspec import structs
+from msgspec import Struct, structs
 
 from engine.model.commands import Read
 from engine.model.outcomes import Refused
@@ -21,7 +22,7 @@ from webapp.classroom.registry import EVENTS_AT_ONCE
 from webapp.classroom.state import ClassState, anonymous_name
 from webapp.i18n.text_validation import each_text
 from webapp.rooms.replay import pack, unpack
-from webapp.store.log_store import NOBODY, ClassEntry, Entry, RoomRow, Step
+from webapp.store.log_store import NOBODY, ClassEntry, Entry, LogStore, RoomRow, Step
 
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -30,6 +31,9 @@ if TYPE_CHECKING:
 EXPORT_VERSION = 2
 
 VALUE_MAX = 64
+
+# How many of a student's writes an erasure keeps in memory. Each takes up to 600 bytes.
+WRITES_AT_ONCE = 5_000
 
 E = TypeVar("E", Entry, ClassEntry)
 
@@ -49,54 +53,111 @@ _NAMING = events.MemberJoined | events.MemberEdited
 
 def read_log(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -> Iterator[ClassEntry]:
     """Yield a class's log, and read it in batches."""
-    return _in_batches(partial(store.class_entries, class_id), step)
+    return chain.from_iterable(_batches(partial(store.class_entries, class_id), step))
 
 
-def _in_batches(read: Callable[[int, int], list[E]], step: Step) -> Iterator[E]:
-    """Yield a log. ``read`` returns the entries after a seq, up to a count."""
+def read_room_log(logs: LogStore, room_id: str, step: Step = nullcontext) -> Iterator[Entry]:
+    return chain.from_iterable(_batches(partial(logs.entries, room_id), step))
+
+
+def log_lines(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -> Iterator[bytes]:
+    """Yield each entry of a class's log as JSON. While an export waits, texts could take four times the memory."""
+    for entries in _batches(partial(store.class_entries, class_id), step):
+        lines = [msgspec.json.encode(log_line(entry)) for entry in entries]
+        entries.clear()
+        yield from lines
+
+
+def _batches(read: Callable[[int, int], list[E]], step: Step) -> Iterator[list[E]]:
+    """Yield the batches of a log. ``read`` returns the entries after a seq, up to a count."""
     seq = 0
     while True:
         with step():
             entries = read(seq, EVENTS_AT_ONCE)
         if not entries:
             return
-        yield from entries
         seq = entries[-1].seq
+        yield entries
+        entries.clear()
+
+
+def _identities(state: ClassState, member: str) -> set[str]:
+    """Return all IDs of a student, also from before a merge. Raises Refused("unknown_member")."""
+    if member not in state.members:
+        raise Refused("unknown_member", "member")
+    return set(state.identities(state.merged(member)))
+
+
+class _Subject(Struct):
+    member: str | None = None
+
+
+class _People(Struct):
+    """Who has caused an entry of a class's log, and who its event is about."""
+
+    actor: str
+    event: _Subject
+
+
+def student_export(
+    state: ClassState, class_id: str, member: str, log: Iterable[bytes], rooms: Iterable[tuple[str, Iterable[Entry]]]
+) -> dict[str, Any]:
+    """Return a student's part of the ``log_lines`` and of the rooms' logs, for ``json_pieces``.
+
+    Raises:
+        Refused: unknown_member.
+    """
+    member_ids = _identities(state, member)
+
+    def is_own(line: bytes) -> bool:
+        people = msgspec.json.decode(line, type=_People)
+        return people.actor in member_ids or people.event.member in member_ids
+
+    def own_rooms() -> Iterator[dict[str, Any]]:
+        for room, entries in rooms:
+            own_lines = (log_line(entry) for entry in entries if entry.actor in member_ids)
+            if first_line := next(own_lines, None):
+                yield {"id": room, "log": chain([first_line], own_lines)}
+
+    return {
+        "quorumscope_student": EXPORT_VERSION,
+        "class": class_id,
+        "member": state.merged(member),
+        "log": map(msgspec.Raw, filter(is_own, log)),
+        "rooms": own_rooms(),
+    }
 
 
 class StudentData:
-    """The data of one student in the log of a class, also from before a merge. Raises Refused("unknown_member")."""
+    """What to erase of one student in a class, also from before a merge. Raises Refused("unknown_member")."""
 
     def __init__(self, state: ClassState, log: Iterable[ClassEntry], member: str) -> None:
-        if member not in state.members:
-            raise Refused("unknown_member", "member")
+        self._member_ids = _identities(state, member)
         self.member = state.merged(member)
-        self._member_ids = set(state.identities(self.member))
-        self._own_events: list[tuple[ClassEntry, Event]] = []
+        self._pseudonym = anonymous_name(self.member)
+        # Each name that they've had, by the seq of the event that gave it to them.
+        self.names: dict[int, str] = {}
+        # Each room that they were given, with the seq of the first such event.
+        self.places: dict[str, int] = {}
         stages: set[str] = set()
         for entry in log:
             event = read_event(entry.event)
             stages.add(entry.room)
-            if entry.actor in self._member_ids or self._is_about(event):
-                self._own_events.append((entry, event))
-        self._pseudonym = anonymous_name(self.member)
-        # Each name that they've had, by the seq of its event.
-        self.names = {
-            entry.seq: event.name
-            for entry, event in self._own_events
-            if isinstance(event, _NAMING) and self._is_about(event)
-        }
+            if not self._is_about(event):
+                continue
+            if isinstance(event, events.MemberEdited) and event.name in self.names.values():
+                continue
+            if isinstance(event, _NAMING):
+                self.names[entry.seq] = event.name
+            elif isinstance(event, events.MemberPlaced):
+                self.places.setdefault(event.room, entry.seq)
         self._name_pattern = _pattern_for(set(self.names.values()))
         # The values that the student has written, each with its times.
         self._written: dict[str, set[int]] = {}
         # The chapter and the key of each item whose sandbox had such a value.
         self._changed_items: set[tuple[str, str]] = set()
-        # Each room that the student was given, by the seq of its event.
-        self.places = {
-            entry.seq: event.room for entry, event in self._own_events if isinstance(event, events.MemberPlaced)
-        }
         # The class may still need a copy that the teacher has shown to everyone.
-        self.copies = set(self.places.values()) - stages
+        self.copies = self.places.keys() - stages
 
     def _is_about(self, event: Event) -> bool:
         return getattr(event, "member", None) in self._member_ids
@@ -104,23 +165,8 @@ class StudentData:
     def without_name(self, typed: str) -> str:
         return self._name_pattern.sub(self._pseudonym, typed)
 
-    def export(self, class_id: str, logs: Iterable[tuple[str, list[Entry]]]) -> dict[str, Any]:
-        """Return the student's events, and their commands from the logs of the class's rooms."""
-        rooms = []
-        for room, log in logs:
-            own_lines = [log_line(entry) for entry in log if entry.actor in self._member_ids]
-            if own_lines:
-                rooms.append({"id": room, "log": own_lines})
-        return {
-            "quorumscope_student": EXPORT_VERSION,
-            "class": class_id,
-            "member": self.member,
-            "log": [log_line(entry) for entry, _ in self._own_events],
-            "rooms": rooms,
-        }
-
     def erased_from_class(self, entry: ClassEntry, step: Step) -> ClassEntry:
-        """Return an entry of the class's log without the student's data. Call ``note_values`` first."""
+        """Return an entry of the class log without the student's data. Call it in each of the ``rounds``."""
         event = read_event(entry.event)
         erased = self._erased(self._erased_from_sandboxes(event, step))
         return entry if erased == event else structs.replace(entry, event=_json(erased))
@@ -190,13 +236,19 @@ class StudentData:
             return structs.replace(_change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
         return _change_value(entry, self.without_name)
 
-    def note_values(self, log: Iterable[Entry]) -> None:
-        """Remember what the student has written in a room."""
-        for entry in log:
+    def rounds(self, room_entries: Iterable[Entry]) -> Iterator[None]:
+        """Note what the student has written, and yield whenever it's time to erase that. Usually, that's once."""
+        writes = 0
+        for entry in room_entries:
             if entry.actor not in self._member_ids:
                 continue
             if value := msgspec.json.decode(entry.command).get("value"):
                 self._written.setdefault(value, set()).add(entry.at_us)
+                writes += 1
+                if writes % WRITES_AT_ONCE == 0:
+                    yield
+                    self._written.clear()
+        yield
 
 
 def _pattern_for(names: set[str]) -> re.Pattern[str]:
@@ -245,38 +297,45 @@ def erase_student(
     Processes that have the class or its rooms in memory lose them, and read the new logs.
 
     Raises:
-        Refused: unknown_member.
+        Refused: unknown_member, or unknown_class if that's deleted in the meantime.
     """
     data = StudentData(state, read_log(store, class_id, step), member)
     removed = _json(events.MemberRemoved(data.member))
+
+    def erase(entry: ClassEntry) -> None:
+        erased = data.erased_from_class(entry, step)
+        if erased != entry:
+            with step():
+                store.rewrite_class(class_id, [erased])
+
+    def entry_at(seq: int) -> ClassEntry:
+        with step():
+            entries = store.class_entries(class_id, seq - 1, 1)
+        if not entries:
+            raise Refused("unknown_class", "class")
+        return entries[0]
+
     with step():
         # First keep the student from adding more.
         if not state.members[data.member].removed:
             store.append_as_operator(class_id, [removed])
         room_ids = store.class_room_ids(class_id)
     # Another try would need the student's values, then their rooms, and then their names. So those go in that order.
-    for room_id in room_ids:
-        data.note_values(_in_batches(partial(logs.entries, room_id), step))
-    without_places = []
-    without_names = []
-    for entry in read_log(store, class_id, step):
-        erased = data.erased_from_class(entry, step)
-        if entry.seq in data.names:
-            without_names.append(erased)
-        elif entry.seq in data.places:
-            without_places.append(erased)
-        elif erased != entry:
-            with step():
-                store.rewrite_class(class_id, [erased])
+    room_entries = chain.from_iterable(read_room_log(logs, room_id, step) for room_id in room_ids)
+    needed_seqs = {*data.names, *data.places.values()}
+    for _ in data.rounds(room_entries):
+        for entry in read_log(store, class_id, step):
+            if entry.seq not in needed_seqs:
+                erase(entry)
     for room_id in room_ids:
         if room_id in data.copies:
             with step():
                 logs.delete_rooms([room_id])
         else:
             logs.rewrite(room_id, data.erased_from_room, data.without_name, step)
-    for erased in without_places:
-        with step():
-            store.rewrite_class(class_id, [erased])
+    for seq in data.places.values():
+        erase(entry_at(seq))
+    without_names = [data.erased_from_class(entry_at(seq), step) for seq in data.names]
     with step():
         store.rewrite_class(class_id, without_names)
         store.append_as_operator(class_id, [_json(events.LogRewritten())])

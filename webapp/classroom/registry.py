@@ -31,7 +31,7 @@ from webapp.classroom.live import Teaching
 from webapp.classroom.memory import added_bytes
 from webapp.classroom.own_lessons import ParsedLessons, class_of
 from webapp.classroom.pictures import ReadPicture, chapter_with_pictures, without_pictures
-from webapp.classroom.state import ClassState, CodeInLog
+from webapp.classroom.state import ClassState, CodeInLog, ReadState
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
@@ -257,6 +257,9 @@ class Classes:
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
+
+    def reader(self, class_id: str) -> ReadState:
+        return lambda: self.preload(class_id).state
 
     def with_code(self, class_id: str, hand_in: events.HandedIn) -> events.HandedIn:
         """Return a hand-in of a class's state as it is in the log. If it has just been erased, it has no code."""

@@ -6,10 +6,10 @@ one member, and gives their work to the other. It can be undone.
 """
 
 from bisect import bisect_left
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from sys import intern
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from msgspec import Struct, field, json, structs
 
@@ -397,7 +397,11 @@ class ClassState:
             return {}
         if assignment.keys is None:
             return {item.key: item for item in self.chapters[chapter_id].items if item.can_be_assigned}
-        return {key: self.known_items[chapter_id][key] for key in assignment.keys}
+        return self.items(chapter_id, assignment.keys)
+
+    def items(self, chapter_id: str, keys: Iterable[str]) -> dict[str, Item]:
+        """Return items that were ever saved or assigned in a chapter, by their keys."""
+        return {key: self.known_items[chapter_id][key] for key in keys}
 
     def assignable(self, chapter_id: str, chapter: ClassChapter) -> tuple[dict[str, Item], set[str]]:
         """Return the items that a chapter's assignment can have, and the keys of those that the teacher may leave out.
@@ -747,6 +751,11 @@ class ClassState:
             receipts = {hand_in.receipt for hand_in in hand_ins}
             of_both = target.hand_ins[chapter_and_key]
             target.hand_ins[chapter_and_key] = [hand_in for hand_in in of_both if hand_in.receipt not in receipts]
+
+
+ReadState: TypeAlias = Callable[[], ClassState]
+"""Returns a class's current state. A streamed response asks for it again for each piece, and keeps only IDs. Otherwise,
+a client that doesn't read would keep the class in memory after it was unloaded."""
 
 
 def has_one_answer(item: Item) -> bool:

@@ -5,11 +5,12 @@ Pages don't check access, because only scripts have the access token. Requests n
 
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from datetime import timedelta
 from functools import partial
 from io import BytesIO
+from itertools import islice
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -30,13 +31,20 @@ from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
 from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson
-from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line, read_log
+from webapp.classroom.personal_data import (
+    EXPORT_VERSION,
+    erase_student,
+    log_line,
+    log_lines,
+    read_room_log,
+    student_export,
+)
 from webapp.classroom.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
 from webapp.classroom.projections import Role
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.classroom.state import ClassState
+from webapp.classroom.state import ReadState
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
@@ -59,10 +67,11 @@ from webapp.server.jobs import Answer, Job
 from webapp.server.limits.rates import Counters, RateLimit, network
 from webapp.server.limits.retention import DAY_MS, RetentionRule, wall_ms
 from webapp.server.limits.scheduling import visitor
+from webapp.server.pieces import lazy
 from webapp.server.requests import Done, ErrorAnswer, http_status, rejected
 from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
-from webapp.store.log_store import Entry, RoomRow, StoreFailed
+from webapp.store.log_store import StoreFailed
 from webapp.store.sql_store import SqlClassStore
 
 T = TypeVar("T")
@@ -477,7 +486,8 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
         for chapter_id, versions in state.versions.items()
         if chapter_id not in state.chapters
     }
-    return JsonResponse(
+    describe = partial(_chapter_summary, classes.reader(class_id))
+    return responses.large_json(
         answers.ClassSummary(
             title=state.title,
             seq=state.seq,
@@ -492,13 +502,15 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             next_token=classes.tokens.sign(next_access),
             deleted_chapters=deleted_titles,
             kept_days=min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
-            chapters=[_chapter_summary(state, chapter_id) for chapter_id in list(state.chapters)],
+            chapters=lazy(map(describe, list(state.chapters))),
         )
     )
 
 
-def _chapter_summary(state: ClassState, chapter_id: str) -> answers.ChapterSummary:
-    chapter = state.chapters[chapter_id]
+def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterSummary | None:
+    state = read_state()
+    if (chapter := state.chapters.get(chapter_id)) is None:
+        return None
     assignment = state.assignments.get(chapter_id)
     assignable, optional = state.assignable(chapter_id, chapter)
 
@@ -512,13 +524,20 @@ def _chapter_summary(state: ClassState, chapter_id: str) -> answers.ChapterSumma
             is_graded=item.is_graded,
         )
 
+    def described_by_key(key: str) -> answers.ItemSummary:
+        known_items = read_state().known_items.get(chapter_id, {})
+        return described(known_items.get(key) or chapters.course_item(key))
+
+    # These include removed items, of which there can be thousands.
+    assigned_keys = list(state.assigned(chapter_id))
+    extra_keys = [key for key in assignable if key in optional]
     return answers.ChapterSummary(
         id=chapter_id,
         title=chapter_title(chapter_id, chapter),
         number=[*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None,
         items=[described(item) for item in chapter.items],
-        assigned=[described(item) for item in state.assigned(chapter_id).values()],
-        extras=[described(item) for key, item in assignable.items() if key in optional],
+        assigned=lazy(map(described_by_key, assigned_keys)),
+        extras=lazy(map(described_by_key, extra_keys)),
         saved_ms=[version.saved_ms for version in state.versions.get(chapter_id, ())],
         is_live=state.live.chapter == chapter_id,
         progress=state.progress.get(chapter_id),
@@ -671,36 +690,52 @@ def pack_sandbox(class_id: str) -> JsonResponse[answers.PackedSandbox]:
 def export(class_id: str) -> Response:
     """Export the class as one JSON object, which is streamed."""
     classes = _managed(class_id)
-    response = Response(_exported(classes, class_id), mimetype="application/json")
-    streaming = ExitStack()
-    streaming.enter_context(classes.scanning(class_id))
-    response.call_on_close(streaming.close)
-    return _file(response, class_id, "class.json")
+
+    def with_pictures(line: bytes) -> msgspec.Raw:
+        return msgspec.Raw(text_with_pictures(line.decode(), classes.pictures(class_id)).encode())
+
+    def exported() -> dict[str, Any]:
+        return {
+            "quorumscope_class": EXPORT_VERSION,
+            "class": classes.row(class_id),
+            "log": map(with_pictures, log_lines(classes.store, class_id, _export_step)),
+            "rooms": map(_exported_room, _room_ids(class_id)),
+        }
+
+    return _export_file(class_id, "class.json", exported)
 
 
-def _exported(classes: Classes, class_id: str) -> Iterator[bytes]:
-    """Yield one JSON object in pieces: the class's row, its log, and its rooms with their logs."""
-    head = {"quorumscope_class": EXPORT_VERSION, "class": classes.row(class_id)}
-    yield msgspec.json.encode(head).removesuffix(b"}") + b',"log":['
-    log = read_log(classes.store, class_id, classes.step)
-    for place, entry in enumerate(log):
-        whole = structs.replace(entry, event=text_with_pictures(entry.event, classes.pictures(class_id)))
-        yield (b"," if place else b"") + msgspec.json.encode(log_line(whole))
-    yield b'],"rooms":['
-    for place, (row, entries) in enumerate(_room_logs(classes, class_id)):
-        with classes.step() as store:
-            created_at = store.room_created_at(row.id)
-        exported = msgspec.to_builtins(row) | {"created_at": created_at, "log": [log_line(entry) for entry in entries]}
-        yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
-    yield b"]}\n"
+def _export_file(class_id: str, kind: str, exported: Callable[[], object]) -> Response:
+    """Stream an export. Until the client has read it, the class allows no other one."""
+    with ExitStack() as scanning:
+        scanning.enter_context(site()[Classes].scanning(class_id))
+        response = responses.large_json(exported())
+        if response.is_streamed:
+            response.call_on_close(scanning.pop_all().close)
+    return responses.download(response, f"class-{class_id}-{kind}")
 
 
-def _room_logs(classes: Classes, class_id: str) -> Iterator[tuple[RoomRow, list[Entry]]]:
-    with classes.step() as store:
-        room_ids = store.class_room_ids(class_id)
-    for room_id in room_ids:
-        yield classes.rooms.log(room_id)
-        classes.time_slice()
+@contextmanager
+def _export_step() -> Iterator[SqlClassStore]:
+    # If a chunk takes long, it makes way for the quick work of others.
+    site()[Rooms].yield_control()
+    with site()[Classes].step() as store:
+        yield store
+
+
+def _room_ids(class_id: str) -> list[str]:
+    with _export_step() as store:
+        return store.class_room_ids(class_id)
+
+
+def _exported_room(room_id: str) -> dict[str, Any]:
+    rooms = site()[Rooms]
+    with _export_step() as store:
+        row = rooms.row(room_id)
+        created_at, length = store.room_creation_and_length(room_id)
+    # Later entries wouldn't fit the row's clock.
+    entries = islice(read_room_log(rooms.store, room_id, _export_step), length)
+    return msgspec.to_builtins(row) | {"created_at": created_at, "log": map(log_line, entries)}
 
 
 @feature.delete("/classes/<class_id>")
@@ -718,11 +753,14 @@ def delete(class_id: str) -> JsonResponse[answers.Deleted]:
 def export_student(class_id: str, member: str) -> Response:
     """Export everything that the class stores about a student."""
     classes = _managed(class_id)
-    with classes.scanning(class_id):
+
+    def exported() -> dict[str, Any]:
         state = classes.preload(class_id).state
-        data = StudentData(state, read_log(classes.store, class_id, classes.step), member)
-        exported = data.export(class_id, ((row.id, entries) for row, entries in _room_logs(classes, class_id)))
-    return _file(JsonResponse(exported), class_id, f"{member}.json")
+        log = log_lines(classes.store, class_id, _export_step)
+        rooms = ((room, read_room_log(classes.rooms.store, room, _export_step)) for room in _room_ids(class_id))
+        return student_export(state, class_id, member, log, rooms)
+
+    return _export_file(class_id, f"{member}.json", exported)
 
 
 @feature.delete("/classes/<class_id>/members/<member>")
@@ -740,10 +778,6 @@ def _managed(class_id: str) -> Classes:
     """Return the classes, if the request has a teacher's token for this one. Raises Refused like ``allowed``."""
     allowed(class_id, "manage")
     return site()[Classes]
-
-
-def _file(response: Response, class_id: str, kind: str) -> Response:
-    return responses.download(response, f"class-{class_id}-{kind}")
 
 
 # Accounts

@@ -22,12 +22,13 @@ from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
 from webapp.classroom.access import TOKEN_SECRET, Tokens
 from webapp.classroom.admission import as_typed, new_token_id, replace_links
 from webapp.classroom.events import LinkReplaced, read_event
-from webapp.classroom.personal_data import StudentData, erase_student, read_log
+from webapp.classroom.personal_data import erase_student, log_lines, read_log, student_export
 from webapp.classroom.state import ClassState, fold
 from webapp.cli.console import fail, json_option, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
 from webapp.server.limits.retention import DAY_MS, wall_ms
+from webapp.server.pieces import json_pieces
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
@@ -273,9 +274,9 @@ def export_student(class_id: str, student: str) -> None:
     """Print everything that a class stores about a student, as JSON. STUDENT is a name, or an ID such as m3."""
     with open_stores() as stores:
         state = _class_state(stores.classes, class_id)
-        data = StudentData(state, read_log(stores.classes, class_id), _member(state, student))
-        rooms = stores.classes.class_room_ids(class_id)
-        click.echo(msgspec.json.encode(data.export(class_id, ((room, stores.rooms.entries(room)) for room in rooms))))
+        rooms = ((room, stores.rooms.entries(room)) for room in stores.classes.class_room_ids(class_id))
+        exported = student_export(state, class_id, _member(state, student), log_lines(stores.classes, class_id), rooms)
+        click.echo(b"".join(json_pieces(exported)))
 
 
 @classes.command("delete-student")

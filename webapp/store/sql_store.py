@@ -396,8 +396,9 @@ class SqlClassStore(SqlOwnership):
         of_class = select(rooms.c.id).where(rooms.c.class_id == class_id)
         return self.database.fetch_column(of_class.order_by(rooms.c.created_ns, rooms.c.id))
 
-    def room_created_at(self, room_id: str) -> str | None:
-        return self.database.fetch_value(select(rooms.c.created_at).where(rooms.c.id == room_id))
+    def room_creation_and_length(self, room_id: str) -> tuple[str | None, int]:
+        rows = self.database.fetch_all(select(rooms.c.created_at, _ENTRY_COUNT).where(rooms.c.id == room_id))
+        return (rows[0].created_at, rows[0].entries) if rows else (None, 0)
 
     def class_extent(self, class_id: str) -> Extent:
         last_event_ms = select(func.max(class_log.c.wall_ms)).where(class_log.c["class"] == class_id)

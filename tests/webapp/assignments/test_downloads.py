@@ -15,11 +15,13 @@ from webapp.i18n.catalog import ENGLISH
 
 def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:
     titles = {"c1": "Week 1", "c2": "=Week 2"}
-    return results.results_csv(book.state, titles, lambda item: item.title, decimal, ENGLISH).splitlines()
+    return "".join(
+        results.results_csv(lambda: book.state, titles, lambda item: item.title, decimal, ENGLISH)
+    ).splitlines()
 
 
 def files(book: Gradebook) -> dict[str, str]:
-    with ZipFile(io.BytesIO(results.code_archive(book.state, book.with_code))) as archive:
+    with ZipFile(io.BytesIO(b"".join(results.code_archive(lambda: book.state, book.with_code)))) as archive:
         return {name: archive.read(name).decode() for name in archive.namelist()}
 
 
@@ -102,6 +104,6 @@ def test_other_tasks_can_run_after_each_question_chapter_and_student() -> None:
     book = Gradebook(EXERCISE)
     book.record(events.QuestionAsked(("A", "B")))
     pauses: list[str] = []
-    results.results_csv(book.state, {"c1": ""}, str, "point", ENGLISH, lambda: pauses.append("table"))
-    results.code_archive(book.state, book.with_code, lambda: pauses.append("archive"))
+    "".join(results.results_csv(lambda: book.state, {"c1": ""}, str, "point", ENGLISH, lambda: pauses.append("table")))
+    b"".join(results.code_archive(lambda: book.state, book.with_code, lambda: pauses.append("archive")))
     assert (pauses.count("table"), pauses.count("archive")) == (1 + 1 + 3, 3)

@@ -193,7 +193,7 @@ def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hal
     older = [structs.replace(entry, event=entry.event.replace('"type":"write"', '"type":"put"')) for entry in hall.log]
     hall.classes.store.rewrite_class(hall.id, older)
     hall.restart()
-    table = results.results_csv(hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH)
+    table = "".join(results.results_csv(lambda: hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH))
     assert table.splitlines()[1] == "Ada,,1,1,Solved,0,1,1"
 
 
@@ -293,7 +293,7 @@ def test_the_archive_has_the_last_code_that_passed_in_time(hall: Hall) -> None:
         hall.hand_in(ada, chapter, EXERCISE, code(source, passes))
         hall.wait(10)
     hall.hand_in(ben, chapter, EXERCISE, code("only", False))
-    with ZipFile(io.BytesIO(results.code_archive(hall.state, hall.with_code))) as files:
+    with ZipFile(io.BytesIO(b"".join(results.code_archive(lambda: hall.state, hall.with_code)))) as files:
         last_lines = {name.rpartition("/")[2]: files.read(name).split()[-1] for name in files.namelist()}
     assert last_lines == {"Student-1-m1.py": b"first", "Student-2-m2-late.py": b"only"}
 
@@ -304,7 +304,7 @@ def test_code_in_the_archive_names_the_file_of_a_teachers_own_exercise(hall: Hal
     key, _ = hall.state.assigned(chapter)
     hall.hand_in(ada, chapter, key, code("mine", True))
     name = f"c1-Ada-s-log-{key.removeprefix('exercise-')}"
-    with ZipFile(io.BytesIO(results.code_archive(hall.state, hall.with_code))) as files:
+    with ZipFile(io.BytesIO(b"".join(results.code_archive(lambda: hall.state, hall.with_code)))) as files:
         assert files.read(f"hand-ins/{name}/Ada-m1.py").decode() == f"# Exercise: ../../exercises/{name}.py\nmine"
         assert files.read(f"exercises/{name}.py").decode() == OWN_EXERCISE["file"]
 
@@ -345,7 +345,7 @@ def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_th
             hall.do(student, c.Vote(number, vote))
         hall.teach(c.AdvanceQuestion("answered" if number == 1 else "closed"))
     hall.teach(c.MergeMembers(spare.actor, ada.actor))
-    _, *rows = csv.reader(io.StringIO(results.results_csv(hall.state, {}, str, "point", ENGLISH)))
+    _, *rows = csv.reader(io.StringIO("".join(results.results_csv(lambda: hall.state, {}, str, "point", ENGLISH))))
     assert rows == [["Student 1", "", "0", "1", "2", "1"], ["Student 3", "", "0", "1", "2", "0"]]
 
 

@@ -99,6 +99,8 @@ def test_a_chapter_has_limits(known: Class) -> None:
         assert known.call("POST", "chapters", chapter_of(*items)).error["code"] == code
     half = OWN_EXERCISE | {"file": OWN_EXERCISE["file"] + "#" * (FILE_MAX // 2)}
     assert known.call("POST", "chapters", chapter_of(half, half)).error["code"] == "long_exercises"
+    nested = {"kind": "challenge", "custom": CUSTOM | {"extra": [[[]]] * 2_000}}
+    assert known.call("POST", "chapters", chapter_of(nested, nested)).error["field"] == "items"
 
 
 @pytest.mark.long

@@ -16,8 +16,10 @@ from tests.support.classroom import Class, Person, call, code_of, new_class, pos
 from tests.support.school import SANDBOX, Hall
 from tests.support.server import CONSOLE, Server
 from webapp.classroom import commands as c
-from webapp.classroom.personal_data import StudentData, erase_student
+from webapp.classroom import personal_data
+from webapp.classroom.personal_data import erase_student, log_lines, student_export
 from webapp.rooms.replay import pack, unpack
+from webapp.server.pieces import json_pieces
 from webapp.store.log_store import ClassEntry, ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -58,7 +60,8 @@ def busy(hall: Hall) -> Hall:
 def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, member: str) -> None:
     rooms = busy.classes.store.class_room_ids(busy.id)
     logs = ((room, busy.site.rooms.log(room)[1]) for room in rooms)
-    exported = msgspec.json.encode(StudentData(busy.state, busy.log, member).export(busy.id, logs)).decode()
+    lines = log_lines(busy.classes.store, busy.id)
+    exported = b"".join(json_pieces(student_export(busy.state, busy.id, member, lines, logs))).decode()
     assert [text for text in (*TYPED, "Kim", "kiwi", "hello") if text in exported] == [*TYPED]
 
     copies = dict(busy.state.live.copies)
@@ -79,7 +82,11 @@ def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, m
     assert busy.sees(busy.viewer).poll.text.startswith("student-1 ")
 
 
-def test_a_value_that_a_student_wrote_is_also_erased_from_the_choices_of_a_question(hall: Hall) -> None:
+@pytest.mark.parametrize("writes_at_once", [1, personal_data.WRITES_AT_ONCE])
+def test_a_value_that_a_student_wrote_is_also_erased_from_the_choices_of_a_question(
+    hall: Hall, monkeypatch: pytest.MonkeyPatch, writes_at_once: int
+) -> None:
+    monkeypatch.setattr(personal_data, "WRITES_AT_ONCE", writes_at_once)
     anna = hall.join("Anna")
     hall.teach(SANDBOX, c.SetMode("together"))
     hall.site.rooms.submit(hall.place(anna), anna.actor, Write("A", "x", "call 555 0123"))
@@ -113,9 +120,9 @@ def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_thei
     assert hall.refused(hall.teacher, c.RestoreMember(anna.actor)) == "unknown_member"
 
 
-# The erasure has 13 steps.
+# The erasure has 15 steps.
 @pytest.mark.slow
-@pytest.mark.parametrize("steps", range(13))
+@pytest.mark.parametrize("steps", range(15))
 def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
     anna = hall.join("Zerberine")
     hall.teach(SANDBOX, c.SetMode("together"))

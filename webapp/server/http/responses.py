@@ -4,10 +4,10 @@ import hashlib
 import zlib
 from collections.abc import Generator, Iterable, Iterator, Mapping
 from itertools import chain
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, cast
 
 import msgspec
-from flask import Response, render_template, request, url_for
+from flask import Response, copy_current_request_context, render_template, request, url_for
 from werkzeug.exceptions import HTTPException
 
 from engine.model.outcomes import Refused
@@ -20,14 +20,15 @@ from webapp.server.http.security import shared_address
 from webapp.server.http.static_files import assets
 from webapp.server.jobs import first
 from webapp.server.jobs.plugins import described_protocols
+from webapp.server.pieces import json_pieces
 from webapp.server.requests import http_status
 from webapp.server.site import site
 
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
 SERVERLESS = "quorumscope.serverless"
 
-# Compressing this much takes about a millisecond.
-PIECE_BYTES = 50_000
+# A larger response is streamed. Compressing this much takes a few milliseconds.
+CHUNK_BYTES = 200_000
 
 T = TypeVar("T")
 
@@ -132,18 +133,41 @@ def retry_after(refused: Refused) -> dict[str, str]:
 
 
 def large_json(value: T) -> JsonResponse[T]:
-    """Return megabytes of JSON, and let other tasks run while it's compressed."""
-    response = JsonResponse(value)
-    if request.accept_encodings.quality("gzip") > 0:
-        content = response.get_data()
-        pieces = (content[start : start + PIECE_BYTES] for start in range(0, len(content), PIECE_BYTES))
-        zipped = []
-        for piece in _zipped(pieces):
-            zipped.append(piece)
-            site().time_slice()
-        response.set_data(b"".join(zipped))
-        response.headers["Content-Encoding"] = "gzip"
-    return response
+    """Return JSON like ``large``. Its long lists should be ``lazy``."""
+    return cast(JsonResponse[T], large(json_pieces(value), "application/json"))
+
+
+def large(pieces: Iterator[bytes], mimetype: str) -> Response:
+    """Return a response of any size. Beyond its first chunk, it's only computed as fast as the client reads it.
+
+    A client can take forever, so ``pieces`` should hold little between two of them. If it raises an error after the
+    first chunk, the connection breaks, and so the client knows that the response is incomplete.
+    """
+    first_chunk = _chunk(pieces)
+    if len(first_chunk) < CHUNK_BYTES:
+        return Response(first_chunk, mimetype=mimetype)
+
+    @copy_current_request_context
+    def next_chunk() -> bytes:
+        with site().long_work.turn(can_stop=False):
+            return _chunk(pieces)
+
+    # Unlike a list, an iterator lets go of its values at its end.
+    chunks = chain(iter([first_chunk]), iter(next_chunk, b""))
+    if mimetype != "application/json" or request.accept_encodings.quality("gzip") == 0:
+        # Otherwise, Flask-Compress may choose Brotli, which holds megabytes for each unread response.
+        request.environ.pop("HTTP_ACCEPT_ENCODING", None)
+        return Response(chunks, mimetype=mimetype)
+    return Response(_zipped(chunks), headers={"Content-Encoding": "gzip"}, mimetype=mimetype)
+
+
+def _chunk(pieces: Iterator[bytes]) -> bytes:
+    chunk = bytearray()
+    for piece in pieces:
+        chunk += piece
+        if len(chunk) >= CHUNK_BYTES:
+            break
+    return bytes(chunk)
 
 
 def download(response: Response, filename: str) -> Response:
