@@ -597,6 +597,7 @@ export interface ClassResults {
  *     seq: The number of its events so far.
  *     asks_homework: Whether showing the live question's answer ends its points in an assignment.
  *     platform: The title of its course on a learning platform, if it's connected.
+ *     other_account: The name of someone else's account that has added the class with the link for teachers.
  *     projector: The projector's access token.
  *     next_token: The teachers' token if they replace their link.
  *     deleted_chapters: The titles of the chapters that can be restored, by ID.
@@ -612,6 +613,7 @@ export interface ClassSummary {
   readonly door: "ask" | "closed" | "open";
   readonly waiting: PendingJoin[];
   readonly platform: string | null;
+  readonly other_account: string | null;
   readonly projector: string;
   readonly next_token: string;
   readonly deleted_chapters: Record<string, string>;
@@ -874,6 +876,16 @@ export interface ConfigureCommand {
 }
 
 /**
+ * Merge each of these `members` with the student who they say they are, unless someone else says so, too.
+ *
+ * Refusals: `too_many_names`.
+ */
+export interface ConfirmClaims {
+  readonly type: "confirm_claims";
+  readonly members: readonly string[];
+}
+
+/**
  * A coordinator's view of a client's operation. The id is `operation@node`.
  *
  * The fields mean the same as in an operation. The client may never learn the outcome. With a `level`, an answer
@@ -1049,6 +1061,16 @@ export interface Digest {
   readonly seq: number;
   readonly at_us: number;
   readonly accepted: boolean;
+}
+
+/**
+ * Stop taking students from the learning platform, and sending it points. With `students`, revoke their links.
+ *
+ * Refusals: only the common ones.
+ */
+export interface DisconnectPlatform {
+  readonly type: "disconnect_platform";
+  readonly students?: boolean;
 }
 
 /**
@@ -1576,6 +1598,21 @@ export interface JudgedSolution {
   readonly receipt: string | null;
   readonly result: ItemResult | null;
   readonly won: boolean;
+}
+
+/**
+ * A token that has a cookie. It may have been revoked.
+ *
+ * Attributes:
+ *     is_remembered: Whether it outlasts the browser's session.
+ *     is_current: False if another student has taken over the browser.
+ */
+export interface KeptToken {
+  readonly class_id: string;
+  readonly role: "student" | "teacher" | "viewer";
+  readonly token: string;
+  readonly is_remembered: boolean;
+  readonly is_current: boolean;
 }
 
 /**
@@ -2466,12 +2503,20 @@ export interface RepairCommand {
  * Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
  *
  * An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
+ * If a link has leaked, you can also end the access that came from it:
+ *
+ * - `students`: Revoke the links of all students, including removed ones.
+ * - `account`: Take the class out of its account, unless that has created it.
+ * - `platform`: Disconnect the learning platform.
  *
  * Refusals: `bad_token`, `revoked`.
  */
 export interface ReplaceLink {
   readonly type: "replace_link";
   readonly next_token?: string;
+  readonly students?: boolean;
+  readonly account?: boolean;
+  readonly platform?: boolean;
 }
 
 /**
@@ -3119,6 +3164,15 @@ export interface Thresholds {
 }
 
 /**
+ * Who a token lets into the class with this `title`. Only a student has a `name`.
+ */
+export interface TokenHolder {
+  readonly title: string;
+  readonly role: "student" | "teacher" | "viewer";
+  readonly name: string;
+}
+
+/**
  * The share of the trials that are done, from 0 to 1.
  */
 export interface TrialProgress {
@@ -3362,6 +3416,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :
   Request extends `GET classes/${string}/item` ? LiveItem :
   Request extends `GET classes/${string}/lti` ? PlatformOffer :
+  Request extends `GET classes/${string}/me` ? TokenHolder :
   Request extends `GET classes/${string}/results` ? ClassResults :
   Request extends `GET r/${string}/history` ? HistoryPart | (HistoryEnd & { readonly done: true }) :
   Request extends `GET r/${string}/inspect` ? Inspection :
@@ -3370,7 +3425,6 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/account` ? Saved :
   Request extends `POST classes/${string}/chapters` ? Saved :
   Request extends `POST classes/${string}/commands` ? Done :
-  Request extends `POST classes/${string}/cookie` ? Done :
   Request extends `POST classes/${string}/lesson` ? CheckedLesson :
   Request extends `POST classes/${string}/lti` ? PlatformOffer :
   Request extends `POST classes/${string}/members` ? Admitted | AtTheDoor :
@@ -3381,6 +3435,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET question/answer` ? RightAnswer :
   Request extends `POST challenges/attack` ? (AttackResult & { readonly done: true }) :
   Request extends `POST challenges/design` ? (DesignResult & { readonly done: true }) :
+  Request extends `POST classes/cookies` ? KeptToken[] :
   Request extends `POST classes/find` ? FoundClass :
   Request extends `POST classes/mine` ? (ListedClass | ErrorAnswer)[] :
   Request extends `POST linearizability/check` ? (CheckedText & { readonly done: true }) :
@@ -3472,4 +3527,6 @@ export type ClassCommand =
   RequestPlace |
   Vote |
   RaiseHand |
-  AnswerMessage;
+  AnswerMessage |
+  ConfirmClaims |
+  DisconnectPlatform;

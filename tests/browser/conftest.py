@@ -13,6 +13,7 @@ from tests.support.browser.pages import (
     Open,
     live,
     mistakes,
+    visit,
     watch,
 )
 from tests.support.browser.waiting import poll_without_eval
@@ -91,7 +92,7 @@ def open_page(browser: Browser, contexts: list[BrowserContext]) -> Open:
         contexts.append(context)
         page = context.new_page()
         watch(page)
-        page.goto(address)
+        visit(page, address)
         ready(page)
         return page
 

@@ -13,7 +13,7 @@ from engine.model.goals import Goal
 from engine.model.scenario import Scenario
 from tests.support.assignments import now_ms
 from tests.support.browser import runs
-from tests.support.browser.pages import DESKTOP, live, reveal, watch
+from tests.support.browser.pages import DESKTOP, live, reveal, visit, watch
 from tests.support.browser.sandbox import act, branch, room
 from tests.support.classroom import chapter_of, new_class
 from tests.support.server import Server
@@ -161,7 +161,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
     assert week.ask("POST", "chapters", chapter_of(*items) | {"title": VECTOR}) == {"id": "c1"}
     week.do("assign", chapter="c1", due_ms=now_ms() + 3_600_000)
     week.do("go_to_item", chapter="c1", place=0)
-    teacher.goto(f"{server.address}teach/{week.id}/live#teacher={week.token}")
+    visit(teacher, f"{server.address}teach/{week.id}/live#teacher={week.token}")
     projector.goto(f"{server.address}class/{week.id}/projector#viewer={week.projector}")
     screens = page, teacher, projector
 
@@ -204,7 +204,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
 def test_in_an_address(server: Server, page: Page) -> None:
     """Anything in a link, before and after the #."""
     week = new_class(server)
-    page.goto(f"{server.address}teach/{week.id}#teacher={week.token}")
+    visit(page, f"{server.address}teach/{week.id}#teacher={week.token}")
     page.wait_for_selector(".class-grid")
     for text in (IMAGE, SCRIPT):
         quoted = quote(text, safe="")

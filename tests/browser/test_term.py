@@ -13,6 +13,7 @@ from tests.support.browser.lecture_hall import (
     open_assignments,
     open_grid,
     press,
+    sign_out,
     solve_slow_mail,
 )
 from tests.support.browser.pages import Open
@@ -74,9 +75,7 @@ def test_two_students_share_a_computer(server: Server, open_page: Open, subtests
     lose_storage(page)
     expect(page.locator("#working-as")).to_contain_text("Fay")
 
-    press(page, "Sign out…")
-    with page.expect_navigation():
-        press(dialog(page), "Sign out")
+    sign_out(page)
     assert page.context.cookies() == []
     page.goto(f"{server.address}class/{week.known.id}")
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
@@ -96,6 +95,10 @@ def test_a_solution_follows_its_student_to_a_new_link_or_class_but_no_one_else(s
         (second, "Eli", second.known.join("Eli")),
     ):
         page.goto(f"{server.address}class/{week.known.id}#student={token}")
+        press(page, f"Continue as {name}")
+        if week is first:
+            expect(dialog(page)).to_contain_text("Are you also Fay?")
+            press(page, "No")
         expect(page.locator("#working-as")).to_contain_text(name)
         expect(page.locator(".result")).to_have_count(int(name == "Eli"))
     assert second.results()["Fay"] == {}
@@ -142,6 +145,7 @@ def test_a_teacher_undoes_a_removal_a_merge_and_a_wrong_date(server: Server, ope
     week.known.do("merge_members", member="m1", into="m2")
     page.reload()
     press(page, "Dev 1")
+    press(page, "Separate again…")
     press(page, "Separate again")
     expect(page.locator(".student")).to_have_text(["Cam 1", "Dev 0"])
 

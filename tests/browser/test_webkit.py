@@ -114,6 +114,7 @@ def test_a_vote_in_a_class(server: Server, webkit: WebKit) -> None:
     known = new_class(server)
     known.go_live()
     webkit.open(f"{server.address}teach/{known.id}/live#teacher={known.token}", DESKTOP)
+    webkit.press("#class-dialog-yes")
     webkit.press("[data-client=A] [data-do=write]")
     webkit.evaluate("quorumscope.connection.command({ type: 'set_speed', speed: 0.03 })")
     webkit.wait("document.querySelectorAll('#stage g.node[data-version=\"1\"]').length === 5")

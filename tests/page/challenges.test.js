@@ -89,7 +89,7 @@ test("a learner's score is saved, but not that of a shared solution", async () =
   await friend.shows(".stage-actions[data-client=A]", "No more steps");
   await friend.press(".stage-actions[data-client=B] button:not([aria-disabled])");
   await until(() => shownAt(friend) === rangeOf(friend).to_us);
-  assert.equal(friend.localStorage.length, 0);
+  assert.deepEqual(Object.entries(friend.localStorage), [["quorumscope.classes", "[]"]]);
 });
 
 test("Undo takes back a miss, which then doesn't count", async () => {

@@ -13,6 +13,7 @@ from webapp.app import FEATURES
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
 from webapp.classroom.chapters import ClassChapter
+from webapp.classroom.cookies import WantedCookies
 from webapp.classroom.requests import InClass
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest
@@ -83,7 +84,8 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("get", "/assignments/<chapter>/<key>"),
     _in_class("post", "/assignments/<chapter>/<key>", HandIn),
     _in_class("post", "/solutions/<key>", HandIn),
-    _in_class("post", "/cookie"),
+    _in_class("get", "/me"),
+    Endpoint("post", "/classes/cookies", _JSON, body=WantedCookies),
     _in_class("get", "/results"),
     Endpoint("get", "/classes/<class_id>/results.csv", "text/csv", CsvArguments, with_key=True),
     Endpoint("get", "/classes/<class_id>/code.zip", "application/zip", with_key=True),

@@ -25,9 +25,9 @@ from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
 from webapp.server.feature import Feature
 from webapp.server.http import responses
-from webapp.server.http.responses import page
+from webapp.server.http.responses import JsonResponse, page
 from webapp.server.http.security import address
-from webapp.server.requests import http_status
+from webapp.server.requests import Done, http_status
 from webapp.server.site import Site, site
 from webapp.store.account_store import AccountRow, AccountStore
 
@@ -270,6 +270,13 @@ def reloaded(_form: str) -> AnyResponse:
 def sign_out() -> AnyResponse:
     end_session()
     return redirect(url_for("account.account"), 303)
+
+
+@account_pages.delete("/session")
+def delete_session() -> JsonResponse[Done]:
+    """Sign out from a script. No form can send this method, so it needs no form token."""
+    end_session()
+    return JsonResponse(Done())
 
 
 @account_pages.post("/sign-out-everywhere")

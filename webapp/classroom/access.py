@@ -82,6 +82,19 @@ class Tokens:
             pass
         raise Refused("bad_token", "token")
 
+    def seal(self, token: str, flags: list[bool]) -> str:
+        """Return a cookie's value for a valid token. It lacks the token's signature, which only ``unseal`` can add."""
+        payload = self._serializer.make_signer().unsign(token).decode()
+        return str(self._serializer.dumps([payload, flags], salt="cookie"))
+
+    def unseal(self, cookie: str) -> tuple[str, list[bool]]:
+        """Return what ``seal`` was given. Raises Refused("bad_token")."""
+        try:
+            payload, flags = self._serializer.loads(cookie, salt="cookie")
+        except (BadData, UnicodeError):
+            raise Refused("bad_token", "token") from None
+        return self._serializer.make_signer().sign(payload).decode(), flags
+
     def holder(self, token: object) -> str:
         """Return who has a token, even if it's been revoked, or "" if it's invalid."""
         try:

@@ -5,14 +5,14 @@ Requests that wait are only in memory. A browser repeats its request while it wa
 
 import secrets
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from hashlib import sha256
 
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.classroom.commands import MEMBERS_MAX, NAME_MAX, WAITING_MAX
-from webapp.classroom.events import ClaimChanged, Event, MemberJoined, MemberLinkReplaced
+from webapp.classroom.commands import MEMBERS_MAX, NAME_MAX, WAITING_MAX, ReplaceLink
+from webapp.classroom.events import ClaimChanged, Event, MemberJoined, MemberLinkReplaced, PlatformDisconnected
 from webapp.classroom.state import ClassState, Member, anonymous_name
 from webapp.i18n.text_validation import lookalike_key, name
 
@@ -224,8 +224,29 @@ def check_room_for_student(state: ClassState) -> None:
 
 def replace_links(state: ClassState, member_id: str) -> list[Event]:
     """Return the events that revoke all of a student's tokens. Raises Refused("unknown_member")."""
-    identities = state.identities(state.student(member_id).id)
-    return [MemberLinkReplaced(identity, new_token_id()) for identity in identities]
+    return _new_links(state.identities(state.student(member_id).id))
+
+
+def _new_links(member_ids: Iterable[str]) -> list[Event]:
+    return [MemberLinkReplaced(member_id, new_token_id()) for member_id in member_ids]
+
+
+def end_leaked_access(state: ClassState, command: ReplaceLink) -> list[Event]:
+    """Return the events that end what someone may have got with the link for teachers."""
+    new_events = disconnect_platform(state, students=False) if command.platform else []
+    if command.students:
+        # A removed student's link would work again if they were brought back.
+        new_events += _new_links(member.id for member in state.members.values() if not member.is_erased)
+    return new_events
+
+
+def disconnect_platform(state: ClassState, *, students: bool) -> list[Event]:
+    """Return the events that disconnect a class's platform, and perhaps revoke the tokens of its ``students``."""
+    if state.platform is None:
+        return []
+    from_platform = set(state.users.values()) if students else set()
+    devices = (member_id for member_id in state.members if state.merged(member_id) in from_platform)
+    return [PlatformDisconnected(), *_new_links(devices)]
 
 
 def numbered_name(state: ClassState, valid_name: str) -> str:

@@ -7,7 +7,7 @@ from msgspec import Struct
 from engine.model.sentence import Sentence
 from webapp.classroom.chapters import QuestionPicture
 from webapp.classroom.events import Door
-from webapp.classroom.projections import PendingJoin
+from webapp.classroom.projections import PendingJoin, Role
 from webapp.classroom.state import Bookmark
 
 
@@ -26,6 +26,14 @@ class ListedClass(Struct, frozen=True):
     id: str
     title: str
     members: int
+
+
+class TokenHolder(Struct, frozen=True):
+    """Who a token lets into the class with this ``title``. Only a student has a ``name``."""
+
+    title: str
+    role: Role
+    name: str
 
 
 class AnswerKey(Struct, frozen=True):
@@ -77,6 +85,7 @@ class ClassSummary(Struct, frozen=True):
         seq: The number of its events so far.
         asks_homework: Whether showing the live question's answer ends its points in an assignment.
         platform: The title of its course on a learning platform, if it's connected.
+        other_account: The name of someone else's account that has added the class with the link for teachers.
         projector: The projector's access token.
         next_token: The teachers' token if they replace their link.
         deleted_chapters: The titles of the chapters that can be restored, by ID.
@@ -92,6 +101,7 @@ class ClassSummary(Struct, frozen=True):
     door: Door
     waiting: list[PendingJoin]
     platform: str | None
+    other_account: str | None
     projector: str
     next_token: str
     deleted_chapters: dict[str, str]

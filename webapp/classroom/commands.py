@@ -53,11 +53,28 @@ class ReplaceLink(_ClassCommand, frozen=True):
     """Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
 
     An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
+    If a link has leaked, you can also end the access that came from it:
+
+    - `students`: Revoke the links of all students, including removed ones.
+    - `account`: Take the class out of its account, unless that has created it.
+    - `platform`: Disconnect the learning platform.
 
     Refusals: ``bad_token``, ``revoked``.
     """
 
     next_token: Annotated[str, Meta(max_length=TOKEN_MAX)] = ""
+    students: bool = False
+    account: bool = False
+    platform: bool = False
+
+
+class DisconnectPlatform(_ClassCommand, frozen=True):
+    """Stop taking students from the learning platform, and sending it points. With `students`, revoke their links.
+
+    Refusals: only the common ones.
+    """
+
+    students: bool = False
 
 
 class ReplaceMemberLink(_ClassCommand, frozen=True):
@@ -138,6 +155,15 @@ class AnswerClaim(_ClassCommand, frozen=True):
 
     member: MemberId
     is_same: bool
+
+
+class ConfirmClaims(_ClassCommand, frozen=True):
+    """Merge each of these `members` with the student who they say they are, unless someone else says so, too.
+
+    Refusals: ``too_many_names``.
+    """
+
+    members: Annotated[tuple[MemberId, ...], Meta(max_length=MEMBERS_MAX)]
 
 
 class CountLateWork(_ClassCommand, frozen=True):
@@ -372,6 +398,7 @@ ClassCommand: TypeAlias = (
     | ReplaceMemberLink | RestoreMember | AnswerClaim | CountLateWork | RestoreChapter
     | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
+    | ConfirmClaims | DisconnectPlatform
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)

@@ -56,6 +56,10 @@ class LinkReplaced(_Event, frozen=True):
     token_id: str = ""
 
 
+class AddedToAccount(_Event, frozen=True):
+    """The class's account didn't create it, but got it with the link for teachers."""
+
+
 class ChapterSaved(_Event, frozen=True):
     """A teacher's own chapter has new content, or was deleted (None)."""
 
@@ -304,6 +308,10 @@ class PlatformConnected(_Event, frozen=True):
     title: str
 
 
+class PlatformDisconnected(_Event, frozen=True):
+    pass
+
+
 class Launched(_Event, frozen=True):
     """A launch was accepted, and the chapter's points go to the URL ``line_item``.
 
@@ -332,7 +340,7 @@ class GradeSent(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
-    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent

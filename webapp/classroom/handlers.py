@@ -1,5 +1,6 @@
 """Decide which events a command causes, or raise Refused. Pure: ``live`` and ``registry`` do the rest."""
 
+from collections import Counter
 from typing import get_args
 
 from engine.model.outcomes import Refused
@@ -41,6 +42,10 @@ def decide(state: ClassState, author: str | None, command: ClassCommand) -> list
             return _restore_member(state, member_id)
         case commands.AnswerClaim():
             return _answer_claim(state, sender, command)
+        case commands.ConfirmClaims(member_ids):
+            return _confirm_claims(state, set(member_ids))
+        case commands.DisconnectPlatform(students):
+            return admission.disconnect_platform(state, students=students)
 
         case commands.DeleteChapter(chapter_id):
             return _delete_chapter(state, chapter_id)
@@ -137,6 +142,20 @@ def _answer_claim(state: ClassState, sender: str | None, command: commands.Answe
     if sender is not None and _has_rival_answers(state, claimant, earlier):
         raise Refused("rival_answers", "member")
     return _merge(claimant, earlier)
+
+
+def _confirm_claims(state: ClassState, member_ids: set[str]) -> list[Event]:
+    """Merge each of these students who has the only claim to another. A rival may be newer than the teacher's list."""
+    claim_counts = Counter(member.claim for member in state.students)
+    new_events: list[Event] = []
+    for member in state.students:
+        earlier = state.claimed_by(member)
+        if member.id not in member_ids or earlier is None:
+            continue
+        # A claim to an unconfirmed device would be a second way into the same record.
+        if claim_counts[earlier.id] == 1 and state.claimed_by(earlier) is None:
+            new_events += _merge(member, earlier)
+    return new_events
 
 
 def _has_rival_answers(state: ClassState, member: Member, earlier: Member) -> bool:

@@ -107,6 +107,7 @@ TABLE: dict[str, Rules] = {
     # The class
     **_for_teachers("class.", "rename_class replace_link set_door admit edit_member remove_members merge_members"),
     **_for_teachers("class.", "replace_member_link restore_member restore_chapter count_late_work"),
+    **_for_teachers("class.", "confirm_claims disconnect_platform"),
     **_each("class.", "answer_claim", YES, YES),
     **_for_teachers("class.", "delete_chapter assign start_live end_live go_to_item share_view lower_hand"),
     **_for_teachers("class.", "go_to_step set_mode set_stage ask_question advance_question", _live),
@@ -114,7 +115,7 @@ TABLE: dict[str, Rules] = {
     **_each("class.", "set_student_id request_place vote raise_hand answer_message", "students_only", YES),
     # Requests by HTTP
     **_for_teachers("", "manage"),
-    **_each("", "remember", YES, YES, YES),
+    **_each("", "identify", YES, YES, YES),
     **_each("", "hand_in", "students_only", YES),
 }
 

@@ -86,6 +86,7 @@ class Classes:
         on_lost: Called with the connections of a class that should move to the process that has it.
         on_moved: Called with connections that may have to leave the room that they're watching.
         on_access_ended: Called to disconnect someone from a class.
+        on_account_removed: Called to take the class with this ID out of its account.
     """
 
     store: "SqlClassStore"
@@ -101,6 +102,7 @@ class Classes:
         self.on_lost: Listeners[[list[str]]] = Listeners()
         self.on_moved: Listeners[[list[str]]] = Listeners()
         self.on_access_ended: Listeners[[str, Access, Refused]] = Listeners()
+        self.on_account_removed: Listeners[[str]] = Listeners()
         self.tokens = Tokens(self.store.secret(TOKEN_SECRET))
         self._picture_secret = self.store.secret("pictures")
         self._own_lessons = ParsedLessons()
@@ -401,8 +403,8 @@ class Classes:
                 classroom.set_hand(member, False)
             case commands.ShareView():
                 classroom.share_view(command)
-            case commands.ReplaceLink(next_token):
-                return self._replace_link(access, next_token)
+            case commands.ReplaceLink():
+                return self._replace_link(access, command)
             case commands.ReplaceMemberLink(member):
                 with self.rooms.lock:
                     self.record(access.class_id, access.actor, admission.replace_links(classroom.state, member))
@@ -411,19 +413,22 @@ class Classes:
                 self.record(access.class_id, "class", classroom.newly_shown())
         return None
 
-    def _replace_link(self, access: Access, next_token: str) -> str:
+    def _replace_link(self, access: Access, command: commands.ReplaceLink) -> str:
         """Revoke the teachers' link, and return a new token. A ``next_token`` from the summary keeps working."""
         with self.rooms.lock:
             state = self.state(access.class_id)
             check(access, state)
             token_id = new_token_id()
-            if next_token:
-                successor = self.tokens.read(next_token)
+            if command.next_token:
+                successor = self.tokens.read(command.next_token)
                 if successor.class_id != access.class_id or not successor.next_id:
                     raise Refused("bad_token", "next_token")
                 check(successor, state)
                 token_id = successor.next_id
-            self.record(access.class_id, access.actor, [events.LinkReplaced(token_id)])
+            if command.account and state.was_added_to_account:
+                self.on_account_removed(access.class_id)
+            ended = admission.end_leaked_access(state, command)
+            self.record(access.class_id, access.actor, [events.LinkReplaced(token_id), *ended])
             return self.tokens.issue(access.class_id, state, "teacher")
 
     def save_chapter(

@@ -257,6 +257,7 @@ class ClassState:
         self.door_changes = 0
         # In the tokens of teachers and projectors.
         self.token_id = "0"
+        self.was_added_to_account = False
         self.members: dict[str, Member] = {}
 
         self.chapters: dict[str, ClassChapter] = dict(BUILT_IN)
@@ -285,6 +286,7 @@ class ClassState:
         self.shown_live: set[tuple[str, str]] = set()
 
         self.platform: events.PlatformConnected | None = None
+        self.last_course: events.PlatformCourse | None = None
         # The platform's users, each with their student.
         self.users: dict[str, str] = {}
         self.users_before_merges: dict[str, str] = {}
@@ -473,6 +475,8 @@ class ClassState:
             case events.LinkReplaced(token_id):
                 # Version 2.0 stored no ID, and counted the replacements instead.
                 self.token_id = token_id or str(int(self.token_id) + 1)
+            case events.AddedToAccount():
+                self.was_added_to_account = True
             case events.ChapterSaved(chapter_id, content):
                 self._save(chapter_id, content, wall_ms)
             case events.MemberJoined(member_id, name, token_id):
@@ -506,7 +510,10 @@ class ClassState:
             case events.DataErased(answered) if answered:
                 self.answered.add(answered)
             case events.PlatformConnected():
-                self.platform = event
+                self._connect(event)
+            case events.PlatformDisconnected():
+                self.platform = None
+                self.line_items = {}
             case events.Launched(nonce, chapter_id, line_item):
                 self.nonces.add(nonce)
                 if line_item is not None:
@@ -690,6 +697,17 @@ class ClassState:
             # Only students who have answered get to see the right answer.
             if has_one_answer(item) and (chapter_id, item.key) in self.answered
         }
+
+    def _connect(self, event: events.PlatformConnected) -> None:
+        # Another platform can have the same IDs for other people.
+        if self.last_course not in (None, event.course):
+            self.users = {}
+            self.users_before_merges = {}
+            for member in self.members.values():
+                if member.merge:
+                    member.merge.users = []
+        self.platform = event
+        self.last_course = event.course
 
     def _edit(self, member: Member, name: str, student_id: str) -> None:
         """Set a student's name and ID. Each student that they were merged into gets the ID, too."""

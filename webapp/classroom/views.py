@@ -7,7 +7,6 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
-from datetime import timedelta
 from functools import partial
 from io import BytesIO
 from itertools import islice
@@ -21,14 +20,14 @@ from msgspec import Meta, Struct, structs
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
-from webapp.accounts.views import accounts, require_account, with_account
-from webapp.classroom import answers, chapters, commands
+from webapp.accounts.views import accounts, require_account, signed_in, with_account
+from webapp.classroom import answers, chapters, commands, cookies
 from webapp.classroom.access import Access, check, current
 from webapp.classroom.admission import JoinRequest, MustWait, as_typed, new_token_id
 from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
 from webapp.classroom.checking import NOTES_MAX, checked
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
-from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
+from webapp.classroom.events import AddedToAccount, Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.own_lessons import CheckedLesson, CheckLesson
 from webapp.classroom.personal_data import (
@@ -40,7 +39,6 @@ from webapp.classroom.personal_data import (
     student_export,
 )
 from webapp.classroom.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
-from webapp.classroom.projections import Role
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
@@ -107,12 +105,6 @@ LIMITS = {
 }
 
 TOKENS_MAX = 100
-
-COOKIE_PREFIX = "quorumscope_class."
-# Browsers allow no more. Each visit renews it.
-COOKIE_LIFETIME = timedelta(days=400)
-# Every request carries them, and proxies refuse headers above 8 kB.
-COOKIES_MAX = 20
 
 
 class CreateClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -221,6 +213,8 @@ def _set_up(site: Site) -> None:
     site.add(ClassSockets(site, classes))
     site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
     site.picked_texts["editor.right"] = ["question.choice.", "question.why."]
+    if Accounts in site:
+        classes.on_account_removed.append(site[Accounts].store.remove_class)
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
     site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: len(classes.loaded))
@@ -292,24 +286,6 @@ def allowed(class_id: str, action: str) -> Access:
         classes.row(class_id)
         classes.use(class_id)
     return access
-
-
-def _with_cookie(response: JsonResponse[T], class_id: str, role: Role, token: str) -> JsonResponse[T]:
-    """Add a copy of a token, for when the browser loses its ``localStorage``.
-
-    Safari deletes what scripts have stored after a week without a visit, but not a cookie that the server has set. Only
-    the pages' scripts read it. The server never accepts it as a token, so another site's request gains nothing by it.
-    """
-    settings = site().settings
-    name = f"{COOKIE_PREFIX}{class_id}.{role}"
-    path = f"{settings.path}/"
-    is_secure = request.is_secure or (settings.site or "").startswith("https://")
-    response.set_cookie(name, token, COOKIE_LIFETIME, path=path, secure=is_secure, samesite="Lax")
-    # Browsers send the oldest first.
-    others = [other for other in request.cookies if other.startswith(COOKIE_PREFIX) and other != name]
-    if len(others) >= COOKIES_MAX:
-        response.delete_cookie(others[0], path=path)
-    return response
 
 
 def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values: Any) -> str:
@@ -392,6 +368,11 @@ def editor(class_id: str) -> str:
     return class_page("classroom/editor", class_id, {"catalog": catalog, "skeleton": skeleton})
 
 
+@feature.get("/sign-out")
+def sign_out() -> str:
+    return page("classroom/sign_out", with_account({}))
+
+
 @feature.get("/join")
 @feature.get("/join/<code>")
 def join(code: str = "") -> str:
@@ -432,7 +413,7 @@ def create() -> JsonResponse[answers.CreatedClass]:
     code = row.code or ""
     site()[JoinLimits].note_use(request.remote_addr or "", code)
     if account is None:
-        return _with_cookie(JsonResponse(answers.CreatedClass(row.id, code, token)), row.id, "teacher", token)
+        return JsonResponse(answers.CreatedClass(row.id, code, token))
     try:
         accounts().store.add_class(account.id, row.id)
     except Refused:
@@ -461,11 +442,27 @@ def _listed(token: str) -> answers.ListedClass | ErrorAnswer:
     return answers.ListedClass(access.class_id, state.title, len(state.students))
 
 
-@feature.post("/classes/<class_id>/cookie")
-def remember(class_id: str) -> JsonResponse[Done]:
-    """Store the request's token in a cookie."""
-    access = allowed(class_id, "remember")
-    return _with_cookie(JsonResponse(Done()), class_id, access.role, bearer_token())
+@feature.post(cookies.PATH)
+def exchange_cookies() -> JsonResponse[list[cookies.KeptToken]]:
+    """Set and delete the cookies that keep a browser's tokens. This loads no class, so any worker can answer."""
+    settings = site().settings
+    is_secure = request.is_secure or (settings.site or "").startswith("https://")
+    # A planted cookie can have the name of a real one, and mustn't hide it.
+    sent = request.cookies.items(multi=True)
+    wanted = body(cookies.WantedCookies).keep
+    kept, headers = cookies.exchange(site()[Classes].tokens, sent, wanted, settings.path, is_secure=is_secure)
+    response = JsonResponse(kept)
+    response.headers.setlist("Set-Cookie", headers)
+    return response
+
+
+@feature.get("/classes/<class_id>/me")
+def identify(class_id: str) -> JsonResponse[answers.TokenHolder]:
+    """Return whose token the request has."""
+    access = allowed(class_id, "identify")
+    state = site()[Classes].state(class_id)
+    name = state.members[access.member].name if access.member else ""
+    return JsonResponse(answers.TokenHolder(state.title, access.role, name))
 
 
 @feature.get("/classes/<class_id>")
@@ -477,6 +474,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
     classroom = classes.read(class_id)
     state = classroom.state
     site()[JoinLimits].note_use(request.remote_addr or "", classroom.row.code or "")
+    other_account = _other_account(class_id, state)
     # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
     check(access, state)
     is_empty = not (state.members or state.known_items or state.platform)
@@ -498,6 +496,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             door=state.door,
             waiting=classroom.waiting.requests,
             platform=state.platform.title if state.platform else None,
+            other_account=other_account,
             projector=classes.tokens.issue(class_id, state, "viewer"),
             next_token=classes.tokens.sign(next_access),
             deleted_chapters=deleted_titles,
@@ -610,7 +609,7 @@ def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AtTheDo
         join_request = JoinRequest(form.name, form.returning, form.ticket, source, is_flood, form.idempotency_key)
         token = classes.join(class_id, join_request)
         limits.joins.incr(counter_key, DAY_MS // 1000, len(state.members) - members_before)
-    return _with_cookie(JsonResponse(answers.Admitted(class_id, state.title, token)), class_id, "student", token)
+    return JsonResponse(answers.Admitted(class_id, state.title, token))
 
 
 # A teacher's own chapters
@@ -799,6 +798,9 @@ def account_classes() -> JsonResponse[answers.AccountClasses]:
         else:
             listed_classes.append(answers.ClassToken(class_id, classes.tokens.issue(class_id, state, "teacher")))
         classes.time_slice()
+    # The account may have lost a class in the meantime, and mustn't get its new link.
+    remaining = account_store.classes_of(account.id)
+    listed_classes = [listed_class for listed_class in listed_classes if listed_class.id in remaining]
     return JsonResponse(answers.AccountClasses(answers.SignedIn(account.id, account.name), listed_classes))
 
 
@@ -807,6 +809,20 @@ def add_to_account(class_id: str) -> JsonResponse[answers.Saved]:
     """Add a class to the account. The request needs a teacher's access token."""
     account_store = accounts().store
     account = require_account()
-    allowed(class_id, "manage")
-    account_store.add_class(account.id, class_id)
+    access = allowed(class_id, "manage")
+    classes = site()[Classes]
+    with classes.storage():
+        # The link may have been replaced while this request was waiting.
+        classes.allow(access, "manage")
+        if account_store.account_with(class_id) is None:
+            classes.record(class_id, access.actor, [AddedToAccount()])
+        account_store.add_class(account.id, class_id)
     return JsonResponse(answers.Saved(class_id))
+
+
+def _other_account(class_id: str, state: ReadState) -> str | None:
+    """Return the name of the account that has added a class with its link, unless that's the request's own."""
+    if not state.was_added_to_account or Accounts not in site():
+        return None
+    account = accounts().store.account_with(class_id)
+    return account.name if account and account != signed_in() else None

@@ -38,7 +38,7 @@ PREFIX = "quorumscope_"
 LIMITS = frozenset({"busy", "disk_low"})
 
 # These are logged, as those for limits are: a limit may be too low, or a proxy configured incorrectly.
-LOGGED = frozenset({"cross_site", "other_host"})
+LOGGED = frozenset({"cross_site", "other_host", "unknown_host"})
 
 _APPEND_S = (0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0)
 

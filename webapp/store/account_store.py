@@ -134,6 +134,15 @@ class AccountStore:
                 if connection.execute(owner).scalar() != account_id:
                     raise Refused("class_has_account") from None
 
+    def remove_class(self, class_id: str) -> None:
+        """Take a class out of its account, if it has one."""
+        self._database.execute(delete(account_classes).where(account_classes.c["class"] == class_id))
+
+    def account_with(self, class_id: str) -> AccountRow | None:
+        owners = select(account_classes.c.account).where(account_classes.c["class"] == class_id)
+        account_ids = self._database.fetch_column(owners)
+        return self.account(account_ids[0]) if account_ids else None
+
     def classes_of(self, account_id: str) -> list[str]:
         """Return the account's classes, the newest first."""
         return self._database.fetch_column(

@@ -1,7 +1,7 @@
 /**
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
-import { removeAccountTokens, storeAccountTokens } from "../classroom/access_tokens.js";
+import { keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
@@ -9,9 +9,12 @@ import { t } from "../lib/words.js";
 startReadingPage();
 addEventListener("hashchange", fillInCode);
 fillInCode();
+// Signing out leads here, and then this removes the account's classes.
+void syncAccount();
 
 for (const form of document.querySelectorAll("form")) {
-  if (form.hasAttribute("data-forgets")) beforeSubmit(form, removeAccountTokens);
+  // A class of the account may have come by its link, and has to go with the others.
+  if (form.hasAttribute("data-forgets")) beforeSubmit(form, () => syncAccount(true).then(() => true));
   if (form.hasAttribute("data-keeps")) beforeSubmit(form, keepTokens);
 }
 
@@ -42,7 +45,7 @@ function beforeSubmit(form, act) {
 
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
 async function keepTokens() {
-  const areStored = await storeAccountTokens();
+  const areStored = await keepAccountClasses();
   showProblem(byId("delete-problem"), areStored ? "" : t("account.keys_not_here"));
   return areStored;
 }

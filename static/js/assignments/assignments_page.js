@@ -4,27 +4,35 @@
  * @import { AssignedChapter, AssignedItem, AssignmentSheet, ItemResult } from "../wire.js"
  */
 import { html, nothing } from "lit";
-import { forgetToken, openWithLink, renewCookie } from "../classroom/access_tokens.js";
-import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
+import { button, copyField, onFields } from "../classroom/forms.js";
 import { fileName, moment, reasonOf } from "../classroom/requests.js";
+import {
+  earlierStudents,
+  enterClass,
+  offerSignIn,
+  rememberButton,
+  signOutLink,
+  updateNames,
+} from "../classroom/sign_in.js";
+import { adoptSolutions } from "../classroom/stored_work.js";
 import { byId, download, setText } from "../lib/dom.js";
+import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { addressFor, adoptSolutions, forgetSolutions, handInWaiting, resultText, studentRequests } from "./hand_in.js";
+import { addressFor, handInWaiting, resultText, studentRequests } from "./hand_in.js";
 
 /** How often to ask whether the class has gone live. */
 const LIVE_MS = 20_000;
 
 const { class_id: id, limits } = startReadingPage();
-const dialog = new Dialog();
 /** The token that this page has last seen working. */
 let workingToken = "";
 
 /** Fetch the student's assignments and draw them, or say why they have no access. */
 async function load() {
-  await openWithLink(id, "student", "assignments");
+  await loadSignIns();
   const requests = studentRequests(id);
   const sheet = await requests.ask("assignments");
   if (!("error" in sheet)) {
@@ -32,17 +40,18 @@ async function load() {
       workingToken = requests.token;
       adoptSolutions(requests, sheet.name);
       sendWaiting();
-      await renewCookie(id, "student");
+      await syncCookies();
     }
     return draw(sheet);
   }
   // Without a connection, what is on screen is still the best that the page has.
   if (sheet.error === null && byId("assignments").childElementCount) return;
   // A removed student keeps their token, because the teacher can bring them back.
-  if (sheet.error?.code === "unknown_class") forgetToken(id, requests.token);
+  if (sheet.error?.code === "unknown_class") void removeSignIns((signIn) => signIn.id === id);
   show(
     html`<p class="lead">${requests.token ? reasonOf(sheet) : t("assignment.join_first")}</p>
-      <p class="row"><a class="button primary" href=${urlOf("join")}>${t("join.title")}</a>${requests.token ? signOutButton() : nothing}</p>`,
+      <p class="row"><a class="button primary" href=${urlOf("join")}>${t("join.title")}</a>
+        ${switchButtons("wraps")}${requests.token || earlierStudents(id).length ? signOutLink() : nothing}</p>`,
     byId("assignments"),
   );
 }
@@ -65,14 +74,12 @@ function draw(sheet) {
   );
 }
 
-function signOutButton() {
-  const signOut = () => {
-    forgetToken(id, studentRequests(id).token);
-    forgetSolutions();
-    location.assign(urlOf("join"));
-  };
-  const ask = () => dialog.confirm(t("assignment.sign_out"), t("assignment.sign_out_about"), signOut);
-  return button(`${t("assignment.sign_out")}…`, ask, "link-button");
+/** Return a button for each student who was in this browser before. @param {string} style */
+function switchButtons(style) {
+  return earlierStudents(id).map((student) => {
+    const offer = async () => (await offerSignIn(student)) && location.reload();
+    return button(`${t("sign_in.switch", { name: student.name })}…`, offer, style);
+  });
 }
 
 /** Show the student's name, and the other devices that claim it. @param {AssignmentSheet} sheet */
@@ -85,7 +92,8 @@ function identity({ name, is_unconfirmed, claimants }) {
       ${button(t("assignment.claim_yes"), answer(true))}${button(t("assignment.claim_no"), answer(false))}</div>`;
   };
   return html`<p id="working-as"><b>${t("assignment.working_as", { name })}</b>
-      ${signOutButton()}</p>
+      ${signOutLink()}${rememberButton(requests.token, load)}</p>
+    ${earlierStudents(id).length ? html`<p class="row">${switchButtons("small wraps")}</p>` : nothing}
     ${is_unconfirmed ? html`<p class="card small accent row notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
 }
 
@@ -166,7 +174,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
 }
 
 function sendWaiting() {
-  handInWaiting(
+  void handInWaiting(
     () => setText(byId("assignments-note"), t("hand_in.delayed")),
     () => {
       setText(byId("assignments-note"), "");
@@ -175,6 +183,10 @@ function sendWaiting() {
   );
 }
 
+await enterClass(id, "student");
+await updateNames((signIn) => signIn.id === id && !signIn.isCurrent);
+void load();
 // The student comes back from an item, or has done one in another tab.
-for (const event of ["pageshow", "hashchange", "focus"]) addEventListener(event, load);
+addEventListener("pageshow", ({ persisted }) => persisted && load());
+addEventListener("focus", load);
 setInterval(() => document.hidden || load(), LIVE_MS);

@@ -8,11 +8,13 @@
  *   removed: RemovedStudent[], draw(): void, load(): Promise<void>, send(command: ClassCommand): Promise<void> }} Page
  */
 import { html, live, nothing } from "lit";
-import { createClass, forgetToken, noteLinkSaved, renewCookie, storeToken } from "../classroom/access_tokens.js";
 import { waitingList } from "../classroom/door.js";
-import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
+import { button, checkbox, copyField, Dialog, onFields } from "../classroom/forms.js";
 import { day, fileName, moment } from "../classroom/requests.js";
+import { signOutLink } from "../classroom/sign_in.js";
+import { createClass, noteLinkSaved } from "../classroom/teacher_access.js";
 import { download, oneAtATime } from "../lib/dom.js";
+import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
 import { forOtherDevices, sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
@@ -50,6 +52,15 @@ function resultTable(title, note, rows) {
 function isIdle({ attended, results, is_linked }) {
   const hasHandedIn = Object.values(results).some((ofChapter) => Object.keys(ofChapter).length > 0);
   return !is_linked && attended.length === 0 && !hasHandedIn;
+}
+
+/** Return the students who have the only claim to a confirmed one. @param {StudentResults[]} students */
+function singleClaims(students) {
+  const claimants = students.filter(({ claims }) => claims);
+  return claimants.filter(({ claims }) => {
+    const rivals = claimants.filter((other) => other.claims === claims);
+    return rivals.length === 1 && !claimants.some(({ id }) => id === claims);
+  });
 }
 
 export class ClassDialogs {
@@ -113,16 +124,45 @@ export class ClassDialogs {
     );
   }
 
-  /** The new token is stored before the old one stops working, so a lost answer can't lock the teacher out. */
-  async replaceLink() {
+  /** Anyone who had the link for teachers could get other ways in, so offer to end those, too. */
+  askToReplaceLink() {
+    const { summary, students, removed } = this.page;
+    const { other_account: name, platform: title } = summary;
+    const hasStudents = students.length + removed.length > 0;
+    const options = [
+      hasStudents && checkbox("students", t("results.leak.students"), t("results.leak.students_about")),
+      name && checkbox("account", t("results.leak.account", { name }), t("results.leak.account_about"), true),
+      title && checkbox("platform", t("results.leak.platform", { title }), t("results.leak.platform_about")),
+    ].filter(Boolean);
+    const leak = options.length ? html`<fieldset><legend>${t("results.leak")}</legend>${options}</fieldset>` : nothing;
+    this.dialog.confirm(t("class.replace"), t("class.replace_about"), (fields) => this.replaceLink(fields, name), leak);
+  }
+
+  /**
+   * The new token is stored before the old one stops working, so a lost answer can't lock the teacher out.
+   * @param {FormData} fields @param {string | null} shownAccount the one that the dialog has named
+   */
+  async replaceLink(fields, shownAccount) {
     const { requests } = this.page;
     const summary = await requests.ask();
     const { next_token } = summary;
     if (!next_token) return this.dialog.settle(summary);
     requests.token = next_token;
-    storeToken(requests.id, "teacher", next_token);
-    await renewCookie(requests.id, "teacher");
-    if (await this.send({ type: "replace_link", next_token })) this.settings();
+    const [signIn] = classesAs("teacher", requests.id);
+    if (signIn) await addSignIn({ ...signIn, token: next_token });
+    // An account that has added the class since the dialog opened would get the new link, too.
+    const account = fields.has("account") || (summary.other_account ?? shownAccount) !== shownAccount;
+    const ended = { students: fields.has("students"), account, platform: fields.has("platform") };
+    if (await this.send({ type: "replace_link", next_token, ...ended })) this.settings();
+  }
+
+  disconnect() {
+    this.dialog.confirm(
+      t("results.disconnect"),
+      t("results.disconnect_about"),
+      (fields) => this.send({ type: "disconnect_platform", students: fields.has("students") }),
+      checkbox("students", t("results.disconnect_students"), "", true),
+    );
   }
 
   nextTerm() {
@@ -146,18 +186,21 @@ export class ClassDialogs {
     const { id } = requests;
     const rename = (/** @type {FormData} */ fields) =>
       this.send({ type: "rename_class", title: String(fields.get("title")) });
-    const replace = () => dialog.confirm(t("class.replace"), t("class.replace_about"), () => this.replaceLink());
+    const replace = () => this.askToReplaceLink();
     const remove = () =>
       dialog.confirm(t("class.delete"), t("class.delete_about", { title: summary.title }), async () => {
         if (!(await dialog.settle(requests.ask("", "DELETE")))) return;
-        forgetToken(id);
+        await removeSignIns((signIn) => signIn.id === id);
         location.replace(urlOf("teach"));
       });
     const deleted = Object.entries(summary.deleted_chapters).map(
       ([chapter, title]) => html`<li><span>${t("results.deleted_chapter", { title })}</span>
         ${button(t("results.bring_back"), () => this.send({ type: "restore_chapter", chapter }), "small")}</li>`,
     );
-    const platform = summary.platform ? t("lti.connected", { title: summary.platform }) : t("lti.how");
+    const disconnect = button(`${t("results.disconnect")}…`, () => this.disconnect(), "link-button");
+    const platform = summary.platform
+      ? html`${t("lti.connected", { title: summary.platform })} ${disconnect}`
+      : t("lti.how");
     dialog.open(
       t("class.settings_title"),
       () => html`<form class="form-field" @submit=${onFields(rename)}><label for="class-name">${t("teach.name")}</label>
@@ -165,7 +208,7 @@ export class ClassDialogs {
           <button class="button">${t("class.save")}</button></div></form>
         ${this.linkFields()}
         ${copyField("projector-link", t("class.projector_link"), sharedUrlOf(`class/${id}/projector#viewer=${summary.projector}`), t("class.projector_about"))}
-        <p>${button(`${t("class.replace")}…`, replace)}</p>
+        <p class="row spread">${button(`${t("class.replace")}…`, replace)}${signOutLink()}</p>
         ${deleted.length ? html`<ul class="people section">${deleted}</ul>` : nothing}
         ${boot.has_lti ? html`<p class="section">${platform}</p>` : nothing}
         <p class="section soft">${t("class.kept", {}, summary.kept_days)}</p>
@@ -272,7 +315,7 @@ export class ClassDialogs {
       .filter(({ into }) => into === id)
       .map(
         (other) => html`<li><span>${t("results.merged", { name: other.name, at: moment(other.joined_ms) })}</span>
-        ${button(t("results.separate"), () => this.send({ type: "restore_member", member: other.id }), "small")}</li>`,
+        ${button(`${t("results.separate")}…`, () => this.separate(other, student), "small")}</li>`,
       );
     // Counting late work changes these while the dialog is open.
     const handIns = () => resultTable(t("results.hand_ins"), t("results.hand_ins_none"), this.handIns(id));
@@ -299,6 +342,25 @@ export class ClassDialogs {
           ${button(t("results.export"), () => requests.save(`members/${id}`, fileName(name, "data.json")))}
           ${button(`${t("results.erase")}…`, () => this.erase(student), "danger")}</p>`,
     );
+  }
+
+  /**
+   * Undo a merge. Until now, the other device could confirm more devices, or be sent the student's link.
+   * @param {RemovedStudent} other @param {StudentResults} student
+   */
+  separate(other, student) {
+    const names = { name: student.name, other: other.name };
+    const separate = async (/** @type {FormData} */ fields) => {
+      if (!(await this.send({ type: "restore_member", member: other.id }))) return;
+      if (fields.has("remove")) await this.page.send({ type: "remove_members", members: [other.id] });
+      if (!fields.has("replace")) return;
+      await this.page.send({ type: "replace_member_link", member: student.id });
+      await this.student(student);
+    };
+    this.dialog.confirm(t("results.separate"), t("results.separate_about", names), separate, [
+      checkbox("replace", t("results.separate_replace", names), t("results.separate_replace_about", names)),
+      checkbox("remove", t("results.separate_remove", names), ""),
+    ]);
   }
 
   /** @param {{ id: string, name: string }} student */
@@ -339,7 +401,11 @@ export class ClassDialogs {
     };
     this.dialog.open(t("results.claims_check"), () => {
       const rows = page.students.filter(({ claims }) => claims).map(row);
-      return html`<p>${t(rows.length ? "results.claims_about" : "results.claims_none")}</p><ul class="people">${rows}</ul>`;
+      const members = singleClaims(page.students).map(({ id }) => id);
+      const mergeAll = () => page.send({ type: "confirm_claims", members });
+      return html`<p>${t(rows.length ? "results.claims_about" : "results.claims_none")}</p>
+        ${members.length > 1 ? html`<p>${button(t("results.claims_all", {}, members.length), mergeAll, "wraps")}</p>` : nothing}
+        <ul class="people">${rows}</ul>`;
     });
   }
 

@@ -2,14 +2,17 @@
  * The teacher's page of a class: its door, and one grid. Each chapter is a column, with its results below.
  *
  * @import { ChapterSummary, ClassCommand, ClassSummary, ItemResult, ItemSummary, RemovedStudent, StudentResults } from "../wire.js"
+ * @import { ClassRequests } from "../classroom/requests.js"
  * @import { ClassPageBoot } from "./class_dialogs.js"
  */
 import { html, nothing, repeat } from "lit";
-import { isLinkSaved, loadAccountTokens, openWithLink, renewCookie, tokenFor } from "../classroom/access_tokens.js";
 import { copyLinkButton, doorChoice, loopbackWarning, waitingButton } from "../classroom/door.js";
 import { button } from "../classroom/forms.js";
-import { ClassRequests, day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
+import { day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
+import { enterClass, rememberButton, signOutLink } from "../classroom/sign_in.js";
+import { isLinkSaved } from "../classroom/teacher_access.js";
 import { byId, setText } from "../lib/dom.js";
+import { syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
@@ -28,10 +31,10 @@ const ROWS_SHOWN = 50;
 const DECIMAL = (0.5).toLocaleString().includes(",") ? "comma" : "point";
 
 class ClassPage {
-  /** @param {ClassPageBoot} boot */
-  constructor(boot) {
+  /** @param {ClassPageBoot} boot @param {ClassRequests} requests */
+  constructor(boot, requests) {
     this.boot = boot;
-    this.requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
+    this.requests = requests;
     this.dialogs = new ClassDialogs(this);
     this.summary = /** @type {ClassSummary} */ (/** @type {unknown} */ (null));
     /** @type {StudentResults[]} */
@@ -47,10 +50,17 @@ class ClassPage {
 
   /** @param {boolean} [isEager] whether the teacher is waiting for a change */
   async load(isEager = true) {
+    const { id, token } = this.requests;
     const summary = await this.requests.ask();
+    // This page has replaced the link in the meantime.
+    if (token !== this.requests.token) return;
     if ("error" in summary) {
-      const { id, token } = this.requests;
       setText(byId("class-problem"), token ? reasonOf(summary) : t("class.no_token", { id }));
+      // The page may be open on a computer that the teacher has left.
+      if (summary.error?.code === "revoked") {
+        show(nothing, byId("class"));
+        this.dialogs.dialog.box.close();
+      }
       return;
     }
     setText(byId("class-problem"), "");
@@ -89,6 +99,7 @@ class ClassPage {
       html`<div class="class-top">
           <div><h1>${title}</h1>
             <p>${t("class.students", {}, students.length)} · ${button(t("class.settings"), () => dialogs.settings(), "link-button")}
+              · ${signOutLink()}${rememberButton(this.requests.token, () => this.draw())}
               ${summary.has_live_sandbox ? html`· <a href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>` : nothing}</p></div>
           ${this.door()}
         </div>
@@ -274,18 +285,15 @@ function marks({ results }, { id, assigned, due_ms }) {
 }
 
 const boot = startReadingPage();
-await openWithLink(boot.class_id, "teacher", "");
-if (boot.accounts?.signed_in) await loadAccountTokens();
-const page = new ClassPage(boot);
+const page = new ClassPage(boot, await enterClass(boot.class_id, "teacher", Boolean(boot.accounts?.signed_in)));
 await page.load();
-if (page.summary) void renewCookie(boot.class_id, "teacher");
+if (page.summary) void syncCookies();
 // After the editor, show the teacher's own chapters. They come last.
 if (location.hash === "#own") {
   document.querySelector(".class-grid th:last-child")?.scrollIntoView({ block: "nearest" });
   history.replaceState(null, "", location.pathname + location.search);
 }
 if (boot.has_lti && page.summary && !page.summary.platform) void page.dialogs.offerConnection();
-addEventListener("hashchange", () => location.reload());
 addEventListener("pageshow", ({ persisted }) => persisted && page.load());
 (async function poll() {
   await new Promise((done) => setTimeout(done, DOOR_MS));

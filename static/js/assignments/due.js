@@ -19,7 +19,7 @@ export function followAssignments(onLoad) {
     byId("due").replaceChildren(...classes.flatMap(classCard));
     onLoad(markDue(classes));
   };
-  handInWaiting(undefined, load);
+  void handInWaiting(undefined, load);
   addEventListener("pageshow", ({ persisted }) => persisted && load());
   addEventListener("focus", load);
   void load();

@@ -4,26 +4,21 @@
  * reload loses none. Each is sent on its own, so one that fails never holds up another.
  *
  * @import { AssignmentSheet, HandInReceipt, ItemResult, Error as Refusal } from "../wire.js"
+ * @import { SavedSolution } from "../classroom/stored_work.js"
  * @typedef {Partial<HandInReceipt> & { error?: Refusal | null }} HandInAnswer
- * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} SavedSolution `name` is its student's, or ""
- *   before they've joined a class. `sentTo` has the ends of tokens
  * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
  */
-import { ending, tokenFor } from "../classroom/access_tokens.js";
+
 import { ClassRequests, mayRetry } from "../classroom/requests.js";
+import { keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
 import { useAssignment } from "../lib/assignment.js";
 import { createElement, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
-import { classesAs } from "../lib/known_classes.js";
+import { classesAs, ending, hasToken, loadSignIns, signIns, tokenFor } from "../lib/sign_ins.js";
 import { readList, readStored, writeStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
-const WAITING = "quorumscope.hand-ins";
-/** Stores the latest solution to each of the site's items, for a class that the learner joins later. */
-const SOLUTIONS = "quorumscope.solutions";
-/** Stores who was last working here, for when the server no longer says it. */
-const LAST_NAME = "quorumscope.student";
 const RETRY_MS = 2000;
 /** An item: its class, its chapter, and its key. Without a chapter, it counts wherever it's assigned. */
 const ITEM = /^([\w-]{1,32})\/(\w{0,40})\/([\w-]{1,80})$/;
@@ -31,7 +26,7 @@ const ITEM = /^([\w-]{1,32})\/(\w{0,40})\/([\w-]{1,80})$/;
 const SITE_ITEM = /^(lesson|challenge)s\/(?!own-)([\w-]+)$/;
 
 /** @param {string} id the class */
-export const studentRequests = (id) => new ClassRequests(id, tokenFor(id, "student") ?? "");
+export const studentRequests = (id) => new ClassRequests(id, tokenFor(id, "student"));
 
 /** Return the address of a page that's open for an item. @param {string} path @param {string} item */
 export function addressFor(path, item) {
@@ -49,18 +44,20 @@ export function resultText(result) {
 }
 
 /**
- * Send a proof until the server answers it. It keeps its author's token, because a computer can be shared.
+ * Send a proof until the server answers it. It stays with its author, because a computer can be shared.
  * @param {string} item @param {object} proof @param {string} token @param {() => void} [onDelay]
  * @returns {Promise<HandInAnswer>}
  */
 export async function handIn(item, proof, token, onDelay) {
-  const entry = JSON.stringify([item, proof, token]);
+  const entry = JSON.stringify([item, proof, ending(token)]);
+  // Up to version 3.0, an entry had the whole token.
+  const olderEntry = JSON.stringify([item, proof, token]);
   const isCode = "passes" in proof;
-  const others = () => readList(WAITING).filter((other) => other !== entry);
+  const others = () => readList(WAITING).filter((other) => other !== entry && other !== olderEntry);
   // The last code to arrive counts, so a version that's still waiting must not arrive after this one.
   const isOlder = (/** @type {string} */ other) => {
     const [otherItem, otherProof, otherToken] = JSON.parse(other);
-    return isCode && otherItem === item && otherToken === token && otherProof.passes === proof.passes;
+    return isCode && otherItem === item && ending(otherToken) === ending(token) && otherProof.passes === proof.passes;
   };
   writeStored(WAITING, JSON.stringify([...others().filter((other) => !isOlder(other)), entry]));
   const isStored = readList(WAITING).includes(entry);
@@ -83,9 +80,13 @@ export async function handIn(item, proof, token, onDelay) {
 }
 
 /** Send what earlier pages couldn't. @param {() => void} [onDelay] @param {() => void} [onAnswer] */
-export function handInWaiting(onDelay, onAnswer) {
+export async function handInWaiting(onDelay, onAnswer) {
+  await loadSignIns();
   for (const entry of readList(WAITING)) {
-    const [item, proof, token] = JSON.parse(entry);
+    const [item, proof, author] = JSON.parse(entry);
+    const token = signIns().find((signIn) => ending(signIn.token) === author)?.token ?? author;
+    // Its author's session has ended, so it waits until they're back.
+    if (!hasToken({ token })) continue;
     void handIn(item, proof, token, onDelay).then(({ error }) => {
       if (error) toast(error.sentence);
       onAnswer?.();
@@ -93,33 +94,9 @@ export function handInWaiting(onDelay, onAnswer) {
   }
 }
 
-/**
- * Queue what a student has solved here before they had this token. A computer can be shared, so the name must fit.
- * @param {{ id: string, token: string }} joined @param {string} name
- */
-export function adoptSolutions({ id, token }, name) {
-  writeStored(LAST_NAME, name);
-  for (const solution of /** @type {SavedSolution[]} */ (readList(SOLUTIONS))) {
-    const isTheirs = !solution.name || solution.name.toLowerCase() === name.toLowerCase();
-    if (!isTheirs || solution.sentTo.includes(ending(token))) continue;
-    const entry = JSON.stringify([`${id}//${solution.key}`, solution.proof, token]);
-    writeStored(WAITING, JSON.stringify([...readList(WAITING), entry]));
-    keepSolution({ ...solution, name, sentTo: [...solution.sentTo, ending(token)] });
-  }
-}
-
-/** @param {SavedSolution} solution */
-function keepSolution(solution) {
-  writeStored(SOLUTIONS, JSON.stringify([...readList(SOLUTIONS).filter(({ key }) => key !== solution.key), solution]));
-}
-
-export function forgetSolutions() {
-  writeStored(SOLUTIONS, null);
-  writeStored(LAST_NAME, null);
-}
-
 /** Return the classes that this browser is in as a student. @returns {Promise<JoinedClass[]>} */
 export async function joinedClasses() {
+  await loadSignIns();
   const loading = classesAs("student").map(async ({ id, token }) => {
     const answer = await new ClassRequests(id, token).ask("assignments");
     if (!("error" in answer)) return [{ id, token, sheet: answer }];
@@ -150,7 +127,7 @@ export async function openAssignment() {
   const page = new PageAssignment(await joinedClasses());
   useAssignment(page);
   page.show();
-  handInWaiting();
+  void handInWaiting();
 }
 
 class PageAssignment {
@@ -200,7 +177,8 @@ class PageAssignment {
 
   /** @param {Record<string, unknown>} proof */
   async handIn(proof) {
-    // Someone may have joined or signed out in another tab.
+    // Someone may have joined in another tab.
+    await loadSignIns();
     const tokens = classesAs("student").map(({ token }) => token);
     if (tokens.join() !== this.classes.map(({ token }) => token).join()) this.classes = await joinedClasses();
 

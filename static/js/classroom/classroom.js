@@ -2,17 +2,18 @@
  * What all live screens start with: the access token, the class, and an app that shows the class's room.
  *
  * @import { App, Boot } from "../app.js"
- * @import { Role } from "../lib/known_classes.js"
+ * @import { Role } from "../lib/sign_ins.js"
+ * @import { ClassRequests } from "./requests.js"
  *
  * @typedef {{ label: string, go: (() => unknown) | null, isFinal?: boolean }} TeacherAction a button of the teacher's;
  *   go null: wait; isFinal: it can't be taken back
  */
 
+import { syncCookies } from "../lib/sign_ins.js";
 import { urlOf } from "../lib/urls.js";
 import { Classroom } from "../model/classroom.js";
 import { openPage } from "../page.js";
-import { renewCookie, storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
-import { ClassRequests } from "./requests.js";
+import { enterClass } from "./sign_in.js";
 
 /** Delay before an item that didn't arrive is requested again. */
 const RETRY_MS = 2000;
@@ -20,29 +21,16 @@ const RETRY_MS = 2000;
 /**
  * @param {Boot} boot
  * @param {Role} role
- * @returns {{ app: App, classroom: Classroom, requests: ClassRequests } | null} null: this browser has no access token
+ * @returns {Promise<{ app: App, classroom: Classroom, requests: ClassRequests } | null>} null: it isn't signed in
  */
-export function openClass(boot, role) {
-  // The address of an open page got another access token.
-  addEventListener("hashchange", () => tokenInAddress(role) && location.reload());
-  const id = boot.class_id ?? "";
-  let linkToken = tokenInAddress(role);
-  const token = linkToken ?? tokenFor(id, role);
-  if (token === null) return null;
+export async function openClass(boot, role) {
+  const requests = await enterClass(boot.class_id ?? "", role);
+  const { id, token } = requests;
+  if (!token) return null;
   // Not at every lesson, because hundreds of students open its page at the same moment.
-  if (!linkToken && !boot.lesson) void renewCookie(id, role);
+  if (!boot.lesson) void syncCookies();
   const classroom = new Classroom(id, token);
-  // Store a token from the address only after it has opened this class. Otherwise it could replace a valid one.
-  classroom.on(["class", "own_view"], () => {
-    const { classView, ownView } = classroom;
-    if (!linkToken || classView?.id !== id || ownView?.role !== role) return;
-    storeToken(id, role, token, classView.title);
-    void renewCookie(id, role);
-    history.replaceState(null, "", location.pathname + location.search);
-    linkToken = null;
-  });
   classroom.on(["class"], () => (document.body.dataset.item = classroom.classView?.item?.kind ?? "sandbox"));
-  const requests = new ClassRequests(id, token);
   followItem(classroom, requests);
   return { app: openPage(boot, { ...boot, room: null, classroom }, () => {}), classroom, requests };
 }

@@ -15,17 +15,17 @@ import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { tokenFor } from "./access_tokens.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
-import { ClassRequests, chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "./requests.js";
+import { chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "./requests.js";
+import { enterClass } from "./sign_in.js";
 
 /**
  * @type {{ class_id: string, limits: Record<string, number>, catalog: { item: ChapterItem, title: string }[], skeleton: { html: string, yaml: string } }}
  */
 const boot = startReadingPage();
-const requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
+const requests = await enterClass(boot.class_id, "teacher");
 const dialog = new Dialog();
 const fragment = new URLSearchParams(location.hash.slice(1));
 let id = fragment.get("chapter") ?? "";

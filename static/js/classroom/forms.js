@@ -31,6 +31,12 @@ export function copyField(id, label, text, hint) {
   </div>${hint ? html`<small>${hint}</small>` : nothing}</div>`;
 }
 
+/** @param {string} name @param {string} label @param {string} hint or "" */
+export function checkbox(name, label, hint, isChecked = false) {
+  return html`<label class="check explained"><input type="checkbox" name=${name} ?checked=${isChecked}>
+    <span>${label}${hint ? html` <small>${hint}</small>` : nothing}</span></label>`;
+}
+
 /** Return a listener for `submit` that gets the form's fields. @param {(fields: FormData) => unknown} act */
 export function onFields(act) {
   return (/** @type {SubmitEvent} */ event) => {
@@ -73,14 +79,39 @@ export class Dialog {
     return this.problem ? null : answer;
   }
 
-  /** Ask before something drastic. @param {string} title @param {string} text @param {() => unknown} act */
-  confirm(title, text, act) {
+  /**
+   * Ask before something drastic.
+   * @param {string} title @param {string} text @param {(fields: FormData) => unknown} act @param {unknown} [options] fields
+   */
+  confirm(title, text, act, options = nothing) {
     const cancel = this.box.open ? this.wayBack() : () => this.box.close();
+    const go = () => act(new FormData(byId("class-dialog-options", HTMLFormElement)));
     this.open(
       title,
-      () => html`<p>${text}</p>
-        <p class="row">${button(t("class.cancel"), cancel)}${button(title, act, "danger")}</p>`,
+      () => html`<form class="form" id="class-dialog-options" @submit=${onFields(act)}><p>${text}</p>${options}</form>
+        <p class="row">${button(t("class.cancel"), cancel)}${button(title, go, "danger")}</p>`,
     );
+  }
+
+  /**
+   * Wait for a yes or a no. Closing the dialog is a no.
+   * @param {string} title @param {unknown} content @param {{ yes: string, no: string, prefersNo: boolean }} buttons
+   * @returns {Promise<FormData | null>} the fields, or null for a no
+   */
+  ask(title, content, { yes, no, prefersNo }) {
+    /** @type {FormData | null} */
+    let answer = null;
+    const agree = (/** @type {FormData} */ fields) => {
+      answer = fields;
+      this.box.close();
+    };
+    this.open(
+      title,
+      () => html`<form class="form" @submit=${onFields(agree)}>${content}<p class="row">
+        <button class="button wraps ${prefersNo ? "" : "primary"}" id="class-dialog-yes">${yes}</button>
+        ${button(no, () => this.box.close(), prefersNo ? "wraps primary" : "wraps")}</p></form>`,
+    );
+    return new Promise((resolve) => this.box.addEventListener("close", () => resolve(answer), { once: true }));
   }
 
   /** Return a function that shows the current content again, with the values of its fields. */

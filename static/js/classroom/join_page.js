@@ -2,19 +2,30 @@
  * The page for joining a class with a code and a name.
  *
  * @import { Error as Refusal } from "../wire.js"
+ * @import { Choices } from "./sign_in.js"
  */
 import { html, render } from "lit";
-import { adoptSolutions, studentRequests } from "../assignments/hand_in.js";
+import { studentRequests } from "../assignments/hand_in.js";
 import { byId, onClick, onSubmit, setText, showProblem } from "../lib/dom.js";
 import { send } from "../lib/http.js";
-import { classesAs } from "../lib/known_classes.js";
+import { classesAs, loadSignIns } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { storeToken } from "./access_tokens.js";
 import { button } from "./forms.js";
 import { mayRetry } from "./requests.js";
+import {
+  choicesIn,
+  earlierStudents,
+  offerSignIn,
+  rememberField,
+  signInAs,
+  signOutLink,
+  updateNames,
+  workField,
+} from "./sign_in.js";
+import { isSameName } from "./stored_work.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;
@@ -55,15 +66,23 @@ for (const field of [code, name]) field.addEventListener("input", () => showFiel
 addEventListener("pageshow", (event) => {
   if (event.persisted) isAsking = false;
 });
-listKnownClasses();
+name.addEventListener("input", showChoices);
+showChoices();
 (code.value ? name : code).focus();
+await loadSignIns();
+listKnownClasses();
 void resume();
+
+/** A new student has no link yet, so this browser is their only way back. */
+function showChoices() {
+  render([rememberField(true), workField(name.value.trim())], byId("join-choices"));
+}
 
 /** Continue to wait after a reload. Or offer the way back, if the student has scanned its code again. */
 async function resume() {
-  /** @type {[string, JoinForm] | null} */
+  /** @type {[string, JoinForm, Choices?] | null} */
   const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
-  const [waitingClassId, request] = waiting ?? [];
+  const [waitingClassId, request, choices] = waiting ?? [];
   const hasJoined = classesAs("student").length > 0;
   let classId = waitingClassId;
   if (code.value && (waiting || hasJoined)) {
@@ -76,7 +95,7 @@ async function resume() {
     isAsking = true;
     code.value = request.code;
     name.value = request.name;
-    return ask(classId, request);
+    return ask(classId, request, choices);
   }
   const known = await knownStudent(classId);
   if (known.name && !isAsking && !name.value) askWho(classId, known.name, "");
@@ -87,8 +106,9 @@ async function resume() {
  * @param {string} id @returns {Promise<{ name?: string, error?: Refusal | null }>}
  */
 async function knownStudent(id) {
+  await loadSignIns();
   const requests = studentRequests(id);
-  return requests.token && id !== newPersonIn ? requests.ask("assignments") : {};
+  return requests.token && id !== newPersonIn ? requests.ask("me") : {};
 }
 
 /**
@@ -132,10 +152,24 @@ async function join(returning) {
   if ("error" in lookup) return showRefusal(lookup.error);
   const typed = name.value.trim();
   const known = await knownStudent(lookup.class_id);
+  const earlier = await earlierStudent(lookup.class_id, typed);
   if (mayRetry(known, 1)) showRefusal(known.error);
   else if (known.name?.toLowerCase() === typed.toLowerCase()) enter(lookup.class_id);
+  else if (earlier) await switchTo(earlier);
   else if (known.name) askWho(lookup.class_id, known.name, typed);
   else await ask(lookup.class_id, { code: code.value, name: name.value, returning });
+}
+
+/** Return the student with this name who was here before another, if their token works. @param {string} id @param {string} typed */
+async function earlierStudent(id, typed) {
+  const working = await updateNames((signIn) => signIn.id === id && !signIn.isCurrent);
+  return earlierStudents(id).find((student) => isSameName(student.name, typed) && working.has(student.token));
+}
+
+/** @param {import("./sign_in.js").Person} student */
+async function switchTo(student) {
+  if (await offerSignIn(student)) enter(student.id);
+  else isAsking = false;
 }
 
 /**
@@ -143,20 +177,19 @@ async function join(returning) {
  * @param {string} id
  * @param {JoinForm} request
  */
-async function ask(id, request) {
+async function ask(id, request, choices = choicesIn(new FormData(form))) {
   writeStored(IDEMPOTENCY_KEY, idempotency_key, true);
   const answer = await send(`classes/${id}/members`, { ...request, idempotency_key });
   const { token, error, number, ticket = request.ticket } = answer;
   if (token) {
-    storeToken(id, "student", token, answer.title);
-    adoptSolutions({ id, token }, request.name.trim());
+    await signInAs({ id, title: answer.title, role: "student", name: request.name.trim(), token }, choices);
     enter(id);
   } else if (error || !ticket) showRefusal(error);
   else {
     // Without a connection, keep waiting.
     if (number) showWaiting(number, request);
-    writeStored(WAITING, JSON.stringify([id, { ...request, ticket }]), true);
-    setTimeout(() => void ask(id, { ...request, ticket }), ASK_EVERY_MS);
+    writeStored(WAITING, JSON.stringify([id, { ...request, ticket }, choices]), true);
+    setTimeout(() => void ask(id, { ...request, ticket }, choices), ASK_EVERY_MS);
   }
 }
 
@@ -214,5 +247,5 @@ function listKnownClasses() {
   byId("join-known").hidden = !known.length;
   const item = (/** @type {{ id: string, title: string }} */ { id, title }) =>
     html`<li><a href=${urlOf(`class/${id}/live#joined`)}>${t("join.back_to", { title: title || t("class.title") })}</a></li>`;
-  render(known.map(item), byId("join-known-list"));
+  render([...known.map(item), html`<li>${signOutLink()}</li>`], byId("join-known-list"));
 }

@@ -12,7 +12,7 @@ import { ProjectorText } from "./projector_text.js";
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
 startPops();
-const opened = openClass(boot, "viewer");
+const opened = await openClass(boot, "viewer");
 if (opened) {
   const { app, classroom } = opened;
   app.start([new Stages(app), new ProjectorStage(app, classroom), new ProjectorText(app, classroom)]);

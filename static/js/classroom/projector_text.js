@@ -14,7 +14,6 @@ import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { forgetToken } from "./access_tokens.js";
 import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedCount } from "./cover.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
@@ -42,7 +41,6 @@ export class ProjectorText {
     classroom.on(["class", "item", "teacher_view"], () => this.show());
     document.addEventListener("network", () => this.show());
     classroom.on(["access_ended"], () => {
-      forgetToken(classroom.id, classroom.token);
       showOut(classroom.accessError?.sentence ?? "");
     });
   }

@@ -8,13 +8,14 @@
 import { html } from "lit";
 import { nextQuestions } from "../course/story.js";
 import { oneAtATime } from "../lib/dom.js";
-import { classesAs } from "../lib/known_classes.js";
+import { classesAs } from "../lib/sign_ins.js";
 import { loadStyles } from "../lib/styles.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { createClass, loadAccountTokens, popPendingTitle, updateTitles } from "./access_tokens.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { ClassRequests, storedDraft } from "./requests.js";
+import { updateNames } from "./sign_in.js";
+import { createClass, popPendingTitle, syncAccount } from "./teacher_access.js";
 
 export class SandboxDialog {
   /** @param {App} app */
@@ -46,8 +47,8 @@ export class SandboxDialog {
     const hasSignedIn = popPendingTitle() !== null;
     this.at_us = Math.max(0, Math.floor(this.app.playhead.now()));
     this.scene = this.app.view?.scene;
-    await Promise.all([this.styles, hasSignedIn && loadAccountTokens()]);
-    await updateTitles();
+    await Promise.all([this.styles, syncAccount(hasSignedIn)]);
+    await updateNames(({ title }) => !title);
     this.dialog.open(t("teach.sandbox"), () => this.form());
     await this.choose(storedDraft()?.classId ?? classesAs("teacher")[0]?.id);
   }

@@ -15,13 +15,13 @@ import { StudentScreen } from "./student_screen.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
-const opened = openClass(boot, "student");
+const opened = await openClass(boot, "student");
 if (opened) {
   const { app, classroom, requests } = opened;
   turnToLessons("class", app, classroom);
   new AssignedRoom(app, classroom);
   new Permissions(app, classroom);
-  handInWaiting();
+  void handInWaiting();
   useAssignment({
     isAssigned: true,
     async handIn(proof) {

@@ -3,19 +3,19 @@
 import { html, nothing } from "lit";
 import { byId, onSubmit, showProblem, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
-import { classesAs } from "../lib/known_classes.js";
+import { classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { AccountClasses, createClass, forgetToken, popPendingTitle } from "./access_tokens.js";
 import { button } from "./forms.js";
 import { ClassRequests, reasonOf } from "./requests.js";
+import { createClass, popPendingTitle, syncAccount } from "./teacher_access.js";
 
 /** How many access tokens fit in one request. */
 const TOKENS_MAX = 100;
 
-const account = new AccountClasses(startReadingPage().accounts);
+const hasAccount = Boolean(startReadingPage().accounts?.signed_in);
 const name = byId("teach-name", HTMLInputElement);
 const create = byId("teach-create", HTMLButtonElement);
 const problem = byId("teach-problem");
@@ -30,16 +30,14 @@ onSubmit(byId("teach-new"), async () => {
 });
 
 async function load() {
-  await account.load();
+  const isSignedIn = await syncAccount(hasAccount);
   const known = classesAs("teacher").slice(0, TOKENS_MAX);
+  byId("teach-sign-out").hidden = !known.length && !isSignedIn;
   const summaries = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
   if (!Array.isArray(summaries)) return showProblem(problem, reasonOf(summaries));
-  const row = (/** @type {(typeof known)[number]} */ { id, title, token }, /** @type {number} */ index) => {
+  const row = (/** @type {(typeof known)[number]} */ { id, title, token, lasts }, /** @type {number} */ index) => {
     const summary = summaries[index];
-    const forget = () => {
-      forgetToken(id, token);
-      void load();
-    };
+    const forget = () => removeSignIns((other) => other.id === id && other.role === "teacher").then(load);
     if ("error" in summary)
       return html`<li class="card"><div><h2>${title || id}</h2><p class="soft">${summary.error.sentence}</p></div>
         ${button(t("teach.forget"), forget)}</li>`;
@@ -49,8 +47,8 @@ async function load() {
       await load();
     };
     return html`<li class="card"><div><h2><a href=${urlOf(`teach/${id}`)}>${summary.title}</a></h2>
-      <p class="soft">${t("class.students", {}, summary.members)}${account.ids.has(id) ? ` · ${t("account.holds")}` : ""}</p></div>
-      ${account.isSignedIn && !account.ids.has(id) ? button(t("account.take_in"), add) : nothing}</li>`;
+      <p class="soft">${t("class.students", {}, summary.members)}${lasts === "account" ? ` · ${t("account.holds")}` : ""}</p></div>
+      ${isSignedIn && lasts !== "account" ? button(t("account.take_in"), add) : nothing}</li>`;
   };
   show(known.map(row), byId("teach-classes"));
 }

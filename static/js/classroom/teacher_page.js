@@ -11,7 +11,7 @@ import { TeacherScreen } from "./teacher_screen.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
-const opened = openClass(boot, "teacher");
+const opened = await openClass(boot, "teacher");
 if (opened) {
   const { app, classroom, requests } = opened;
   turnToLessons("teach", app, classroom);

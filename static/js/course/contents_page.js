@@ -4,8 +4,8 @@
  * @import { RecentRoom } from "../lib/storage.js"
  */
 import { followAssignments } from "../assignments/due.js";
-import { forgetSolutions } from "../assignments/hand_in.js";
 import { exportScores, importScores } from "../challenges/scores.js";
+import { forgetSolutions } from "../classroom/stored_work.js";
 import { followProgress, markMilestones } from "../lessons/milestones.js";
 import { Progress, ProgressError } from "../lessons/progress.js";
 import { startDialog } from "../lib/dialogs.js";

@@ -1,6 +1,6 @@
 /** The essay. Its first figure comes with the page, and the others follow in one file. */
 import { byId, createElement, setText } from "../lib/dom.js";
-import { classesAs } from "../lib/known_classes.js";
+import { classesAs, loadSignIns } from "../lib/sign_ins.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
@@ -12,7 +12,7 @@ const boot = startReadingPage();
 const rootOf = (/** @type {string} */ name) =>
   /** @type {HTMLElement} */ (document.querySelector(`[data-figure=${name}]`));
 
-linkToClass();
+void loadSignIns().then(linkToClass);
 // Orca takes a new term for the start of a list of definitions, and breaks its sentence to count them.
 for (const term of document.querySelectorAll("dfn")) term.setAttribute("role", "none");
 // A browser that's too old keeps the still pictures.

@@ -6,6 +6,8 @@
  */
 /** What the user wanted to do before signing in. Stored until the tab closes. */
 export const AFTER_SIGN_IN = "quorumscope.after_sign_in";
+/** The classes that this browser is signed in to (sign_ins.js). */
+export const CLASSES = "quorumscope.classes";
 
 /** @param {string} name @param {boolean} [session] @returns {string | null} */
 export function readStored(name, session = false) {
@@ -38,6 +40,15 @@ export function writeStored(name, text, session = false) {
     else storage(session).setItem(name, text);
   } catch {
     // Storage is blocked, so this lasts only as long as the page.
+  }
+}
+
+/** Delete all entries whose names start like this. @param {string} prefix */
+export function clearStored(prefix, session = false) {
+  try {
+    for (const name of Object.keys(storage(session))) if (name.startsWith(prefix)) storage(session).removeItem(name);
+  } catch {
+    // Storage is blocked, so it has nothing.
   }
 }
 

@@ -5,7 +5,7 @@ import { startPops } from "./dialogs.js";
 import { byId, isRendered } from "./dom.js";
 import { startLanguages } from "./languages.js";
 import { startSearch } from "./search.js";
-import { readStored, writeStored } from "./storage.js";
+import { CLASSES, readList, readStored, writeStored } from "./storage.js";
 import { t } from "./words.js";
 
 const NAME = "theme";
@@ -38,6 +38,11 @@ export function startHeader() {
   startSearch();
   startLanguages();
   document.getElementById("skip")?.addEventListener("click", skip);
+  document.querySelector("#more > summary")?.addEventListener("click", offerSignOut);
+}
+
+function offerSignOut() {
+  document.getElementById("sign-out-place")?.toggleAttribute("hidden", readList(CLASSES).length === 0);
 }
 
 /**

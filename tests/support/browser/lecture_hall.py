@@ -47,6 +47,14 @@ def knock(open_page: Open, known: Class, name: str, viewport: dict = PHONE) -> P
     return page
 
 
+def sign_out(page: Page) -> None:
+    """Sign everyone out, from the menu that every page has."""
+    page.click("#more > summary")
+    page.click("#sign-out-place")
+    press(page, "Sign out")
+    expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
+
+
 def solve_the_puzzle(page: Page) -> None:
     """Solve the puzzle of the lesson sleeping-node, after taking back an action."""
     page.click("[data-switch=n2]")

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from playwright.sync_api import Browser, BrowserContext, ConsoleMessage, Error, Page, Response
 
-from tests.support.browser.pages import PHONE, mistakes, watch
+from tests.support.browser.pages import PHONE, mistakes, visit, watch
 from tests.support.server import Server
 
 _SCRIPT = Path(__file__).with_suffix(".js")
@@ -95,7 +95,7 @@ class Monkey:
         page.on("popup", lambda popup: popup.close())
         visitor = Visitor(role, page, self._server.address + path, paths)
         self._visitors.append(visitor)
-        page.goto(visitor.address)
+        visit(page, visitor.address)
         return page
 
     def run(self, presses: int) -> None:

@@ -50,6 +50,20 @@ def _is_mistake(message: ConsoleMessage) -> bool:
     return message.type == "error" and ("Content Security Policy" in message.text or "Missing text" in message.text)
 
 
+def visit(page: Page, address: str) -> None:
+    """Open an address. If it's the link of a teacher or a student, agree to continue as them."""
+    page.goto(address)
+    if "#teacher=" in address or "#student=" in address:
+        agree(page)
+
+
+def agree(page: Page) -> None:
+    """Agree to sign in, and wait until the browser has its cookie."""
+    page.wait_for_selector("#class-dialog-yes")
+    with page.expect_response("**/classes/cookies"):
+        page.click("#class-dialog-yes")
+
+
 def live(page: Page) -> None:
     """Wait until the page shows the room and has joined it. The first frame comes before the answer."""
     page.wait_for_selector("#gossip:not([disabled])")

@@ -61,7 +61,12 @@ export async function openPage(path = "sandbox", { profile, saved = {}, isReady 
   const page = new Page(profile);
   for (const [name, text] of Object.entries(saved)) page.localStorage.setItem(name, text);
   closeLater(page);
-  await page.goto(path, isReady);
+  const asksFirst = /#(teacher|student)=/.test(path);
+  await page.goto(path, asksFirst ? () => true : isReady);
+  if (asksFirst) {
+    await page.press("#class-dialog-yes");
+    await page.waitFor(isReady);
+  }
   return page;
 }
 
@@ -148,6 +153,11 @@ export class Page {
   /** @param {string} path @param {(page: Page) => unknown} [isReady] */
   async goto(path, isReady = showsRoom) {
     await this.tab.goto(new URL(path, SERVER).href);
+    await this.waitFor(isReady);
+  }
+
+  /** @param {(page: Page) => unknown} isReady */
+  async waitFor(isReady) {
     await until(() => this.errors.length > 0 || isReady(this));
     assert.deepEqual(this.errors, []);
   }

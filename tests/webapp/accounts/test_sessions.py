@@ -31,8 +31,7 @@ def test_without_accounts_there_are_no_sessions_links_or_pages(make_site: MakeSi
         assert 'href="/account' not in answer.text, path
     started = visitor.ask("/classes", "POST", title="Monday")
     assert started.status_code == 200
-    (cookie,) = started.headers.getlist("Set-Cookie")
-    assert cookie.startswith(f"quorumscope_class.{started.json['class_id']}.teacher=")
+    assert not started.headers.getlist("Set-Cookie")
     assert visitor.ask(f"/classes/{started.json['class_id']}/account", "POST", started.json["token"]).status_code == 404
 
 

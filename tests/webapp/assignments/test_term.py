@@ -5,10 +5,10 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack
 from copy import deepcopy
-from http.cookies import SimpleCookie
 from pathlib import Path
 
 import pytest
+import requests
 
 from engine import ENGINE_VERSION
 from tests.support.assignments import now_ms
@@ -73,8 +73,11 @@ class Story:
 
     def browsers_are_cleared(self) -> None:
         term = self.term
-        [cookie] = SimpleCookie(term.call("POST", "cookie").headers["set-cookie"]).values()
-        term.ledger.teacher = cookie.value
+        cookies = f"{self.server.address}classes/cookies"
+        with requests.Session() as browser:
+            browser.post(cookies, json={"keep": [{"token": term.ledger.teacher, "is_remembered": True}]})
+            [kept] = browser.post(cookies, json={}).json()
+        term.ledger.teacher = kept["token"]
         phone = self.tokens["Cam"]
         for name in ("Cam", "Dev"):
             self.tokens[name] = term.join(name)

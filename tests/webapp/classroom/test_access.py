@@ -5,6 +5,7 @@ from contextlib import ExitStack, closing, contextmanager
 from functools import partial
 
 import pytest
+import requests
 
 from tests.support.accounts import PASSWORD
 from tests.support.classroom import Person, call, code_of, new_class
@@ -235,10 +236,11 @@ ACCOUNT_FORMS = routes("POST", """
 """)  # fmt: skip
 
 STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
-FOR_MEMBERS = {"GET /classes/<class_id>/item", "POST /classes/<class_id>/cookie"}
-WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
+FOR_MEMBERS = {"GET /classes/<class_id>/item", "GET /classes/<class_id>/me"}
+WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine /classes/cookies")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
 WITH_LAUNCH = routes("POST", "/lti/launch /class/<class_id>/lti")
+SIGNING_OUT = {"GET /sign-out", "DELETE /account/session"}
 WITH_SESSION = {"GET /account/classes"}
 
 ROLE_ERRORS = {"teacher": "students_only", "student": "teachers_only", "viewer": "viewers_cannot_act"}
@@ -276,9 +278,10 @@ class Guarded(FullClass):
             **dict.fromkeys((*self.foreign, known.token[:-4] + "AAAA"), "bad_token"),
         }
         self.cookies = dict(self.session)
-        for token in self.valid.values():
-            self.cookies |= self.send("POST /classes/<class_id>/cookie", token).cookies.get_dict()
-        assert {*self.cookies.values()} > {*self.valid.values()}
+        keep = [{"token": token} for token in self.valid.values()]
+        self.cookies |= requests.post(f"{server.address}classes/cookies", json={"keep": keep}).cookies.get_dict()
+        assert len(self.cookies) == len(self.session) + len(self.valid)
+        self.cookies |= {f"quorumscope_class.{known.id}.{role}": token for role, token in self.valid.items()}
 
     def refusals(self, action: str) -> dict[str, str]:
         """Return the error code for each token that may not do this."""
@@ -313,7 +316,7 @@ def test_every_route_has_a_rule(guarded: Guarded) -> None:
     found = guarded.site.routes() | guarded.site.routes(QUORUMSCOPE_ACCOUNTS="oidc", **provider)
     of_classes = [*PAGES, *OF_ROOMS, *FOR_TEACHERS, *STUDENTS_ROUTES, *FOR_MEMBERS]
     of_classes += [*WITH_TOKEN_IN_BODY, *WITH_CODE, *WITH_LAUNCH, *WITH_SESSION]
-    assert sorted(found) == sorted([*PUBLIC, *ACCOUNT_FORMS, *of_classes])
+    assert sorted(found) == sorted([*PUBLIC, *ACCOUNT_FORMS, *SIGNING_OUT, *of_classes])
     # The benchmark of a large class measures these.
     assert set(filter(reaches_a_class, found)) == {*of_classes}
 

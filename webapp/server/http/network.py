@@ -1,6 +1,8 @@
-"""Where other devices find a site that's shared with the local network."""
+"""Where other devices find a site that's shared with the local network, and the names of this computer."""
 
 import socket
+from contextlib import suppress
+from functools import cache
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 
@@ -17,6 +19,9 @@ _TUNNELS = (
     *("tun", "utun", "tap", "wg", "ppp", "ipsec", "tailscale", "zt", "cscotun", "gpd"),
     *("OpenVPN", "Tailscale", "ZeroTier", "NordLynx", "ProtonVPN", "CloudflareWARP"),
 )
+
+# What networks add to a computer's name. No stranger can register a name in these domains.
+_LOCAL_DOMAINS = ("local", "localdomain", "lan", "home", "home.arpa", "internal", "fritz.box")
 
 # Reserved for documentation (RFC 5737), so only the default route leads there.
 _FAR_AWAY = ("203.0.113.1", 9)
@@ -71,6 +76,26 @@ def shared_origin() -> str | None:
         return None
     address = network_address()
     return f"http://{address}:{request.environ['SERVER_PORT']}" if address else ""
+
+
+def is_own_host(host: str) -> bool:
+    """Return True for an IP address, localhost, and this computer's names.
+
+    This never looks up ``host``, because anyone can point their own domain to this computer (DNS rebinding).
+    """
+    name = host.removesuffix(".")
+    with suppress(ValueError):
+        ip_address(name)
+        return True
+    return _is_this_computer(name) or name in _names_of(socket.gethostname())
+
+
+@cache
+def _names_of(hostname: str) -> frozenset[str]:
+    """Return all names of this computer. Its ``hostname`` can change with the network."""
+    short = hostname.partition(".")[0]
+    in_networks = (f"{short}.{domain}" for domain in _LOCAL_DOMAINS)
+    return frozenset(name.lower() for name in (hostname, short, socket.getfqdn(), *in_networks))
 
 
 def _is_this_computer(host: str | None) -> bool:

@@ -18,7 +18,7 @@ from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import site_root
 from webapp.server import DOCTOR, MONITORING, SOCKETS
-from webapp.server.http.network import shared_origin
+from webapp.server.http.network import is_own_host, shared_origin
 from webapp.server.http.static_files import PREFIX
 from webapp.server.site import site
 from webapp.settings import ServerSettings
@@ -100,6 +100,8 @@ def guard_all(app: Flask, everything: WSGIApplication, settings: ServerSettings)
         path = environ.get("PATH_INFO", "")
         if origin is not None and not path.startswith(FOR_ANY_HOST) and _host(environ, origin) != origin:
             environ[_REFUSED] = Refused("other_host", site=settings.site or "")
+        elif origin is None and not path.startswith(FOR_ANY_HOST) and _may_be_rebound(environ, settings):
+            environ[_REFUSED] = Refused("unknown_host")
         elif path.startswith(SOCKETS) and is_cross_site(environ, origin):
             environ[_REFUSED] = Refused("cross_site")
         else:
@@ -110,6 +112,24 @@ def guard_all(app: Flask, everything: WSGIApplication, settings: ServerSettings)
         return gate
     # Proxies pass on the original Host. Don't trust X-Forwarded-Host: if the proxy doesn't set it, the client can.
     return ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
+
+
+def _may_be_rebound(environ: WSGIEnvironment, settings: ServerSettings) -> bool:
+    """Return True if a request may be for a stranger's domain that points to this computer."""
+    # A proxy decides which names it serves. And browsers always name a host.
+    if settings.proxies or _is_from_https(environ) or "HTTP_HOST" not in environ:
+        return False
+    host = urlsplit(_host(environ, "http:") or "").hostname or ""
+    return host != settings.host.lower() and not is_own_host(host)
+
+
+def _is_from_https(environ: WSGIEnvironment) -> bool:
+    """Return True if a browser says that it used HTTPS. That takes a proxy, even if the settings have none.
+
+    A page can forge X-Forwarded-Proto, but not these headers. Without HTTPS, only localhost gets Sec-Fetch-Site.
+    """
+    origin = environ.get("HTTP_ORIGIN")
+    return "HTTP_SEC_FETCH_SITE" in environ if origin is None else origin.startswith("https://")
 
 
 def is_embeddable() -> bool:

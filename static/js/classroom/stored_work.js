@@ -1,0 +1,89 @@
+/**
+ * The work in this browser that could become a point. A computer can be shared, so none of it may pass to the next
+ * student.
+ *
+ * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} SavedSolution `name` is its student's, or ""
+ *   before they've joined a class. `sentTo` has the endings of tokens
+ */
+import { SCORE } from "../challenges/scores.js";
+import { Progress } from "../lessons/progress.js";
+import { ending } from "../lib/sign_ins.js";
+import { clearStored, readList, readStored, writeStored } from "../lib/storage.js";
+
+/** Stores the hand-ins that the server hasn't answered. Each is JSON: its item, its proof, and its token's ending. */
+export const WAITING = "quorumscope.hand-ins";
+/** Stores the latest solution to each of the site's items, for a class that the learner joins later. */
+const SOLUTIONS = "quorumscope.solutions";
+/** Stores who was last working here, for when the server no longer says it. */
+export const LAST_NAME = "quorumscope.student";
+
+/** @param {string} name @param {string} other */
+export const isSameName = (name, other) => name.toLowerCase() === other.toLowerCase();
+
+/** @returns {SavedSolution[]} */
+const solutions = () => readList(SOLUTIONS);
+
+/** Return how many solutions were found while no student was signed in. */
+export const unclaimedCount = () => solutions().filter(({ name }) => !name).length;
+
+/** Return true if another student was the last to work here. @param {string} name */
+export const followsAnother = (name) => !isSameName(readStored(LAST_NAME) ?? name, name);
+
+/** @param {SavedSolution} solution */
+export function keepSolution(solution) {
+  writeStored(SOLUTIONS, JSON.stringify([...solutions().filter(({ key }) => key !== solution.key), solution]));
+}
+
+/**
+ * Queue what a student has solved here before they had this token.
+ * @param {{ id: string, token: string }} joined @param {string} name
+ */
+export function adoptSolutions({ id, token }, name) {
+  writeStored(LAST_NAME, name);
+  for (const solution of solutions()) {
+    const isTheirs = !solution.name || isSameName(solution.name, name);
+    if (!isTheirs || solution.sentTo.includes(ending(token))) continue;
+    const entry = JSON.stringify([`${id}//${solution.key}`, solution.proof, ending(token)]);
+    writeStored(WAITING, JSON.stringify([...readList(WAITING), entry]));
+    keepSolution({ ...solution, name, sentTo: [...solution.sentTo, ending(token)] });
+  }
+}
+
+export function forgetUnclaimed() {
+  if (!unclaimedCount()) return;
+  writeStored(SOLUTIONS, JSON.stringify(solutions().filter(({ name }) => name)));
+  leaveLessonRooms();
+}
+
+/** A lesson returns to its room, and would hand in a solved puzzle again. */
+export function leaveLessonRooms() {
+  const progress = Progress.load();
+  for (const slug of [...progress.lessons.keys()]) progress.change(slug, () => ({ room: null }));
+}
+
+export function forgetSolutions() {
+  writeStored(SOLUTIONS, null);
+  writeStored(LAST_NAME, null);
+}
+
+/** Return the waiting hand-ins that don't belong to these people. @param {{ token: string }[]} staying */
+export function waitingOfOthers(staying) {
+  return readList(WAITING).filter((entry) => {
+    const [, , author] = JSON.parse(entry);
+    return !staying.some(({ token }) => ending(token) === ending(author));
+  });
+}
+
+/** Delete all that could be handed in, except the waiting hand-ins of these people. @param {{ token: string }[]} staying */
+export function forgetWork(staying) {
+  const dropped = waitingOfOthers(staying);
+  const waiting = readList(WAITING).filter((entry) => !dropped.includes(entry));
+  writeStored(WAITING, waiting.length ? JSON.stringify(waiting) : null);
+  forgetSolutions();
+  leaveLessonRooms();
+}
+
+/** Delete the progress in the course, the lab's code, and the list of sandboxes. */
+export function forgetProgress() {
+  for (const prefix of ["quorumscope.progress", SCORE, "quorumscope.lab.", "quorumscope.rooms"]) clearStored(prefix);
+}

@@ -1,0 +1,91 @@
+/** How a teacher has a class without opening a link: they've created it, or it's in their account. */
+import { fetchAnswer, send } from "../lib/http.js";
+import {
+  addSignIn,
+  ending,
+  leaveIfSignedOut,
+  loadSignIns,
+  removeSignIns,
+  signIns,
+  syncCookies,
+  updateSignIn,
+} from "../lib/sign_ins.js";
+import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
+import { urlOf } from "../lib/urls.js";
+
+/** Followed by a class's ID, it stores the ending of the token whose link the teacher has saved. */
+export const SAVED_LINK = "quorumscope.saved-link.";
+
+const fromAccount = () => signIns().filter(({ lasts }) => lasts === "account");
+
+/** Return true if the teacher can get back into a class without this browser. @param {{ id: string, token: string }} link */
+export function isLinkSaved({ id, token }) {
+  return readStored(SAVED_LINK + id) === ending(token) || fromAccount().some((signIn) => signIn.id === id);
+}
+
+/** @param {{ id: string, token: string }} link */
+export function noteLinkSaved({ id, token }) {
+  writeStored(SAVED_LINK + id, ending(token));
+}
+
+/**
+ * Create a class. If the user has to sign in, do that first, then return to this page.
+ * @param {string} title
+ * @param {string} [copy_of] a teacher's token for the class whose chapters it gets
+ * @returns {Promise<{ id: string, token: string } | { error: { sentence: string } | null } | null>} null: signing in
+ */
+export async function createClass(title, copy_of) {
+  const answer = await send("classes", { title, copy_of });
+  if (answer.error?.code === "sign_in_first") {
+    writeStored(AFTER_SIGN_IN, title, true);
+    location.assign(urlOf(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
+    return null;
+  }
+  if (answer.error !== undefined) return answer;
+  const { class_id: id, token, account } = answer;
+  // No one has a new class's link yet. But a copy mustn't stay on a computer that will forget its original.
+  const isGuest = signIns().some((signIn) => signIn.token === copy_of && signIn.lasts === "session");
+  const lasts = isGuest ? "session" : "remembered";
+  await addSignIn({ id, title, role: "teacher", name: "", token, lasts: account ? "account" : lasts, isCurrent: true });
+  return { id, token };
+}
+
+/** Return the title of the class that the user wanted to create before signing in, and forget it. */
+export function popPendingTitle() {
+  const title = readStored(AFTER_SIGN_IN, true);
+  writeStored(AFTER_SIGN_IN, null, true);
+  return title;
+}
+
+/**
+ * Give this browser the classes of the account that's signed in, and take away those of an earlier one.
+ * @param {boolean} [hasAccount] whether one is known to be signed in
+ * @returns {Promise<boolean>} whether it has an account's classes now. Without an answer, nothing changes
+ */
+export async function syncAccount(hasAccount = false) {
+  await loadSignIns();
+  if (!hasAccount && !fromAccount().length) return false;
+  const {
+    account,
+    classes = [],
+    error,
+  } = await fetchAnswer("account/classes", { headers: { Accept: "application/json" } });
+  if (!account && error?.code !== "sign_in_first") return false;
+
+  const lost = fromAccount().filter(({ id }) => !classes.some((kept) => kept.id === id));
+  if (lost.length) await removeSignIns(({ token }) => lost.some((signIn) => signIn.token === token));
+  // The class that's added last is the first in the list.
+  for (const { id, token } of [...classes].reverse()) {
+    if (fromAccount().some((signIn) => signIn.token === token)) continue;
+    await addSignIn({ id, title: "", role: "teacher", name: "", token, lasts: "account", isCurrent: true });
+  }
+  leaveIfSignedOut();
+  return Boolean(account);
+}
+
+/** Keep the account's classes in this browser, because the account will be deleted. Return whether that worked. */
+export async function keepAccountClasses() {
+  if (!(await syncAccount(true))) return false;
+  for (const signIn of fromAccount()) updateSignIn(signIn, { lasts: "remembered" });
+  return syncCookies();
+}

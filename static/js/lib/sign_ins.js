@@ -1,0 +1,220 @@
+/**
+ * Who this browser is in each class. Nothing else stores an access token.
+ *
+ * The list in `localStorage` decides, because only this site can write there. Cookies keep the tokens
+ * (webapp/classroom/cookies.py), but another port or subdomain can plant one. So they only add to the list if the
+ * browser has lost it. A token that isn't remembered is only in its cookie, and ends with the browser's session.
+ *
+ * @import { KeptToken } from "../wire.js"
+ * @typedef {"teacher" | "student" | "viewer"} Role
+ * @typedef {object} SignIn
+ * @property {string} id the class
+ * @property {string} title
+ * @property {Role} role
+ * @property {string} name a student's, if it's known
+ * @property {string} token in storage, only its ending once a session cookie has it
+ * @property {"session" | "remembered" | "account"} lasts
+ * @property {boolean} isCurrent false: a student who was here before another
+ */
+import { engine } from "./http.js";
+import { CLASSES, clearStored, readJson, readList, readStored, writeStored } from "./storage.js";
+import { addresses } from "./urls.js";
+
+/** Up to version 3.0, it stored which classes came from an account. */
+const FROM_ACCOUNT = "quorumscope.account";
+const OLD_COOKIE = "quorumscope_class.";
+const COOKIES_MAX = 20;
+const RETRY_MS = 2000;
+
+/** The tokens that this page has seen in cookies, by their endings. @type {Map<string, string>} */
+const inCookies = new Map();
+/** The people who this page has acted for. @type {Set<string>} */
+const actedFor = new Set();
+/** The list, if the storage is blocked or full. @type {SignIn[] | null} */
+let unstored = null;
+
+/** Enough of a token to tell it from others, but not to use it. @param {string} token */
+export const ending = (token) => token.slice(-6);
+
+/** @param {{ token: string }} signIn */
+export const hasToken = ({ token }) => token !== ending(token);
+
+/** A teacher stays the same person with a new link. @param {SignIn} signIn */
+export const personOf = ({ id, role, token }) => `${id} ${role === "student" ? ending(token) : role}`;
+
+/** Return all sign-ins, the newest first. Call `loadSignIns` before. */
+export function signIns() {
+  const withTokens = read().map((signIn) => ({ ...signIn, token: inCookies.get(signIn.token) ?? signIn.token }));
+  return withTokens.filter(hasToken);
+}
+
+/**
+ * Return the classes in which this browser has a role now. If another tab ends one of them, this page starts over.
+ * @param {Role} role @param {string} [id] only this class
+ */
+export function classesAs(role, id) {
+  const inRole = signIns().filter((signIn) => signIn.isCurrent && signIn.role === role);
+  const classes = inRole.filter((signIn) => id === undefined || signIn.id === id);
+  leaveWith(classes);
+  return classes;
+}
+
+/** Have this page start over when one of these people is gone. @param {SignIn[]} people */
+export function leaveWith(people) {
+  for (const signIn of people) if (signIn.isCurrent) actedFor.add(personOf(signIn));
+  // The Back button can bring back a page with everything that it had.
+  for (const event of ["storage", "pageshow"]) addEventListener(event, leaveIfSignedOut);
+}
+
+/** @param {string} id @param {Role} role */
+export const tokenFor = (id, role) => classesAs(role, id)[0]?.token ?? "";
+
+/** Get the tokens that only cookies have, if there can be any. */
+export async function loadSignIns() {
+  if (engine) return;
+  if (isLost()) await recover();
+  else if (document.cookie.includes(OLD_COOKIE)) await syncCookies();
+  // Without its token, a student's work would count for no one.
+  while (signIns().length < read().length) {
+    if (!(await syncCookies())) await new Promise((done) => setTimeout(done, RETRY_MS));
+  }
+}
+
+/** Add or update a sign-in. A student who was in that class before stays in the list. @param {SignIn} added */
+export async function addSignIn(added) {
+  await loadSignIns();
+  const others = read().filter((other) => personOf(other) !== personOf(added));
+  for (const other of others) if (other.id === added.id && other.role === added.role) other.isCurrent = false;
+  write([added, ...others]);
+  await syncCookies();
+}
+
+/** Change what's known about a sign-in, unless it has ended. @param {SignIn} signIn @param {Partial<SignIn>} changes */
+export function updateSignIn(signIn, changes) {
+  write(read().map((other) => (personOf(other) === personOf(signIn) ? { ...other, ...changes } : other)));
+}
+
+/**
+ * End sign-ins. A teacher's projector goes with them.
+ * @param {(signIn: SignIn) => boolean} isEnded @returns {Promise<boolean>} whether their cookies are gone, too
+ */
+export function removeSignIns(isEnded) {
+  const ended = read().filter(isEnded);
+  const taught = ended.filter(({ role }) => role === "teacher").map(({ id }) => id);
+  const isTheirProjector = (/** @type {SignIn} */ { id, role }) => role === "viewer" && taught.includes(id);
+  write(read().filter((signIn) => !isEnded(signIn) && !isTheirProjector(signIn)));
+  return syncCookies();
+}
+
+/** Make the cookies match the list, and renew them. Return false if the server didn't answer. */
+export async function syncCookies() {
+  if (isLost()) return recover();
+  const sent = read().filter(({ lasts }) => lasts !== "account");
+  // If there are too many, those that have no other copy come first.
+  sent.sort((a, b) => Number(b.lasts === "session") - Number(a.lasts === "session"));
+  const keep = sent
+    .slice(0, COOKIES_MAX)
+    .map(({ token, lasts, isCurrent }) => ({ token, is_remembered: lasts === "remembered", is_current: isCurrent }));
+  const kept = await exchangeCookies(keep);
+  if (!kept) return false;
+
+  const keptEndings = kept.map(({ token }) => ending(token));
+  const expired = sent.filter((signIn) => !hasToken(signIn) && !keptEndings.includes(signIn.token));
+  // Another tab may have changed the list in the meantime.
+  const remaining = read().filter((signIn) => !expired.some(({ token }) => token === signIn.token));
+  leaveToCookies(remaining, kept);
+  return true;
+}
+
+/** Make the list again from the cookies. Return false if the server didn't answer. */
+async function recover() {
+  const kept = await exchangeCookies(null);
+  if (!kept) return false;
+  /** @type {SignIn[]} */
+  const recovered = kept.map(({ class_id, role, token, is_remembered, is_current }) => {
+    const rivals = kept.filter((other) => other.is_current && other.class_id === class_id && other.role === role);
+    // If two students claim the browser, one of them was planted, and the person has to choose.
+    const isCurrent = is_current && (role !== "student" || rivals.length === 1);
+    return {
+      id: class_id,
+      title: "",
+      role,
+      name: "",
+      token,
+      lasts: is_remembered ? "remembered" : "session",
+      isCurrent,
+    };
+  });
+  leaveToCookies(isLost() ? recovered : read(), kept);
+  return true;
+}
+
+/** @param {object[] | null} keep null: all @returns {Promise<KeptToken[] | null>} null: that failed */
+async function exchangeCookies(keep) {
+  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ keep }) };
+  try {
+    // The cookies' path has no language.
+    const answer = await fetch(`${addresses.top()}classes/cookies`, request);
+    return answer.ok ? await answer.json() : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Store a list without the tokens that session cookies have. @param {SignIn[]} list @param {readonly KeptToken[]} kept */
+function leaveToCookies(list, kept) {
+  for (const { token } of kept) inCookies.set(ending(token), token);
+  for (const signIn of list) {
+    const hasCookie = kept.some(({ token }) => token === signIn.token);
+    if (hasCookie && signIn.lasts === "session") signIn.token = ending(signIn.token);
+  }
+  write(list);
+}
+
+/** Even a browser that's in no class has a list, once it has been here. */
+const isLost = () => !unstored && !Array.isArray(readJson(CLASSES));
+
+/** @returns {SignIn[]} */
+function read() {
+  // A site without a server can share its storage with one that has classes.
+  if (engine) return [];
+  const classes = readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens);
+  return unstored ?? classes.flatMap(([id, known]) => known.signIns ?? fromOlderVersion(id, known));
+}
+
+/** @param {string} id @param {{ title: string, tokens: Record<string, string> }} known */
+function fromOlderVersion(id, { title, tokens }) {
+  const isInAccount = readJson(FROM_ACCOUNT)?.classes?.includes(id);
+  return Object.entries(tokens).map(([role, token]) => {
+    const lasts = role === "teacher" && isInAccount ? "account" : "remembered";
+    return { id, title, role, name: "", token, lasts, isCurrent: true };
+  });
+}
+
+/** Each class also gets the `tokens` that older versions read, in case the site goes back to one. @param {SignIn[]} list */
+function write(list) {
+  const classes = new Map();
+  for (const signIn of list) {
+    const known = classes.get(signIn.id) ?? { title: signIn.title, tokens: {}, signIns: [] };
+    known.signIns.push(signIn);
+    if (signIn.isCurrent && signIn.lasts === "remembered") known.tokens[signIn.role] = signIn.token;
+    classes.set(signIn.id, known);
+  }
+  const text = JSON.stringify([...classes]);
+  writeStored(CLASSES, text);
+  unstored = readStored(CLASSES) === text ? null : list;
+  if (!unstored) writeStored(FROM_ACCOUNT, null);
+}
+
+/** Start over if someone who this page has acted for is gone. That also closes its socket. */
+export function leaveIfSignedOut() {
+  const current = read().filter(({ isCurrent }) => isCurrent);
+  const present = new Set(current.map(personOf));
+  if ([...actedFor].every((person) => present.has(person))) return;
+  actedFor.clear();
+  clearStored("quorumscope.", true);
+  // Neither a slow network nor a warning about unsaved changes may keep their data on screen.
+  document.body.style.display = "none";
+  addEventListener("beforeunload", (event) => event.stopImmediatePropagation(), { capture: true });
+  location.reload();
+}
