@@ -11,6 +11,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.lecture_hall import press, sign_out
 from tests.support.browser.pages import DESKTOP, PHONE, address_of, live, watch
 from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, create_link_token, new_account_id
@@ -113,6 +114,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     other.get_by_role("button", name="Sign out", exact=True).click()
     expect(other.locator("h1")).to_have_text("Sign in")
     # The next user of this computer finds nothing.
+    other.wait_for_load_state("networkidle")
     assert tokens(other) == []
     other.goto(f"{site.address}teach")
     expect(other.locator("#teach-create")).to_have_text("Sign in to create a class")
@@ -138,6 +140,46 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     expect(page.locator("h1")).to_have_text("Sign in")
     page.goto(f"{site.address}teach")
     expect(page.locator("#teach-classes h2")).to_have_text("Monday")
+
+
+def test_an_accounts_classes_close_with_its_session(
+    site: Server, browser: Browser, contexts: list[BrowserContext]
+) -> None:
+    have_account(site, "Grace")
+    hall, office = device(browser, contexts), device(browser, contexts)
+    sign_in(hall, site, "Grace")
+    press(hall, "Create class")
+    hall.wait_for_selector(".class-grid")
+    address = address_of(hall)
+    sign_out(hall)
+    hall.goto(address)
+    expect(hall.locator("#class-problem")).to_contain_text("can’t open")
+
+    for page in (hall, office):
+        sign_in(page, site, "Grace")
+    hall.goto(address)
+    hall.wait_for_selector(".class-grid")
+    office.goto(f"{site.address}account")
+    press(office, "Sign out everywhere")
+    expect(office.locator("h1")).to_have_text("Sign in")
+    hall.evaluate("dispatchEvent(new Event('focus'))")
+    expect(hall.locator("#class-problem")).to_contain_text("can’t open")
+
+
+def test_a_planted_session_does_not_replace_an_account(
+    site: Server, browser: Browser, contexts: list[BrowserContext]
+) -> None:
+    victim, stranger = device(browser, contexts), device(browser, contexts)
+    for page, name in ((victim, "Edsger"), (stranger, "Mallory")):
+        have_account(site, name)
+        sign_in(page, site, name)
+        press(page, "Create class")
+        page.wait_for_selector(".class-grid")
+    victim.context.add_cookies(stranger.context.cookies())  # type: ignore[arg-type]
+    victim.goto(address_of(stranger))
+    expect(victim.locator("#class-problem")).to_contain_text("can’t open")
+    sign_in(victim, site, "Mallory")
+    expect(victim.locator("#teach-classes")).to_contain_text("In your account")
 
 
 def test_the_pages_fit_and_are_accessible(

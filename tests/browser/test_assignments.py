@@ -220,11 +220,9 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
         assert page.evaluate("localStorage['quorumscope.hand-ins']") == "[]"
         return
     expect(page.locator("#assignments-note")).to_contain_text("isn’t handed in yet")
-    press(page, "Sign out…")
-    with page.expect_navigation():
-        press(dialog(page), "Sign out")
-    page.unroute(address)
     page.goto(f"{server.address}join/{week.known.code}")
+    page.unroute(address)
+    press(page, "Join as someone else")
     page.locator("#join-name:focus").fill("Ben")
     with page.expect_response(address):
         press(page, "Join")

@@ -16,7 +16,7 @@ from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
 from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
-from tests.support.browser.pages import Open, live, watch
+from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
@@ -70,7 +70,7 @@ class Visitor:
     def open(self, path: str) -> Page:
         page = self.context.new_page()
         watch(page)
-        page.goto(f"{self.server.address}{self.language.folder}{path}")
+        visit(page, f"{self.server.address}{self.language.folder}{path}")
         return page
 
     def press(self, page: Page, code: str) -> None:

@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, Assigned, now_ms
 from tests.support.browser.lecture_hall import dialog, open_grid, press, solve_slow_mail
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import Open, agree
 from tests.support.lti import Launch, platform, register
 from tests.support.server import Server, until
 
@@ -75,19 +75,22 @@ def tool(platform: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Se
     assert "Traceback" not in server.errors
 
 
-def open_from_frame(page: Page, url: str, ready: str) -> Page:
+def open_from_frame(page: Page, url: str, ready: str, *, signs_in: bool = False) -> Page:
     """Click the frame's button twice. The platform accepts its login only once, but both tabs get to the same page."""
     page.goto(url)
 
     def click() -> Page:
         with page.context.expect_page() as opened:
             page.frame_locator("iframe").get_by_role("link", name="Open the assignment in a new tab").click()
-        opened.value.wait_for_selector(ready)
         return opened.value
 
     with click() as first:
+        if signs_in:
+            agree(first)
+        first.wait_for_selector(ready)
         address = first.evaluate("location.href")
     second = click()
+    second.wait_for_selector(ready)
     expect(second).to_have_url(address)
     return second
 
@@ -105,7 +108,7 @@ def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, pl
     expect(teacher.locator(".door")).to_contain_text("Students come from Moodle")
 
     course_page = school.page("u1", name="Ada Lovelace", id="S-1815", **activity)
-    page = open_from_frame(open_page("about:blank", ready=bool), course_page, "#own-link")
+    page = open_from_frame(open_page("about:blank", ready=bool), course_page, "#own-link", signs_in=True)
     expect(page).to_have_url(f"{tool.address}class/{school.known.id}")
     expect(page.get_by_role("heading", name="Ada Lovelace S-1815")).to_be_visible()
     expect(page.get_by_label("Student ID")).to_have_count(0)
@@ -155,6 +158,21 @@ def test_a_launch_during_a_wrong_merge_does_not_keep_the_other_record(tool: Serv
     fay = school.launch("u2").token()
     school.known.do("restore_member", member="m2")
     assert school.known.ask("GET", "assignments", token=fay)["name"] == "Fay"
+
+
+def test_a_teacher_disconnects_the_wrong_course(tool: Server, platform: str, open_page: Open) -> None:
+    school = School(tool, platform)
+    by_code = school.known.join("Ada")
+    school.connect(course="Mine")
+    stranger = school.launch("u1", name="Mallory", course="Mine").token()
+    page = open_grid(open_page, school.known)
+    for label in ("Class settings…", "Disconnect Moodle…", "Disconnect Moodle"):
+        press(page, label)
+    expect(page.locator("#join-code")).to_be_visible()
+    assert [school.known.call("GET", "me", token=token).status for token in (by_code, stranger)] == [200, 403]
+    assert "connected this course yet" in school.launch("u1", course="Mine").refusal()
+    school.connect()
+    assert school.known.ask("GET", "me", token=school.launch("u1", name="Ben").token())["name"] == "Ben"
 
 
 def test_only_the_class_s_teacher_connects_a_course(tool: Server, platform: str) -> None:

@@ -131,7 +131,7 @@ def test_a_point_only_goes_to_two_names_of_one_person(server: Server, open_page:
 def test_the_next_student_does_not_inherit_a_solved_lesson(server: Server, open_page: Open) -> None:
     known = new_class(server)
     page = open_assignments(open_page, known, known.join("Fay"))
-    page.goto(f"{server.address}lessons/sleeping-node#puzzle")
+    page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
     with page.expect_response(re.compile("/solutions/")):
         solve_the_puzzle(page)
     solved_room = page.evaluate("quorumscope.run.room")

@@ -173,6 +173,37 @@ class Term:
             self.do("replace_link", next_token=self.ledger.teacher)
             self.ledger.former_teachers.append(former)
 
+    def end_leak(self) -> None:
+        """Someone with the link for teachers copies all links, and the teacher then replaces them."""
+        ledger = self.ledger
+        for record in ledger.students:
+            self.link_of(record)
+        summary = self.ask("GET")
+        ledger.former_teachers += [ledger.teacher, summary["next_token"], summary["projector"]]
+        ledger.teacher = self.ask("GET")["next_token"]
+        self.do("replace_link", next_token=ledger.teacher, students=True)
+        ledger.tokens = {}
+        leaked = set(self.issued)
+        assert leaked.isdisjoint([self.link_of(record) for record in ledger.students])
+
+    def link_of(self, record: Record) -> str:
+        """Return the token that a teacher can send to a student."""
+        token = self.ask("GET", f"members/{record.id}/results")["token"]
+        if token in self.ledger.tokens:
+            return token
+        return self._issue(token, record)
+
+    def confirm_single_claims(self) -> None:
+        students = self.ledger.students
+        claims = [record.claim for record in students]
+        self.call(
+            "POST", "commands", {"command": {"type": "confirm_claims", "members": [record.id for record in students]}}
+        )
+        confirmed = [record for record in students if record.claim not in students]
+        for record in students:
+            if record.claim in confirmed and claims.count(record.claim) == 1:
+                record.into, record.claim = record.claim, None
+
     # Assignments
 
     def assign(self, chapter: str, due_ms: int | None, extras: list[str] | None = None) -> None:
@@ -229,7 +260,7 @@ class Term:
 
     def hand_in(self, token: str, chapter: str | None, key: str, *, is_right: bool = True) -> str:
         """Hand in from an assignment, or from Course (None). Return the receipt."""
-        ledger, at_ms = self.ledger, self.now_ms()
+        at_ms = self.now_ms()
         path = f"assignments/{chapter}/{key}" if chapter else f"solutions/{key}"
         if key == MY_QUESTION:
             proof = {"type": "choice", "choice": "ok" if is_right else "fail"}
@@ -237,10 +268,14 @@ class Term:
             proof = _solution(key, self.own_slug if key == MY_LESSON else "", self.engine_version)
         receipt = self.ask("POST", path, {"proof": proof}, token)["receipt"]
         assert receipt
+        self.note_work(receipt, token, key, at_ms, is_right=is_right)
+        return receipt
+
+    def note_work(self, receipt: str, token: str, key: str, at_ms: int, *, is_right: bool = True) -> None:
+        ledger = self.ledger
         on_time = ledger.open_chapters(at_ms)
         is_after_answer = key in ledger.shown or (key == MY_QUESTION and OWN not in on_time)
         ledger.work.setdefault(receipt, Work(ledger.tokens[token], key, is_right, at_ms, on_time, is_after_answer))
-        return receipt
 
     def count(self, chapter: str, receipt: str, *, counts: bool = True) -> None:
         self.do("count_late_work", chapter=chapter, receipts=[receipt], counts=counts)
@@ -275,7 +310,7 @@ class Term:
     def check_pages(self) -> None:
         """Check that each token shows its own student's name and receipts, or nothing."""
         for token in self.ledger.former_teachers:
-            assert self.call("GET", token=token).status == 403
+            assert self.call("GET", "me", token=token).status == 403
         for token in self.issued:
             answer, student = self.call("GET", "assignments", token=token), self.ledger.opened_by(token)
             assert answer.status == (200 if student else 403), answer.text

@@ -1,8 +1,9 @@
 /**
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
-import { keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
+import { EXPECTED_ACCOUNT, keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
+import { writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 
@@ -10,7 +11,10 @@ startReadingPage();
 addEventListener("hashchange", fillInCode);
 fillInCode();
 // Signing out leads here, and then this removes the account's classes.
-void syncAccount();
+void syncAccount().then(() => {
+  const isForSigningIn = document.querySelector("form[data-forgets]") === null;
+  if (isForSigningIn) writeStored(EXPECTED_ACCOUNT, null);
+});
 
 for (const form of document.querySelectorAll("form")) {
   // A class of the account may have come by its link, and has to go with the others.

@@ -352,14 +352,14 @@ export class ClassDialogs {
     const names = { name: student.name, other: other.name };
     const separate = async (/** @type {FormData} */ fields) => {
       if (!(await this.send({ type: "restore_member", member: other.id }))) return;
-      if (fields.has("remove")) await this.page.send({ type: "remove_members", members: [other.id] });
+      if (fields.has("removal")) await this.page.send({ type: "remove_members", members: [other.id] });
       if (!fields.has("replace")) return;
       await this.page.send({ type: "replace_member_link", member: student.id });
       await this.student(student);
     };
     this.dialog.confirm(t("results.separate"), t("results.separate_about", names), separate, [
       checkbox("replace", t("results.separate_replace", names), t("results.separate_replace_about", names)),
-      checkbox("remove", t("results.separate_remove", names), ""),
+      checkbox("removal", t("results.separate_remove", names), ""),
     ]);
   }
 

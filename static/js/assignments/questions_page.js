@@ -4,16 +4,17 @@
  * @import { AssignedChapter } from "../wire.js"
  */
 import { reasonOf } from "../classroom/requests.js";
-import { enterClass } from "../classroom/sign_in.js";
 import { lessonOfChoice, startQuestions } from "../course/questions.js";
 import { toast } from "../lib/dom.js";
+import { loadSignIns } from "../lib/sign_ins.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { handIn } from "./hand_in.js";
+import { handIn, studentRequests } from "./hand_in.js";
 
 const { class_id: id, chapter, reviews } = startReadingPage();
-const requests = await enterClass(id, "student");
+await loadSignIns();
+const requests = studentRequests(id);
 /** @type {{ assignments?: AssignedChapter[] }} */
 const { assignments } = await requests.ask("assignments");
 const assignment = assignments?.find((candidate) => candidate.chapter === chapter);

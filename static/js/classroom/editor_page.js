@@ -10,6 +10,7 @@ import { html, keyed, nothing, repeat } from "lit";
 import { readLink } from "../challenges/links.js";
 import { questionAbout, reason, textOf } from "../course/story.js";
 import { byId, download, oneAtATime } from "../lib/dom.js";
+import { isSignedOut } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -313,7 +314,9 @@ function draw() {
   );
 }
 
-addEventListener("beforeunload", (event) => JSON.stringify(chapter) !== savedJson && event.preventDefault());
+addEventListener("beforeunload", (event) => {
+  if (JSON.stringify(chapter) !== savedJson && !isSignedOut) event.preventDefault();
+});
 const summary = await requests.ask();
 if ("error" in summary) location.replace(classPage);
 others = summary.chapters ?? [];

@@ -14,6 +14,7 @@ import { nextQuestions } from "../course/story.js";
 import { closePops } from "../lib/dialogs.js";
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
@@ -295,6 +296,7 @@ export class Remote {
         <details class="more"><summary>${t("live.other_chapters")}</summary>
           ${others.map((other) => html`<details class="more"><summary>${chapterName(other)}</summary>${this.chapterEntries(other)}</details>`)}
         </details>
+        <a class="button item" href=${urlOf("sign-out")}>${t("sign_out.title")}…</a>
         <div id="live-end">${this.entry(t("live.end"), "", () => screen.end())}</div>`,
       byId("live-items"),
     );

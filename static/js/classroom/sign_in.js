@@ -22,6 +22,8 @@ import {
 } from "./stored_work.js";
 import { noteLinkSaved, syncAccount } from "./teacher_access.js";
 
+const CHECK_ACCOUNT_MS = 30_000;
+
 /**
  * Return the requests of a page of a class, after offering the token in its address (#teacher=…).
  * @param {string} id @param {Role} role @param {boolean} [hasAccount] whether an account is known to be signed in
@@ -35,8 +37,10 @@ export async function enterClass(id, role, hasAccount = false) {
     await syncAccount(hasAccount);
     // The teacher may have signed out everywhere since.
     addEventListener("focus", () => void syncAccount());
+    setInterval(() => document.hidden || syncAccount(), CHECK_ACCOUNT_MS);
   }
-  const token = linkToken();
+  // A chat may have added punctuation. The server would overlook it, but a cookie can't have it.
+  const token = linkToken()?.replace(/[^\w.-]/g, "");
   if (token) await openLink(id, role, token);
   return new ClassRequests(id, tokenFor(id, role));
 }

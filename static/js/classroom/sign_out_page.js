@@ -16,7 +16,7 @@ import { t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
 import { rememberButton, updateNames } from "./sign_in.js";
 import { forgetProgress, forgetWork, waitingOfOthers } from "./stored_work.js";
-import { isLinkSaved, SAVED_LINK, syncAccount } from "./teacher_access.js";
+import { EXPECTED_ACCOUNT, isLinkSaved, SAVED_LINK, syncAccount } from "./teacher_access.js";
 
 const ACCOUNT = "account";
 
@@ -87,6 +87,7 @@ const signOut = oneAtATime(async (/** @type {FormData} */ fields) => {
   clearStored("quorumscope.", true);
   // Before the other tabs start over, or they would get the account's classes again.
   const answer = fields.has(ACCOUNT) ? await fetchAnswer("account/session", { method: "DELETE" }) : {};
+  if (fields.has(ACCOUNT)) writeStored(EXPECTED_ACCOUNT, null);
   const areCookiesGone = await removeSignIns(isLeaving);
   if (areCookiesGone && !("error" in answer)) location.reload();
   else showProblem(byId("sign-out-problem"), t("sign_out.failed"));

@@ -15,6 +15,8 @@ import { urlOf } from "../lib/urls.js";
 
 /** Followed by a class's ID, it stores the ending of the token whose link the teacher has saved. */
 export const SAVED_LINK = "quorumscope.saved-link.";
+/** Stores the ID of the account that's signed in, until someone opens a form for signing in. */
+export const EXPECTED_ACCOUNT = "quorumscope.expected-account";
 
 const fromAccount = () => signIns().filter(({ lasts }) => lasts === "account");
 
@@ -65,12 +67,9 @@ export function popPendingTitle() {
 export async function syncAccount(hasAccount = false) {
   await loadSignIns();
   if (!hasAccount && !fromAccount().length) return false;
-  const {
-    account,
-    classes = [],
-    error,
-  } = await fetchAnswer("account/classes", { headers: { Accept: "application/json" } });
+  const { account, classes = [], error } = await fetchAccount();
   if (!account && error?.code !== "sign_in_first") return false;
+  writeStored(EXPECTED_ACCOUNT, account?.id ?? null);
 
   const lost = fromAccount().filter(({ id }) => !classes.some((kept) => kept.id === id));
   if (lost.length) await removeSignIns(({ token }) => lost.some((signIn) => signIn.token === token));
@@ -81,6 +80,21 @@ export async function syncAccount(hasAccount = false) {
   }
   leaveIfSignedOut();
   return Boolean(account);
+}
+
+/**
+ * If the account has changed without a form, another port or subdomain has planted its cookie. Then sign it out.
+ * @returns {Promise<import("../lib/http.js").Fetched<"GET account/classes">>}
+ */
+async function fetchAccount() {
+  const request = () => fetchAnswer("account/classes", { headers: { Accept: "application/json" } });
+  const answer = await request();
+  const expected = readStored(EXPECTED_ACCOUNT);
+  if (!answer.account || !expected || answer.account.id === expected) return answer;
+  await fetchAnswer("account/session", { method: "DELETE" });
+  const again = await request();
+  // We can't replace a cookie of a whole domain.
+  return again.account ? { error: null } : again;
 }
 
 /** Keep the account's classes in this browser, because the account will be deleted. Return whether that worked. */

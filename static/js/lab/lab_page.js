@@ -13,6 +13,7 @@ import { openAssignment } from "../assignments/hand_in.js";
 import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
+import { isSignedOut } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { currentPath, sharedUrlOf, urlOf } from "../lib/urls.js";
@@ -43,7 +44,7 @@ startSharing();
 // This event also comes when only the fragment changes.
 addEventListener("popstate", () => openAddress());
 for (const event of ["storage", "pageshow"]) addEventListener(event, () => bench.catchUp());
-addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
+addEventListener("beforeunload", (event) => unsaved.size && !isSignedOut && event.preventDefault());
 
 /** Open what the address names, or else the first exercise that the learner hasn't solved. */
 async function openAddress(isFirst = false) {

@@ -32,6 +32,8 @@ const inCookies = new Map();
 const actedFor = new Set();
 /** The list, if the storage is blocked or full. @type {SignIn[] | null} */
 let unstored = null;
+/** Whether this page is starting over. A warning about unsaved changes would let the next person keep it. */
+export let isSignedOut = false;
 
 /** Enough of a token to tell it from others, but not to use it. @param {string} token */
 export const ending = (token) => token.slice(-6);
@@ -110,8 +112,9 @@ export function removeSignIns(isEnded) {
 export async function syncCookies() {
   if (isLost()) return recover();
   const sent = read().filter(({ lasts }) => lasts !== "account");
-  // If there are too many, those that have no other copy come first.
+  // If there are too many, those without another copy come first. But any link can add a projector.
   sent.sort((a, b) => Number(b.lasts === "session") - Number(a.lasts === "session"));
+  sent.sort((a, b) => Number(a.role === "viewer") - Number(b.role === "viewer"));
   const keep = sent
     .slice(0, COOKIES_MAX)
     .map(({ token, lasts, isCurrent }) => ({ token, is_remembered: lasts === "remembered", is_current: isCurrent }));
@@ -213,8 +216,8 @@ export function leaveIfSignedOut() {
   if ([...actedFor].every((person) => present.has(person))) return;
   actedFor.clear();
   clearStored("quorumscope.", true);
-  // Neither a slow network nor a warning about unsaved changes may keep their data on screen.
+  isSignedOut = true;
+  // On a slow network, their data would stay on screen.
   document.body.style.display = "none";
-  addEventListener("beforeunload", (event) => event.stopImmediatePropagation(), { capture: true });
   location.reload();
 }

@@ -115,3 +115,29 @@ def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: 
     heir = Person(site).enter("Leaving")
     assert heir.classes() == {}
     assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["token"]).status_code == 200
+
+
+def test_replacing_a_leaked_link_can_take_the_class_from_an_account_that_added_it(
+    make_site: MakeSite, tmp_path
+) -> None:
+    made = Person(make_site(tmp_path, accounts="none")).start_class()
+    site = make_site(tmp_path)
+    teacher, thief = Person(site), Person(site).enter("Thief")
+    path, token = f"/classes/{made['class_id']}", made["token"]
+    thief.ask(f"{path}/account", "POST", token)
+    assert [person.ask(path, "GET", token).json["other_account"] for person in (teacher, thief)] == ["Thief", None]
+    for removes in (False, True):
+        command = {"type": "replace_link", "account": removes}
+        token = teacher.ask(f"{path}/commands", "POST", token, command=command).json["token"]
+        assert bool(thief.classes()) != removes
+
+
+def test_a_leaked_link_cannot_take_a_class_from_the_account_that_created_it(site: Flask) -> None:
+    creator, thief = Person(site).enter("Creator"), Person(site).enter("Usurper")
+    made = creator.start_class()
+    path, token = f"/classes/{made['class_id']}", made["token"]
+    for person in (creator, thief):
+        person.ask(f"{path}/account", "POST", token)
+    assert thief.ask(path, "GET", token).json["other_account"] is None
+    thief.ask(f"{path}/commands", "POST", token, command={"type": "replace_link", "account": True})
+    assert set(creator.classes()) == {made["class_id"]}

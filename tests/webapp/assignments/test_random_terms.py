@@ -2,7 +2,7 @@
 
 import shutil
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from copy import deepcopy
 from pathlib import Path
@@ -27,6 +27,7 @@ from tests.support.http_client import Answer
 from tests.support.ledger import Ledger, Record
 from tests.support.school import LESSONS, School, run_job
 from tests.support.server import UNLIMITED, create_database
+from tests.support.shared_computer import Pages, SharedComputer
 from tests.support.term import HOUR_MS, MY_LESSON, MY_QUESTION, OWN, OWN_ITEMS, Term, edited
 from webapp.app import create_app
 from webapp.assignments.hand_ins import HandIns
@@ -63,13 +64,14 @@ def set_course(course: Iterable[outline.CourseChapter]) -> None:
 class RandomTerm(RuleBasedStateMachine):
     """The site's own views and a real store. A restart replaces the parts with state, because a new app is slow."""
 
-    def __init__(self, app: Flask) -> None:
+    def __init__(self, app: Flask, pages: Pages) -> None:
         super().__init__()
         self.app = app
         self.folder = Path(tempfile.mkdtemp())
         self.school = School(self.folder)
         self.restart()
         self.term = Term(self.send, self.school.now_ms, outline.OUTLINE.chapters)
+        self.library = SharedComputer(pages, self.term)
         # The person who got each token by joining. A restore doesn't change that.
         self.people: dict[str, tuple[str, str]] = {}
 
@@ -174,7 +176,43 @@ class RandomTerm(RuleBasedStateMachine):
     def open_pages(self) -> None:
         self.term.check_pages()
 
+    # A shared computer. Its pages run their real scripts.
+
+    @rule(agrees=st.booleans(), remembers=st.booleans())
+    def paste_link(self, agrees: bool, remembers: bool) -> None:
+        self.library.open_link(self.pick(self.term.issued), agrees=agrees, remembers=remembers)
+
+    @precondition(lambda self: self.tokens)
+    @rule(remembers=st.booleans(), arrives=st.booleans())
+    def work_in_library(self, remembers: bool, arrives: bool) -> None:
+        self.library.open_link(self.pick(self.tokens), agrees=True, remembers=remembers)
+        self.library.solve(arrives=arrives)
+
+    @rule(remembers=st.booleans())
+    def teach_in_library(self, remembers: bool) -> None:
+        self.library.open_teachers_link(remembers=remembers)
+
+    @rule(act=st.sampled_from([SharedComputer.sign_out, SharedComputer.quit_browser, SharedComputer.solve]))
+    def use_library(self, act: Any) -> None:
+        act(self.library)
+        self.library.check()
+
+    @rule()
+    def plant_cookie(self) -> None:
+        self.library.plant_cookie(self.pick(self.term.issued))
+
     # The teacher
+
+    @rule()
+    def end_leak(self) -> None:
+        self.term.end_leak()
+        self.term.check_pages()
+        self.library.check()
+
+    @precondition(lambda self: self.claimants)
+    @rule()
+    def confirm_single_claims(self) -> None:
+        self.term.confirm_single_claims()
 
     @precondition(lambda self: len(self.ledger.students) > 1)
     @rule()
@@ -288,11 +326,43 @@ class RandomTerm(RuleBasedStateMachine):
                     self.school.classes.access(token)
 
 
+@pytest.fixture
+def new_term(tmp_path: Path) -> Iterator[Callable[[], RandomTerm]]:
+    app, site = create_app(from_environment(UNLIMITED | {"QUORUMSCOPE_DATA": str(tmp_path)}), "threading")
+    with closing(site), closing(Pages(app)) as pages:
+        yield lambda: RandomTerm(app, pages)
+
+
 @pytest.mark.slow
 @pytest.mark.hypothesis
-def test_random_terms_keep_access_and_points(tmp_path: Path) -> None:
-    app, site = create_app(from_environment(UNLIMITED | {"QUORUMSCOPE_DATA": str(tmp_path)}), "threading")
-    # A history takes about half a second.
+def test_random_terms_keep_access_and_points(new_term: Callable[[], RandomTerm]) -> None:
+    # A history takes a few seconds.
     fewer = settings(max_examples=settings().max_examples // 6, suppress_health_check=list(HealthCheck))
-    with closing(site):
-        run_state_machine_as_test(lambda: RandomTerm(app), settings=fewer)
+    run_state_machine_as_test(new_term, settings=fewer)
+
+
+@pytest.mark.slow
+def test_a_day_in_the_library(new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest) -> None:
+    """A few random histories may miss these orders."""
+    machine = new_term()
+    request.addfinalizer(machine.teardown)
+    term, library = machine.term, machine.library
+    term.assign("replication", term.now_ms() + HOUR_MS, ["challenge-slow_mail"])
+    cam, dev, eli = map(term.join, ("Cam", "Dev", "Eli"))
+    library.solve()
+    library.open_link(cam, agrees=True)
+    library.open_link(dev, agrees=False)
+    library.solve(arrives=False)
+    library.quit_browser()
+    library.plant_cookie(eli)
+    library.open_link(dev, agrees=True, remembers=True)
+    library.open_teachers_link(remembers=False)
+    library.quit_browser()
+    library.check()
+    library.open_link(cam, agrees=True)
+    library.open_teachers_link(remembers=True)
+    machine.end_leak()
+    library.sign_out()
+    library.check()
+    assert [work.author.name for work in term.ledger.work.values()] == ["Cam"]
+    term.check_csv()

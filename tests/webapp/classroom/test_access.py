@@ -237,10 +237,10 @@ ACCOUNT_FORMS = routes("POST", """
 
 STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
 FOR_MEMBERS = {"GET /classes/<class_id>/item", "GET /classes/<class_id>/me"}
-WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine /classes/cookies")
+WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
 WITH_LAUNCH = routes("POST", "/lti/launch /class/<class_id>/lti")
-SIGNING_OUT = {"GET /sign-out", "DELETE /account/session"}
+SIGNING_OUT = {"GET /sign-out", "DELETE /account/session", "POST /classes/cookies"}
 WITH_SESSION = {"GET /account/classes"}
 
 ROLE_ERRORS = {"teacher": "students_only", "student": "teachers_only", "viewer": "viewers_cannot_act"}

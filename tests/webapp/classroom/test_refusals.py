@@ -80,6 +80,9 @@ def merging_students(hall: Hall) -> Examples:
     record(hall, *(events.HandedIn(member, "c1", "question-own", 0, member, "wrong") for member in ("m2", "m3")))
     yield c.AnswerClaim("m2", is_same=True), "rival_answers"
 
+    record(hall, events.ClaimChanged("m3", None))
+    yield c.ConfirmClaims(("m2",)), "too_many_names"
+
 
 def managing_chapters(hall: Hall) -> Examples:
     yield c.DeleteChapter("quorums"), "unknown_chapter"

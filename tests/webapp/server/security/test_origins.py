@@ -2,12 +2,17 @@
 
 import json
 import re
+import socket
 from collections.abc import Callable
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 
 from tests.support.foreign_requests import HANDSHAKE, SITE, ask, shake_hands
 from tests.support.server import Server
+from webapp.app import create_app
+from webapp.settings import ServerSettings
 
 POLLING = f"{HANDSHAKE}polling"
 HOST = SITE.partition("//")[2]
@@ -159,3 +164,24 @@ def test_the_qr_code_leads_to_the_site(server: Server, known: Server, proto: str
     assert title(ask(known, "join/kdm-4tr/qr.svg", Host=HOST, **forwarded).text) == [f"{SITE}/join/KDM4TR"]
     # Without a configured proxy, these headers come from the client and are ignored.
     assert title(ask(server, "join/kdm-4tr/qr.svg", **forwarded).text) == [f"{server.address}join/KDM4TR"]
+
+
+def test_without_an_address_only_this_computers_names_are_answered(server: Server) -> None:
+    name = socket.gethostname().partition(".")[0]
+    for host in ("localhost", "app.localhost:80", "192.168.1.7:8000", "[::1]:8000", name.upper(), f"{name}.local."):
+        assert ask(server, "join", Host=host).status == 200, host
+    forged = {"X_Forwarded_Proto": "https", "X_Forwarded_For": "10.0.0.1", "X_Forwarded_Host": "localhost"}
+    for host in ("evil.example", f"{name}.evil.example", "127.0.0.1.evil.example", "evil-localhost", "x@localhost", ""):
+        page = ask(server, "join", Host=host, Accept="text/html", **forged)
+        assert (page.status, "QUORUMSCOPE_SITE" in page.text) == (400, True), host
+    rebound = {"Host": "evil.example", "Origin": "http://evil.example"}
+    assert changes(server, **rebound) == shake_hands(server, **rebound) == 400
+    assert ask(server, "healthz", **rebound).status == 200
+
+
+def test_a_site_behind_a_proxy_needs_no_address(server: Server, tmp_path: Path) -> None:
+    assert ask(server, "join", Host=HOST, Sec_Fetch_Site="none").status == 200
+    assert shake_hands(server, Host=HOST, Origin=SITE) == 101
+    app, site = create_app(ServerSettings(data_dir=tmp_path, proxies=1), "threading")
+    with closing(site):
+        assert app.test_client().get("/join", headers={"Host": HOST}).status_code == 200
