@@ -120,7 +120,7 @@ def _received(tokens: Tokens, sent: Iterable[tuple[str, str]]) -> list[tuple[str
 
 
 def _chosen(tokens: Tokens, wanted: list[WantedCookie], received: dict[str, KeptToken]) -> dict[str, KeptToken]:
-    """Return the wanted cookies by name, except those whose token is invalid, or has ended with a session."""
+    """Return the wanted cookies by name, without tokens that are invalid, or have ended with a session."""
     chosen = {}
     for cookie in wanted:
         name = _name(cookie.token)

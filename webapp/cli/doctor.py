@@ -122,9 +122,9 @@ def check_settings(settings: ServerSettings) -> Iterator[Finding]:
     source = f"{path} and environment variables" if path.exists() else f"environment variables. {path} doesn't exist"
     yield from problems or [ok(f"The settings are valid. They come from {source}.")]
     if settings.proxies and not settings.site:
-        yield note("The server answers for every name that its proxy passes on. Set QUORUMSCOPE_SITE to choose one.")
+        yield ok("The server answers for every name that its proxy passes on. Set QUORUMSCOPE_SITE to choose one.")
     elif settings.is_shared:
-        yield note("The server answers for IP addresses and this computer's names. For another, set QUORUMSCOPE_SITE.")
+        yield ok("The server answers for IP addresses and this computer's names. For another, set QUORUMSCOPE_SITE.")
 
 
 def _contradictions(settings: ServerSettings) -> Iterator[Finding]:

@@ -5,15 +5,8 @@
  */
 import { html, nothing } from "lit";
 import { button, copyField, onFields } from "../classroom/forms.js";
-import { fileName, moment, reasonOf } from "../classroom/requests.js";
-import {
-  earlierStudents,
-  enterClass,
-  offerSignIn,
-  rememberButton,
-  signOutLink,
-  updateNames,
-} from "../classroom/sign_in.js";
+import { fileName, moment, reasonOf, updateNames } from "../classroom/requests.js";
+import { earlierStudents, enterClass, offerSignIn, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { adoptSolutions } from "../classroom/stored_work.js";
 import { byId, download, setText } from "../lib/dom.js";
 import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";

@@ -12,7 +12,7 @@ import { day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
 import { enterClass, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { byId, setText } from "../lib/dom.js";
-import { syncCookies } from "../lib/sign_ins.js";
+import { classesAs, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
@@ -168,11 +168,16 @@ class ClassPage {
     const { dialogs } = this;
     const notice = (/** @type {string} */ text, /** @type {string} */ label, /** @type {() => void} */ open) =>
       html`<p class="card small accent row notice"><span>${text}</span>${button(`${label}…`, open)}</p>`;
+    const [signIn] = classesAs("teacher", this.requests.id);
     const claims = this.students.filter((student) => student.claims).length;
     return [
       isLinkSaved(this.requests)
         ? nothing
-        : notice(t("class.save_link"), t("class.save_link_open"), () => dialogs.saveLink()),
+        : notice(
+            t(signIn?.lasts === "session" ? "results.save_link_now" : "class.save_link"),
+            t("class.save_link_open"),
+            () => dialogs.saveLink(),
+          ),
       claims ? notice(t("results.claims", {}, claims), t("results.claims_check"), () => dialogs.claims()) : nothing,
     ];
   }

@@ -14,17 +14,8 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
-import { mayRetry } from "./requests.js";
-import {
-  choicesIn,
-  earlierStudents,
-  offerSignIn,
-  rememberField,
-  signInAs,
-  signOutLink,
-  updateNames,
-  workField,
-} from "./sign_in.js";
+import { mayRetry, updateNames } from "./requests.js";
+import { choicesIn, earlierStudents, offerSignIn, rememberField, signInAs, signOutLink, workField } from "./sign_in.js";
 import { isSameName } from "./stored_work.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */

@@ -3,6 +3,7 @@
  *
  * @import { NextOperation } from "../course/story.js"
  * @import { Fetched } from "../lib/http.js"
+ * @import { SignIn } from "../lib/sign_ins.js"
  * @import * as Wire from "../wire.js"
  * @import { ChapterSummary, ClassCommand, ItemSummary } from "../wire.js"
  *
@@ -13,6 +14,7 @@
  */
 import { download, toast } from "../lib/dom.js";
 import { fetchAnswer, fetchFrom } from "../lib/http.js";
+import { signIns, updateSignIn } from "../lib/sign_ins.js";
 import { readStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 
@@ -66,6 +68,25 @@ export class ClassRequests {
       { method, headers, body: JSON.stringify(body) },
     ];
   }
+}
+
+/** @param {{ id: string, token: string }} access */
+export const identify = ({ id, token }) => new ClassRequests(id, token).ask("me");
+
+/**
+ * Fetch names and titles. They can change, and cookies and accounts have none. Return the tokens that work.
+ * @param {(signIn: SignIn) => boolean} [isWanted]
+ */
+export async function updateNames(isWanted = ({ role }) => role === "student") {
+  const working = new Set();
+  const update = async (/** @type {SignIn} */ signIn) => {
+    const holder = await identify(signIn);
+    if ("error" in holder) return;
+    updateSignIn(signIn, { name: holder.name, title: holder.title });
+    working.add(signIn.token);
+  };
+  await Promise.all(signIns().filter(isWanted).map(update));
+  return working;
 }
 
 /** The request is fine, but the server can't take it now. */

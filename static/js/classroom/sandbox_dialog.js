@@ -13,8 +13,7 @@ import { loadStyles } from "../lib/styles.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, Dialog, onFields } from "./forms.js";
-import { ClassRequests, storedDraft } from "./requests.js";
-import { updateNames } from "./sign_in.js";
+import { ClassRequests, storedDraft, updateNames } from "./requests.js";
 import { createClass, popPendingTitle, syncAccount } from "./teacher_access.js";
 
 export class SandboxDialog {

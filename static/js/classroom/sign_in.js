@@ -11,7 +11,7 @@ import { addSignIn, loadSignIns, signIns, syncCookies, tokenFor, updateSignIn } 
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, checkbox, Dialog } from "./forms.js";
-import { ClassRequests, mayRetry, reasonOf } from "./requests.js";
+import { ClassRequests, identify, mayRetry, reasonOf, updateNames } from "./requests.js";
 import {
   adoptSolutions,
   followsAnother,
@@ -44,9 +44,6 @@ export async function enterClass(id, role, hasAccount = false) {
   if (token) await openLink(id, role, token);
   return new ClassRequests(id, tokenFor(id, role));
 }
-
-/** @param {{ id: string, token: string }} access */
-const identify = ({ id, token }) => new ClassRequests(id, token).ask("me");
 
 /** @param {string} id @param {Role} role */
 const currentIn = (id, role) => signIns().find((other) => other.isCurrent && other.id === id && other.role === role);
@@ -140,22 +137,6 @@ function askIfAlso({ name, title }) {
   );
 }
 
-/**
- * Fetch names and titles. They can change, and cookies and accounts have none. Return the tokens that work.
- * @param {(signIn: SignIn) => boolean} [isWanted]
- */
-export async function updateNames(isWanted = ({ role }) => role === "student") {
-  const working = new Set();
-  const update = async (/** @type {SignIn} */ signIn) => {
-    const holder = await identify(signIn);
-    if ("error" in holder) return;
-    updateSignIn(signIn, { name: holder.name, title: holder.title });
-    working.add(signIn.token);
-  };
-  await Promise.all(signIns().filter(isWanted).map(update));
-  return working;
-}
-
 /** Return the other students of a class who haven't signed out of this browser. @param {string} id */
 export function earlierStudents(id) {
   const inClass = signIns().filter((other) => other.id === id && other.role === "student" && other.name);
@@ -164,7 +145,8 @@ export function earlierStudents(id) {
   return newest.filter(({ isCurrent }) => !isCurrent);
 }
 
-export const signOutLink = () => html`<a href=${urlOf("sign-out")}>${t("sign_out.title")}…</a>`;
+export const signOutLink = () =>
+  html`<a class="button link-button" href=${urlOf("sign-out")}>${t("sign_out.title")}…</a>`;
 
 /** Offer to remember someone who'd be signed out with the browser's session. @param {string} token @param {() => unknown} redraw */
 export function rememberButton(token, redraw) {

@@ -14,7 +14,8 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
-import { rememberButton, updateNames } from "./sign_in.js";
+import { updateNames } from "./requests.js";
+import { rememberButton } from "./sign_in.js";
 import { forgetProgress, forgetWork, waitingOfOthers } from "./stored_work.js";
 import { EXPECTED_ACCOUNT, isLinkSaved, SAVED_LINK, syncAccount } from "./teacher_access.js";
 
