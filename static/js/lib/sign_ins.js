@@ -44,11 +44,11 @@ export const hasToken = ({ token }) => token !== ending(token);
 /** A teacher stays the same person with a new link. @param {SignIn} signIn */
 export const personOf = ({ id, role, token }) => `${id} ${role === "student" ? ending(token) : role}`;
 
+/** @param {SignIn} signIn */
+const withToken = (signIn) => ({ ...signIn, token: inCookies.get(signIn.token) ?? signIn.token });
+
 /** Return all sign-ins, the newest first. Call `loadSignIns` before. */
-export function signIns() {
-  const withTokens = read().map((signIn) => ({ ...signIn, token: inCookies.get(signIn.token) ?? signIn.token }));
-  return withTokens.filter(hasToken);
-}
+export const signIns = () => read().map(withToken).filter(hasToken);
 
 /**
  * Return the classes in which this browser has a role now. If another tab ends one of them, this page starts over.
@@ -101,10 +101,10 @@ export function updateSignIn(signIn, changes) {
  * @param {(signIn: SignIn) => boolean} isEnded @returns {Promise<boolean>} whether their cookies are gone, too
  */
 export function removeSignIns(isEnded) {
-  const ended = read().filter(isEnded);
+  const ended = read().map(withToken).filter(isEnded);
   const taught = ended.filter(({ role }) => role === "teacher").map(({ id }) => id);
   const isTheirProjector = (/** @type {SignIn} */ { id, role }) => role === "viewer" && taught.includes(id);
-  write(read().filter((signIn) => !isEnded(signIn) && !isTheirProjector(signIn)));
+  write(read().filter((signIn) => !isEnded(withToken(signIn)) && !isTheirProjector(signIn)));
   return syncCookies();
 }
 
