@@ -42,7 +42,7 @@ from webapp.classroom.pictures import chapter_with_pictures, item_with_pictures,
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.classroom.state import ReadState
+from webapp.classroom.state import ClassState, ReadState
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
@@ -820,7 +820,7 @@ def add_to_account(class_id: str) -> JsonResponse[answers.Saved]:
     return JsonResponse(answers.Saved(class_id))
 
 
-def _other_account(class_id: str, state: ReadState) -> str | None:
+def _other_account(class_id: str, state: ClassState) -> str | None:
     """Return the name of the account that has added a class with its link, unless that's the request's own."""
     if not state.was_added_to_account or Accounts not in site():
         return None
