@@ -88,7 +88,8 @@ def texts_of(script: str, language: Language) -> tuple[str, bytes]:
     cache_key = (spelled, language.code)
     if cache_key not in site().texts:
         # Without a server, each page has one more script, for the engine in the browser.
-        needed = (*spelled, "local.")
+        serverless = assets.code_prefixes("js/static_site/serverless.js")
+        needed = (*spelled, *(code for code in serverless if code.startswith("local.")))
         for key, picked in site().picked_texts.items():
             if any(code.startswith(key) for code in spelled):
                 needed += tuple(picked)
