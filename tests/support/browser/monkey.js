@@ -9,7 +9,8 @@
   /** Addresses and the names of files look like codes. */
   const ADDRESS = /\S*:\/\/\S*|\S*\.(org|com|json|html|csv|svg|png|gif|yaml)\b\S*/g;
   /** So do a set with one value of our examples, also in Spanish, and the option of Cassandra that we explain. */
-  const INTENDED = /\{(apple|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds/g;
+  const INTENDED =
+    /\{(apple|cherry|grape|lemon|mango|peach|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds/g;
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
