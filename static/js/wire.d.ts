@@ -285,6 +285,7 @@ export interface AssignedQuestion {
  *
  * Attributes:
  *     is_unconfirmed: Whether they claim to be an earlier student, and no one has confirmed that yet.
+ *     can_confirm: Whether that student's first link still works, so that their old device can confirm it.
  *     claimants: The others who claim to be this student.
  *     is_taught: Whether the class is live now.
  */
@@ -293,6 +294,7 @@ export interface AssignmentSheet {
   readonly name: string;
   readonly student_id: string;
   readonly is_unconfirmed: boolean;
+  readonly can_confirm: boolean;
   readonly claimants: StudentIdentity[];
   readonly may_set_id: boolean;
   readonly is_taught: boolean;
@@ -3117,6 +3119,7 @@ export interface StudentResults {
   readonly student_id: string;
   readonly is_linked: boolean;
   readonly claims: string | null;
+  readonly was_link_replaced: boolean;
   readonly attended: number[];
   readonly results: Record<string, Record<string, ItemResult>>;
 }

@@ -166,6 +166,43 @@ def test_an_accounts_classes_close_with_its_session(
     expect(hall.locator("#class-problem")).to_contain_text("can’t open")
 
 
+def test_a_later_page_finishes_an_offline_sign_out(
+    site: Server, browser: Browser, contexts: list[BrowserContext]
+) -> None:
+    have_account(site, "Leslie")
+    page = device(browser, contexts)
+    sign_in(page, site, "Leslie")
+    page.wait_for_selector("#teach-sign-out")
+    page.click("#more > summary")
+    page.click("#sign-out-place")
+    page.wait_for_selector("#sign-out form")
+    page.context.set_offline(True)
+    press(page, "Sign out")
+    expect(page.locator("#sign-out-problem")).to_contain_text("aren’t fully signed out")
+    page.goto("about:blank")
+    page.context.set_offline(False)
+    page.goto(f"{site.address}account")
+    expect(page.locator("h1")).to_have_text("Sign in")
+
+
+def test_an_accounts_token_is_not_stored_and_can_be_replaced(
+    site: Server, browser: Browser, contexts: list[BrowserContext]
+) -> None:
+    have_account(site, "Nancy")
+    page = device(browser, contexts)
+    sign_in(page, site, "Nancy")
+    press(page, "Create class")
+    page.wait_for_selector(".class-grid")
+    [made] = page.request.get(f"{site.address}account/classes").json()["classes"]
+    assert made["token"] not in json.dumps(page.context.storage_state())
+    page.goto(f"{site.address}account")
+    page.get_by_label("Also replace the links").check()
+    press(page, "Sign out everywhere")
+    expect(page.locator("h1")).to_have_text("Sign in")
+    headers = {"Authorization": f"Bearer {made['token']}"}
+    assert page.request.get(f"{site.address}classes/{made['id']}", headers=headers).status == 403
+
+
 def test_a_planted_session_does_not_replace_an_account(
     site: Server, browser: Browser, contexts: list[BrowserContext]
 ) -> None:

@@ -10,6 +10,7 @@ from tests.support.assignments import ATTACK, EXERCISE, ITEMS, LESSON, QUESTION,
 from tests.support.browser.lecture_hall import (
     check_pages,
     dialog,
+    join_as,
     knock,
     open_assignments,
     open_grid,
@@ -107,7 +108,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     known.do("assign", chapter="replication", due_ms=2**41, extras=[ATTACK])
     page = open_page(f"{server.address}challenges/slow_mail", PHONE, ready=solve_slow_mail)
     page.goto(f"{server.address}join/{known.code}")
-    page.locator("#join-name:focus").press_sequentially("Ada\n")
+    join_as(page, "Ada")
     expect(item(page, ATTACK).locator(".result")).to_have_text("Solved")
     own_link = page.input_value("#own-link")
 
@@ -224,6 +225,7 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
     page.unroute(address)
     press(page, "Join as someone else")
     page.locator("#join-name:focus").fill("Ben")
+    page.check("#join-remember")
     with page.expect_response(address):
         press(page, "Join")
     assert {name: set(found) for name, found in week.results().items()} == {"Ada": {ATTACK, QUESTION}, "Ben": set()}

@@ -133,6 +133,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
         watch(each)
     # None of these is a valid name.
     page.goto(f"{server.address}join/{week.code}")
+    page.check("#join-remember")
     for name in (*(payload[:24] for payload in EVERY), *UNSEEN):
         page.fill("#join-name", name)
         page.click("#join-go")

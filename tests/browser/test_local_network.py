@@ -15,7 +15,7 @@ import zxingcpp
 from PIL import Image
 from playwright.sync_api import Browser, Page, expect
 
-from tests.support.browser.lecture_hall import LAPTOP, offers, press
+from tests.support.browser.lecture_hall import LAPTOP, join_as, offers, press
 from tests.support.browser.pages import PHONE, live, watch
 from tests.support.jobs import wait_until
 from tests.support.server import COMMAND, Server
@@ -112,8 +112,7 @@ def test_a_phone_joins_by_the_qr_code_and_votes(laptop: Device, phone: Device, b
         expect(teacher.locator(".loopback")).to_have_count(0)
         student.goto(scan(teacher))
         assert not student.evaluate("isSecureContext")
-        student.wait_for_selector("#join-name:focus")
-        student.keyboard.type("Mia\n")
+        join_as(student, "Mia")
         expect(student.locator(".frame-title > .chip")).to_have_text("Mia")
         question = {"type": "go_to_item", "chapter": "replication", "place": 0, "step": "guess"}
         teacher.evaluate("command => void quorumscope.classroom.do(command)", question)

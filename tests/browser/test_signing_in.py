@@ -10,6 +10,7 @@ from tests.support.assignments import Assigned
 from tests.support.browser.lecture_hall import (
     check_pages,
     dialog,
+    join_as,
     knock,
     offers,
     open_assignments,
@@ -79,8 +80,13 @@ def test_a_link_lasts_for_the_session_unless_you_say_so(below_path: Server, open
 
 def test_a_student_can_join_for_one_session_and_be_remembered_later(server: Server, open_page: Open) -> None:
     known = Assigned(server).known
-    page = open_page(f"{server.address}join/{known.code}", ready=lambda page: page.get_by_label(REMEMBER).uncheck())
-    page.fill("#join-name", "Fay")
+    page = open_page(
+        f"{server.address}join/{known.code}", ready=lambda page: page.wait_for_selector("#join-name:focus")
+    )
+    page.keyboard.type("Fay\n")
+    expect(page.locator("#join-remember-problem")).to_contain_text("Choose one")
+    assert known.ask("GET", "results")["students"] == []
+    page.get_by_label("No, only until").check()
     press(page, "Join")
     press(page, "Remember me")
     expect(page.locator(".toast")).to_contain_text("remembers you")
@@ -117,8 +123,7 @@ def test_a_point_only_goes_to_two_names_of_one_person(server: Server, open_page:
     first, second = Assigned(server), Assigned(server)
     page = open_assignments(open_page, first.known, first.known.join("Fay"))
     page.goto(f"{server.address}join/{second.known.code}")
-    page.locator("#join-name:focus").fill("Dev")
-    press(page, "Join")
+    join_as(page, "Dev")
     press(page, "Yes, that’s me" if is_same_person else "No")
     works_as(page, "Dev")
     page.goto(f"{server.address}challenges/slow_mail")
@@ -167,6 +172,8 @@ def test_signing_out_ends_every_tab_of_a_teacher(server: Server, open_page: Open
     editor.on("dialog", lambda warning: warning.dismiss())
     live = new_tab(page, f"{server.address}teach/{known.id}/live")
     offers(live, "")
+    live.click("#more > summary")
+    expect(live.locator("#sign-out-place")).to_be_in_viewport()
     with live.expect_popup() as opened:
         live.click("#projector")
     expect(opened.value.locator("#class-title")).to_have_text("Quorums")
@@ -189,8 +196,8 @@ def test_a_teacher_is_warned_of_losing_a_class(server: Server, open_page: Open, 
     page.route("**/classes/cookies", lambda route: route.abort(), times=1)
     press(page, "Sign out")
     expect(page.locator("#sign-out-problem")).to_contain_text("aren’t fully signed out")
-    press(page, "Sign out")
     expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
+    assert page.context.cookies() == []
     visit(page, link)
     expect(page.locator(".class-grid")).to_be_visible()
 
@@ -219,7 +226,9 @@ def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open, 
     press(page, "Replace both links…")
     page.get_by_label("every student’s link").check()
     check_pages(subtests, "leak", page)
+    expect(dialog(page)).not_to_contain_text("Moodle")
     press(page, "Replace both links")
+    expect(dialog(page)).to_contain_text("Save your new link")
     expect(thief.locator(".class-grid")).to_have_count(0)
     assert {known.call("GET", "me", token=token).status for token in leaked} == {403}
 
@@ -227,7 +236,10 @@ def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open, 
     cam, *_ = (known.ask("POST", "members", form | {"name": name})["token"] for name in ("Cam", "Dev", "Eli", "Eli"))
     page.reload()
     press(page, "Check new devices…")
-    press(page, "Merge all 2 with a single claim")
+    press(page, "Merge all 2 with a single claim…")
+    expect(dialog(page).locator("label")).to_contain_text(["Cam 2", "Dev 2"])
+    assert not known.ask("GET", "assignments", token=cam)["can_confirm"]
+    press(page, "Merge")
     expect(page.locator(".student span")).to_have_text(["Cam", "Dev", "Eli", "Eli 2", "Eli 3"])
 
     # Cam's new device was a stranger's, and has let in another.
@@ -241,3 +253,73 @@ def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open, 
     press(page, "Separate again")
     expect(page.locator("#student-link")).to_be_visible()
     assert {known.call("GET", "me", token=token).status for token in (cam, accomplice)} == {403}
+
+
+def test_a_guest_does_not_take_the_owners_point(server: Server, open_page: Open) -> None:
+    week = Assigned(server)
+    link = f"{home(week.known)}#student={week.known.join('Eve')}"
+    page = knock(open_page, week.known, "Gus")
+    works_as(page, "Gus")
+    visit(page, link)
+    restart(page)
+    expect(dialog(page)).to_contain_text("Continue as Gus")
+    page.goto(f"{server.address}challenges/slow_mail")
+    solve_slow_mail(page)
+    expect(page.locator(".toast")).to_contain_text("Not handed in yet")
+    page.goto(link)
+    expect(page.get_by_label("is mine")).not_to_be_checked()
+    agree(page)
+    press(page, "Switch to Gus…")
+    expect(page.get_by_label("is mine")).to_be_checked()
+    page.get_by_label("Also sign out Eve").check()
+    agree(page)
+    expect(page.locator(".result")).to_have_text("Solved")
+    assert "Eve" not in page.evaluate("localStorage['quorumscope.classes']")
+    assert week.results()["Eve"] == {}
+
+
+def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) -> None:
+    known = Assigned(server).known
+    page = open_assignments(open_page, known, known.join("Cam"))
+    for name in ("Bob", "Ann"):
+        visit(page, f"{home(known)}#student={known.join(name)}")
+        works_as(page, name)
+    known.do("replace_member_link", member="m1")
+    page.goto(f"{server.address}sign-out")
+    expect(page.locator("#sign-out label:has(:checked)")).to_have_text(["Ann in “Quorums”"])
+    expect(page.locator("#sign-out")).not_to_contain_text("Cam")
+    press(page, "Sign out")
+    expect(page.locator(".notice")).to_contain_text("Signed out: Ann")
+    assert len(page.context.cookies()) == 1
+    page.get_by_role("link", name="Continue as Bob").click()
+    expect(dialog(page)).to_be_visible()
+    page.keyboard.press("Enter")
+    works_as(page, "Bob")
+
+
+def test_a_cookie_alone_asks_first_and_loses_no_work(server: Server, open_page: Open) -> None:
+    week = Assigned(server)
+    page = open_page("about:blank", ready=bool)
+    token = week.known.join("Dan")
+    page.context.add_cookies([{"name": "quorumscope_class.x.student", "value": token, "url": server.address}])
+    page.goto(f"{server.address}challenges/slow_mail")
+    solve_slow_mail(page)
+    expect(page.locator(".toast")).to_contain_text("Not handed in yet")
+    page.get_by_role("link", name="Continue as Dan").click()
+    expect(dialog(page)).to_be_visible()
+    assert week.results()["Dan"] == {}
+    agree(page)
+    expect(page.locator(".result")).to_have_text("Solved")
+
+
+def test_a_token_for_the_session_is_not_stored_while_its_cookie_fails(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    page = open_page("about:blank", ready=bool)
+    page.goto(f"{server.address}teach/{known.id}#teacher={known.token}")
+    expect(dialog(page)).to_be_visible()
+    page.context.set_offline(True)
+    press(page, "Continue as teacher")
+    expect(page.locator(".toast")).to_contain_text("Still signing you in")
+    assert known.token not in everything_in(page)
+    page.context.set_offline(False)
+    expect(page.locator(".class-grid")).to_be_visible()

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.learner import ready
-from tests.support.browser.lecture_hall import offers, press
+from tests.support.browser.lecture_hall import join_as, offers, press
 from tests.support.browser.pages import Open, live
 from tests.support.server import Server
 
@@ -44,7 +44,7 @@ def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_pa
 
     page = page.context.new_page()
     page.goto(f"{below_path.address}join/{code}")
-    page.locator("#join-name:focus").press_sequentially("Anna\n")
+    join_as(page, "Anna")
     expect(page).to_have_url(re.compile(f"{own}class/.*/live/one-leader"))
     expect(page.locator(".frame-title h1")).to_have_text("You’re watching your teacher")
     page.click(".brand")

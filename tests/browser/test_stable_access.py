@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, StorageState, expect
 
-from tests.support.browser.pages import watch
+from tests.support.browser.pages import agree, watch
 from tests.support.stability import CONNECTED_TERM, TERM, upgrade
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -36,9 +36,11 @@ def test_everyone_is_still_signed_in(browser: Browser, tmp_path: Path, sample: P
         for person, profile in saved["profiles"].items():
             state = restored({part: profile[part] for part in kept}, server.address, age_s)
             # The first visit may store the access in a new way. That has to outlast the browser's session, too.
-            for _ in range(2):
+            for is_first in (True, False):
+                # A cookie alone could have been planted.
+                asks = is_first and kept == {"cookies"}
                 with browser.new_context(storage_state=state, base_url=server.address) as context:
-                    check_signed_in(context.new_page(), person, class_id)
+                    check_signed_in(context.new_page(), person, class_id, asks=asks)
                     state = without_session(context.storage_state())
 
 
@@ -56,16 +58,20 @@ def without_session(state: StorageState) -> StorageState:
     return {"cookies": lasting, "origins": state["origins"]}
 
 
-def check_signed_in(page: Page, person: str, class_id: str) -> None:
+def check_signed_in(page: Page, person: str, class_id: str, *, asks: bool) -> None:
     watch(page)
     if person == "teacher":
         page.goto("teach")
         page.get_by_role("link", name=TITLE).click()
+        if asks:
+            agree(page)
         expect(page.locator(".student", has_text="Dev")).to_be_visible()
     elif person == "projector":
         page.goto(f"class/{class_id}/projector")
         expect(page.locator("#class-title")).to_have_text(TITLE)
     else:
         page.goto(f"class/{class_id}")
+        if asks:
+            agree(page)
         expect(page.locator("#working-as")).to_contain_text(person)
         expect(page.locator(".result", has_text="Solved").first).to_be_visible()

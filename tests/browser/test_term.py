@@ -16,7 +16,7 @@ from tests.support.browser.lecture_hall import (
     sign_out,
     solve_slow_mail,
 )
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import Open, agree
 from tests.support.classroom import new_class
 from tests.support.server import Server
 
@@ -42,6 +42,7 @@ def test_a_teacher_keeps_the_class_without_storage_or_an_answer(server: Server, 
     colleague = open_page(saved.value.path().read_text().split()[-1], ready=bool)
     expect(colleague.locator(".class-grid")).to_be_visible()
     lose_storage(page)
+    agree(page)
 
     press(page, "Class settings…")
     press(page, "Replace both links…")
@@ -52,6 +53,7 @@ def test_a_teacher_keeps_the_class_without_storage_or_an_answer(server: Server, 
     page.goto(f"{server.address}teach")
     lose_storage(page)
     page.get_by_role("link", name="My class").click()
+    agree(page)
     expect(page.locator(".notice")).to_contain_text("Save your link")
 
 
@@ -59,10 +61,12 @@ def test_two_students_share_a_computer(server: Server, open_page: Open, subtests
     week = Assigned(server)
     page = open_assignments(open_page, week.known, week.known.join("Eli"))
     lose_storage(page)
+    agree(page)
     expect(page.locator("#working-as")).to_contain_text("Eli")
     page.goto(f"{server.address}join")
     page.locator("#join-code:focus").fill(week.known.code)
     page.fill("#join-name", "Fay")
+    page.check("#join-remember")
     press(page, "Join")
     expect(page.locator("#join-who")).to_contain_text("Continue as Eli, or join as Fay?")
     check_pages(subtests, "who", page)
@@ -73,6 +77,7 @@ def test_two_students_share_a_computer(server: Server, open_page: Open, subtests
     expect(page.locator("#working-as")).to_contain_text("Fay")
     assert list(week.results()) == ["Eli", "Fay"]
     lose_storage(page)
+    agree(page)
     expect(page.locator("#working-as")).to_contain_text("Fay")
 
     sign_out(page)

@@ -121,6 +121,7 @@ def test_a_vote_in_a_class(server: Server, webkit: WebKit) -> None:
     teacher = webkit.window
     student = webkit.new_window()
     webkit.open(f"{server.address}join/{known.code}", NARROW)
+    webkit.press("#join-remember")
     webkit.press("#join-name")
     webkit.type(f"Mia{ENTER}")
     webkit.wait_for(".frame-title > .chip", "Mia")

@@ -28,6 +28,9 @@ const student = (token, lasts = "remembered") => ({
   isCurrent: true,
 });
 
+/** @param {object} signIn */
+const unconfirmed = (signIn) => ({ ...signIn, isCurrent: false });
+
 /** Run a test in a new browser. @param {string} name @param {(window: Window) => Promise<void>} run */
 function inBrowser(name, run) {
   test(name, async (context) => {
@@ -73,19 +76,19 @@ inBrowser(
     for (const signIn of [student(fay), student(dev, "session")]) await (await newPage()).addSignIn(signIn);
     localStorage.clear();
     const page = await newPage();
-    assert.deepEqual(page.classesAs("student"), [student(dev, "session")]);
+    assert.deepEqual(page.signIns(), [student(dev, "session"), student(fay)].map(unconfirmed));
     await page.removeSignIns(({ token }) => token === dev);
     localStorage.clear();
     assert.deepEqual((await newPage()).signIns(), [{ ...student(fay), isCurrent: false }]);
   },
 );
 
-inBrowser("an old cookie signs in a browser without storage, and is replaced", async (window) => {
+inBrowser("an old cookie in a browser without storage waits for a confirmation, and is replaced", async (window) => {
   setOldCookie(window, fay);
-  assert.equal(await studentNow(), fay);
+  assert.deepEqual((await newPage()).signIns(), [unconfirmed(student(fay))]);
   assert.equal(window.document.cookie, "");
   window.localStorage.clear();
-  assert.equal(await studentNow(), fay);
+  assert.deepEqual((await newPage()).signIns(), [unconfirmed(student(fay))]);
 });
 
 inBrowser("a planted cookie doesn't sign in a browser that has been here", async (window) => {
@@ -113,7 +116,7 @@ inBrowser(
     const [[, known]] = JSON.parse(localStorage.getItem(CLASSES) ?? "");
     assert.deepEqual(known.tokens, { student: fay });
     localStorage.clear();
-    assert.deepEqual((await newPage()).signIns(), [student(fay)]);
+    assert.deepEqual((await newPage()).signIns(), [unconfirmed(student(fay))]);
   },
 );
 

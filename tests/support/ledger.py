@@ -14,6 +14,7 @@ class Record:
     into: "Record | None" = None
     is_removed: bool = False
     is_erased: bool = False
+    was_link_replaced: bool = False
 
     @property
     def merged(self) -> "Record":

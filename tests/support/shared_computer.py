@@ -89,12 +89,16 @@ class SharedComputer:
         self.student = Guest()
         self.teacher = Guest()
         self.solvers: list[Guest] = []
+        # The students who haven't signed out, by token, and whether each is remembered.
+        self._known: dict[str, bool] = {}
+        self._is_fresh = True
         pages.do("replace")
 
     def _do(self, *action: object) -> Any:
         """Act, and check whose work has arrived. It may follow a student to a new link with the same name."""
         self.pages.receipts.clear()
         result = self.pages.do(*action)
+        self._is_fresh &= action[0] in ("plant", "quit", "contents")
         for receipt, token in self.pages.receipts:
             name = self._name_of(token)
             assert name is not None
@@ -108,9 +112,12 @@ class SharedComputer:
 
     def open_link(self, token: str, *, agrees: bool = False, remembers: bool = False) -> None:
         seen = self._do("open", f"class/{self.term.id}#student={token}", agrees, remembers)
-        assert seen["asked"] == (self._name_of(token) is not None and token != self.student.token)
+        is_another = self._name_of(token) is not None and token != self.student.token
+        can_return = not self.student.token and any(map(self._name_of, self._known))
+        assert seen["asked"] == (is_another if token else can_return)
         if seen["asked"] and agrees:
             self.student = Guest(token, remembers)
+            self._known[token] = remembers
         assert seen["name"] == self._name_of(self.student.token)
         self.student.name = seen["name"] or self.student.name
 
@@ -136,13 +143,15 @@ class SharedComputer:
             assert token in (sender for _, sender in self.pages.receipts)
 
     def plant_cookie(self, token: str) -> None:
-        # A browser that has never been here can't tell a planted cookie from its own.
-        self.open_link("")
+        # A browser that has never been here can't tell a planted cookie from its own, so it asks.
+        if self._is_fresh:
+            self._known[token] = True
         self._do("plant", f"quorumscope_class.{self.term.id}.student", token)
         self.open_link("")
 
     def quit_browser(self) -> None:
         self._do("quit")
+        self._known = {token: True for token, is_remembered in self._known.items() if is_remembered}
         storage = self._do("contents")["storage"]
         for guest in (self.student, self.teacher):
             if guest.token and not guest.is_remembered:
@@ -151,6 +160,7 @@ class SharedComputer:
 
     def sign_out(self) -> None:
         self._do("sign_out")
+        self._known = {}
         if self.student.token or self.teacher.token:
             self.solvers = []
         self.student = Guest()

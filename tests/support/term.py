@@ -161,6 +161,8 @@ class Term:
 
     def replace_link_of(self, record: Record) -> str:
         self.do("replace_member_link", member=record.id)
+        for device in self.ledger.records:
+            device.was_link_replaced |= device.merged is record
         self.ledger.tokens = {token: known for token, known in self.ledger.tokens.items() if known.merged is not record}
         token = self.ask("GET", f"members/{record.id}/results")["token"]
         assert token not in self.issued
@@ -182,6 +184,8 @@ class Term:
         ledger.former_teachers += [ledger.teacher, summary["next_token"], summary["projector"]]
         ledger.teacher = self.ask("GET")["next_token"]
         self.do("replace_link", next_token=ledger.teacher, students=True)
+        for record in ledger.records:
+            record.was_link_replaced = True
         ledger.tokens = {}
         leaked = set(self.issued)
         assert leaked.isdisjoint([self.link_of(record) for record in ledger.students])
@@ -195,12 +199,13 @@ class Term:
 
     def confirm_single_claims(self) -> None:
         students = self.ledger.students
-        claims = [record.claim for record in students]
+        working = [record for record in students if not record.was_link_replaced]
+        claims = [record.claim for record in working]
         self.call(
             "POST", "commands", {"command": {"type": "confirm_claims", "members": [record.id for record in students]}}
         )
         confirmed = [record for record in students if record.claim not in students]
-        for record in students:
+        for record in working:
             if record.claim in confirmed and claims.count(record.claim) == 1:
                 record.into, record.claim = record.claim, None
 

@@ -42,8 +42,9 @@ FORM_TOKEN = "form_token"
 # other people's guesses don't keep its owner out (see ``LoginThrottle``).
 BROWSER = "browser"
 
-# Session fields that remember the next page and the invitation while the visitor is at the provider.
+# Session fields that keep the visitor's choices and invitation while they're at the provider.
 _THEN = "then"
+_REMEMBER = "remember"
 _INVITATION = "invitation"
 
 View: TypeAlias = Callable[[], AnyResponse]
@@ -112,10 +113,10 @@ def require_account() -> AccountRow:
     return account
 
 
-def begin_session(account: AccountRow, generation: int | None = None) -> None:
+def begin_session(account: AccountRow, generation: int | None = None, *, is_remembered: bool = False) -> None:
     """Start a new session. Clear the old one, because it may contain data that someone else has planted."""
     session.clear()
-    session.permanent = True
+    session.permanent = is_remembered
     session.update(account=account.id, generation=generation or account.generation, day=_today())
     session[BROWSER] = account.id, secrets.token_urlsafe(12)
     g.account = account
@@ -214,7 +215,8 @@ def next_page() -> str | None:
 
 def _sign_in_and_continue(account: AccountRow, then: str | None) -> AnyResponse:
     """Sign in, and continue to the page that the visitor requested, or to the list of classes."""
-    begin_session(account)
+    is_remembered = _REMEMBER in request.form or session.get(_REMEMBER, False)
+    begin_session(account, is_remembered=is_remembered)
     return redirect(then or url_for("classroom.mine"), 303)
 
 
@@ -318,7 +320,8 @@ def sign_up() -> AnyResponse:
 @form(lambda refused: account_page(refused, "password"))
 def change_password() -> AnyResponse:
     account = require_account()
-    begin_session(account, accounts().change_password(account, _field("password"), _field("new"), _visitor()))
+    generation = accounts().change_password(account, _field("password"), _field("new"), _visitor())
+    begin_session(account, generation, is_remembered=session.permanent)
     return redirect(url_for("account.account", changed=""), 303)
 
 
@@ -350,6 +353,7 @@ def authorize() -> AnyResponse:
     """Redirect to the provider. This is a link because the pages don't allow forms that lead to another site."""
     # The provider returns to the English address.
     session[_THEN] = next_page() or url_for("classroom.mine")
+    session[_REMEMBER] = _REMEMBER in request.args
     return current_app.extensions["provider"].redirect(address("provider.callback"))
 
 

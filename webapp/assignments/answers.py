@@ -42,6 +42,7 @@ class AssignmentSheet(Struct, frozen=True):
 
     Attributes:
         is_unconfirmed: Whether they claim to be an earlier student, and no one has confirmed that yet.
+        can_confirm: Whether that student's first link still works, so that their old device can confirm it.
         claimants: The others who claim to be this student.
         is_taught: Whether the class is live now.
     """
@@ -50,6 +51,7 @@ class AssignmentSheet(Struct, frozen=True):
     name: str
     student_id: str
     is_unconfirmed: bool
+    can_confirm: bool
     claimants: list[StudentIdentity]
     may_set_id: bool
     is_taught: bool
@@ -98,6 +100,7 @@ class StudentResults(StudentIdentity, frozen=True):
     student_id: str
     is_linked: bool
     claims: str | None
+    was_link_replaced: bool
     attended: list[int]
     results: dict[str, dict[str, ItemResult]]
 

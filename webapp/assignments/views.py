@@ -77,13 +77,15 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
     now_ms = classes.wall_ms()
     state = classroom.state
     member = classroom.state.members[access.actor]
+    claimed = state.claimed_by(member)
     describe = partial(_assigned_chapter, classes.reader(class_id), member.id, now_ms)
     return responses.large_json(
         answers.AssignmentSheet(
             title=state.title,
             name=member.name,
             student_id=member.student_id,
-            is_unconfirmed=state.claimed_by(member) is not None,
+            is_unconfirmed=claimed is not None,
+            can_confirm=claimed is not None and not claimed.was_link_replaced,
             claimants=[
                 answers.StudentIdentity(other.id, other.name, other.joined_ms) for other in state.claimants(member)
             ],
@@ -216,6 +218,7 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
             student_id=member.student_id,
             is_linked=member.id in from_platform,
             claims=claimed.id if claimed else None,
+            was_link_replaced=member.was_link_replaced,
             attended=member.attended,
             results=results.by_chapter(current, member, keys),
         )

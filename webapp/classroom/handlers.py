@@ -146,9 +146,11 @@ def _answer_claim(state: ClassState, sender: str | None, command: commands.Answe
 
 def _confirm_claims(state: ClassState, member_ids: set[str]) -> list[Event]:
     """Merge each of these students who has the only claim to another. A rival may be newer than the teacher's list."""
-    claim_counts = Counter(member.claim for member in state.students)
+    # A device that was signed out is no rival. It may have been a stranger's, so it isn't merged either.
+    working = [member for member in state.students if not member.was_link_replaced]
+    claim_counts = Counter(member.claim for member in working)
     new_events: list[Event] = []
-    for member in state.students:
+    for member in working:
         earlier = state.claimed_by(member)
         if member.id not in member_ids or earlier is None:
             continue

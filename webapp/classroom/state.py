@@ -82,6 +82,7 @@ class Member(Struct):
     claim: str | None = None
     claim_root: str | None = None
     skipped_door: bool = False
+    was_link_replaced: bool = False
     name_count: int = 1
     client: str | None = None
     attended: list[int] = []
@@ -483,6 +484,7 @@ class ClassState:
                 self.members[member_id] = Member(member_id, name, wall_ms, token_id)
             case events.MemberLinkReplaced(member_id, token_id):
                 self.members[member_id].token_id = token_id
+                self.members[member_id].was_link_replaced = True
             case events.ClaimChanged(member_id, earlier, skipped_door):
                 member = self.members[member_id]
                 member.claim = earlier

@@ -1,18 +1,21 @@
 /**
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
-import { EXPECTED_ACCOUNT, keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
+
+import { ClassRequests } from "../classroom/requests.js";
+import { keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
-import { writeStored } from "../lib/storage.js";
+import { fromAccount } from "../lib/sign_ins.js";
+import { EXPECTED_ACCOUNT, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 
 startReadingPage();
 addEventListener("hashchange", fillInCode);
 fillInCode();
+const isForSigningIn = document.querySelector("form[data-forgets]") === null;
 // Signing out leads here, and then this removes the account's classes.
-void syncAccount().then(() => {
-  const isForSigningIn = document.querySelector("form[data-forgets]") === null;
+void syncAccount(!isForSigningIn).then(() => {
   if (isForSigningIn) writeStored(EXPECTED_ACCOUNT, null);
 });
 
@@ -20,6 +23,7 @@ for (const form of document.querySelectorAll("form")) {
   // A class of the account may have come by its link, and has to go with the others.
   if (form.hasAttribute("data-forgets")) beforeSubmit(form, () => syncAccount(true).then(() => true));
   if (form.hasAttribute("data-keeps")) beforeSubmit(form, keepTokens);
+  if (form.id === "everywhere") beforeSubmit(form, () => replaceLinks(form));
 }
 
 /** Fill in the code from the link's fragment, which browsers don't send to the server. */
@@ -52,4 +56,33 @@ async function keepTokens() {
   const areStored = await keepAccountClasses();
   showProblem(byId("delete-problem"), areStored ? "" : t("account.keys_not_here"));
   return areStored;
+}
+
+/**
+ * Sign out everywhere, and replace the chosen links. The page does that, because each class can have another worker.
+ * @param {HTMLFormElement} form @returns {Promise<boolean>} true: none were chosen, so the form is enough
+ */
+async function replaceLinks(form) {
+  const hasTokens = await syncAccount(true);
+  const fields = new FormData(form);
+  const students = fields.has("students");
+  if (!fields.has("links") && !students) return true;
+
+  const classes = fromAccount();
+  const command = { type: "replace_link", students };
+  const replace = (/** @type {(typeof classes)[number]} */ { id, token }) =>
+    new ClassRequests(id, token).ask("commands", "POST", { command });
+  // The sessions end first, or one of them could fetch the new links.
+  const areSessionsEnded = hasTokens && (await submitInPlace(form));
+  const answers = areSessionsEnded ? await Promise.all(classes.map(replace)) : null;
+  if (answers?.every((answer) => !("error" in answer))) location.reload();
+  else showProblem(byId("everywhere-problem"), t("account.links_not_replaced"));
+  return false;
+}
+
+/** Return whether the server has accepted a form. @param {HTMLFormElement} form */
+async function submitInPlace(form) {
+  const body = new URLSearchParams(/** @type {any} */ (new FormData(form)));
+  const answer = await fetch(form.action, { method: "POST", body }).catch(() => null);
+  return Boolean(answer?.ok);
 }

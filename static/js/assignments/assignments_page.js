@@ -76,7 +76,8 @@ function switchButtons(style) {
 }
 
 /** Show the student's name, and the other devices that claim it. @param {AssignmentSheet} sheet */
-function identity({ name, is_unconfirmed, claimants }) {
+function identity({ name, is_unconfirmed, can_confirm, claimants }) {
+  const unconfirmed = t(can_confirm ? "assignment.unconfirmed" : "assignment.teacher_confirms");
   const requests = studentRequests(id);
   const claim = (/** @type {AssignmentSheet["claimants"][number]} */ other) => {
     const answer = (/** @type {boolean} */ is_same) => () =>
@@ -87,7 +88,7 @@ function identity({ name, is_unconfirmed, claimants }) {
   return html`<p id="working-as"><b>${t("assignment.working_as", { name })}</b>
       ${signOutLink()}${rememberButton(requests.token, load)}</p>
     ${earlierStudents(id).length ? html`<p class="row">${switchButtons("small wraps")}</p>` : nothing}
-    ${is_unconfirmed ? html`<p class="card small accent row notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
+    ${is_unconfirmed ? html`<p class="card small accent row notice">${unconfirmed}</p>` : nothing}${claimants.map(claim)}`;
 }
 
 /** @param {AssignedChapter} assignment @param {number} now_ms */

@@ -12,7 +12,7 @@ import { waitingList } from "../classroom/door.js";
 import { button, checkbox, copyField, Dialog, onFields } from "../classroom/forms.js";
 import { day, fileName, moment } from "../classroom/requests.js";
 import { signOutLink } from "../classroom/sign_in.js";
-import { createClass, noteLinkSaved } from "../classroom/teacher_access.js";
+import { createClass, isLinkSaved, noteLinkSaved } from "../classroom/teacher_access.js";
 import { download, oneAtATime } from "../lib/dom.js";
 import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
@@ -57,8 +57,9 @@ function isIdle({ attended, results, is_linked }) {
 /** Return the students who have the only claim to a confirmed one. @param {StudentResults[]} students */
 function singleClaims(students) {
   const claimants = students.filter(({ claims }) => claims);
-  return claimants.filter(({ claims }) => {
-    const rivals = claimants.filter((other) => other.claims === claims);
+  const working = claimants.filter(({ was_link_replaced }) => !was_link_replaced);
+  return working.filter(({ claims }) => {
+    const rivals = working.filter((other) => other.claims === claims);
     return rivals.length === 1 && !claimants.some(({ id }) => id === claims);
   });
 }
@@ -117,9 +118,11 @@ export class ClassDialogs {
       download(new Blob([`${page.summary.title}\n${this.teacherLink}\n`]), fileName(page.summary.title, "link.txt"));
       done();
     };
+    const [signIn] = classesAs("teacher", page.requests.id);
+    const warning = html`<p class="card small accent"><b>${t("results.save_link_now")}</b></p>`;
     dialog.open(
       t("class.save_link_open"),
-      () => html`${this.linkFields()}
+      () => html`${signIn?.lasts === "session" ? warning : nothing}${this.linkFields()}
         <p class="row">${button(t("class.link_download"), save, "primary")}${button(t("class.link_saved"), done)}</p>`,
     );
   }
@@ -129,8 +132,9 @@ export class ClassDialogs {
     const { summary, students, removed } = this.page;
     const { other_account: name, platform: title } = summary;
     const hasStudents = students.length + removed.length > 0;
+    const wayBack = t(title ? "results.leak.students_about" : "results.leak.students_rejoin");
     const options = [
-      hasStudents && checkbox("students", t("results.leak.students"), t("results.leak.students_about")),
+      hasStudents && checkbox("students", t("results.leak.students"), wayBack),
       name && checkbox("account", t("results.leak.account", { name }), t("results.leak.account_about"), true),
       title && checkbox("platform", t("results.leak.platform", { title }), t("results.leak.platform_about")),
     ].filter(Boolean);
@@ -153,7 +157,9 @@ export class ClassDialogs {
     // An account that has added the class since the dialog opened would get the new link, too.
     const account = fields.has("account") || (summary.other_account ?? shownAccount) !== shownAccount;
     const ended = { students: fields.has("students"), account, platform: fields.has("platform") };
-    if (await this.send({ type: "replace_link", next_token, ...ended })) this.settings();
+    if (!(await this.send({ type: "replace_link", next_token, ...ended }))) return;
+    if (isLinkSaved(requests)) this.settings();
+    else this.saveLink();
   }
 
   disconnect() {
@@ -390,21 +396,38 @@ export class ClassDialogs {
     );
   }
 
+  /** @param {StudentResults} claimant */
+  claimText({ name, joined_ms, claims }) {
+    const earlier = this.page.students.find(({ id }) => id === claims)?.name ?? "";
+    return t("results.claim", { name, earlier, at: moment(joined_ms) });
+  }
+
+  /** Show who would be merged, and let the teacher leave some out. @param {StudentResults[]} claimants */
+  askToMergeAll(claimants) {
+    const boxes = claimants.map((claimant) => checkbox(claimant.id, this.claimText(claimant), "", true));
+    const merge = (/** @type {FormData} */ fields) => {
+      const members = claimants.map(({ id }) => id).filter((id) => fields.has(id));
+      return this.send({ type: "confirm_claims", members });
+    };
+    this.dialog.confirm(t("results.claim_yes"), t("results.claims_all_about"), merge, boxes);
+  }
+
   /** The students who say that they've joined before. */
   claims() {
     const { page } = this;
-    const row = (/** @type {StudentResults} */ { id, name, joined_ms, claims }) => {
-      const earlier = page.students.find((student) => student.id === claims)?.name ?? "";
+    const row = (/** @type {StudentResults} */ claimant) => {
+      const { id, was_link_replaced } = claimant;
+      const note = was_link_replaced ? html` <small>${t("results.claim_revoked")}</small>` : nothing;
       const answer = (/** @type {boolean} */ is_same) => () => page.send({ type: "answer_claim", member: id, is_same });
-      return html`<li><span>${t("results.claim", { name, earlier, at: moment(joined_ms) })}</span>
+      return html`<li><span>${this.claimText(claimant)}${note}</span>
         ${button(t("results.claim_yes"), answer(true), "small")}${button(t("results.claim_no"), answer(false), "quiet")}</li>`;
     };
     this.dialog.open(t("results.claims_check"), () => {
       const rows = page.students.filter(({ claims }) => claims).map(row);
-      const members = singleClaims(page.students).map(({ id }) => id);
-      const mergeAll = () => page.send({ type: "confirm_claims", members });
+      const members = singleClaims(page.students);
+      const mergeAll = () => this.askToMergeAll(members);
       return html`<p>${t(rows.length ? "results.claims_about" : "results.claims_none")}</p>
-        ${members.length > 1 ? html`<p>${button(t("results.claims_all", {}, members.length), mergeAll, "wraps")}</p>` : nothing}
+        ${members.length > 1 ? html`<p>${button(`${t("results.claims_all", {}, members.length)}…`, mergeAll, "wraps")}</p>` : nothing}
         <ul class="people">${rows}</ul>`;
     });
   }

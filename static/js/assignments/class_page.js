@@ -50,12 +50,13 @@ class ClassPage {
 
   /** @param {boolean} [isEager] whether the teacher is waiting for a change */
   async load(isEager = true) {
-    const { id, token } = this.requests;
+    const { token } = this.requests;
+    if (!token) return showWayIn();
     const summary = await this.requests.ask();
     // This page has replaced the link in the meantime.
     if (token !== this.requests.token) return;
     if ("error" in summary) {
-      setText(byId("class-problem"), token ? reasonOf(summary) : t("class.no_token", { id }));
+      setText(byId("class-problem"), reasonOf(summary));
       // The page may be open on a computer that the teacher has left.
       if (summary.error?.code === "revoked") {
         show(nothing, byId("class"));
@@ -267,6 +268,18 @@ class ClassPage {
       ${button(t("results.csv"), () => requests.save(`results.csv?decimal=${DECIMAL}`, fileName(summary.title, "results.csv")))}
     </div>`;
   }
+}
+
+/** This is normal after signing out, so it doesn't look like an error. */
+function showWayIn() {
+  byId("class-problem").className = "lead";
+  setText(byId("class-problem"), t("class.no_token"));
+  show(
+    html`<div class="form"><p><a class="button primary" href=${urlOf("teach")}>${t("teach.title")}</a></p>
+      <details><summary>${t("results.lost_link")}</summary>
+        <p>${t("results.lost_link_about", { id: boot.class_id })}</p></details></div>`,
+    byId("class"),
+  );
 }
 
 /** @param {ItemSummary} item */

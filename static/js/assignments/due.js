@@ -3,11 +3,11 @@
  *
  * @import { JoinedClass } from "./hand_in.js"
  */
-import { day } from "../classroom/requests.js";
+import { day, whoCanReturn } from "../classroom/requests.js";
 import { byId, createElement } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { assignedItems, handInWaiting, joinedClasses } from "./hand_in.js";
+import { assignedItems, handInWaiting, joinedClasses, returnLink } from "./hand_in.js";
 
 /**
  * Show the student's classes, now and whenever they come back to this page.
@@ -16,13 +16,22 @@ import { assignedItems, handInWaiting, joinedClasses } from "./hand_in.js";
 export function followAssignments(onLoad) {
   const load = async () => {
     const classes = await joinedClasses();
-    byId("due").replaceChildren(...classes.flatMap(classCard));
+    const expected = classes.length ? undefined : await whoCanReturn("student");
+    const cards = expected ? [returnCard(expected)] : classes.flatMap(classCard);
+    byId("due").replaceChildren(...cards);
     onLoad(markDue(classes));
   };
   void handInWaiting(undefined, load);
   addEventListener("pageshow", ({ persisted }) => persisted && load());
   addEventListener("focus", load);
   void load();
+}
+
+/** @param {import("../lib/sign_ins.js").SignIn} student */
+function returnCard(student) {
+  const card = createElement("div", "card");
+  card.append(createElement("b", "", student.title), returnLink(student));
+  return card;
 }
 
 /** @param {JoinedClass} joined */

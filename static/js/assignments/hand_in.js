@@ -9,8 +9,8 @@
  * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
  */
 
-import { ClassRequests, mayRetry } from "../classroom/requests.js";
-import { keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
+import { ClassRequests, mayRetry, whoCanReturn } from "../classroom/requests.js";
+import { expectStudent, keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
 import { useAssignment } from "../lib/assignment.js";
 import { createElement, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
@@ -121,18 +121,29 @@ function namedItem() {
   return id ? { id, chapter, key } : null;
 }
 
+/** Return a link to the page that asks a student whether they're back. @param {{ id: string, name: string }} student */
+export function returnLink({ id, name }, style = "wraps") {
+  const link = createElement("a", `button primary ${style}`, `${t("join.continue_as", { name })}…`);
+  link.href = urlOf(`class/${id}`);
+  return link;
+}
+
 /** Hand in what's solved on this page. If it's assigned, link to the other items from the header. */
 export async function openAssignment() {
   if (engine) return;
-  const page = new PageAssignment(await joinedClasses());
+  const classes = await joinedClasses();
+  const expected = classes.length ? undefined : await whoCanReturn("student");
+  if (expected) expectStudent(expected.name);
+  const page = new PageAssignment(classes, expected);
   useAssignment(page);
   page.show();
   void handInWaiting();
 }
 
 class PageAssignment {
-  /** @param {JoinedClass[]} classes */
-  constructor(classes) {
+  /** @param {JoinedClass[]} classes @param {{ id: string, name: string }} [expected] who has to confirm first */
+  constructor(classes, expected) {
+    this.expected = expected;
     this.classes = classes;
     this.link = createElement("a", "button assignment-link");
     this.status = createElement("span");
@@ -153,6 +164,11 @@ class PageAssignment {
   }
 
   show() {
+    if (this.expected) {
+      document.querySelector(".bar-items")?.prepend(returnLink(this.expected, "assignment-link"));
+      document.body.dataset.assignment = "";
+      return;
+    }
     const named = namedItem();
     const [item] = this.items;
     const id = named?.id ?? item?.joined.id;
@@ -181,6 +197,7 @@ class PageAssignment {
     await loadSignIns();
     const tokens = classesAs("student").map(({ token }) => token);
     if (tokens.join() !== this.classes.map(({ token }) => token).join()) this.classes = await joinedClasses();
+    if (this.expected && !this.classes.length) toast(t("hand_in.confirm_first", { name: this.expected.name }));
 
     const [, kind, name] = currentPath().match(SITE_ITEM) ?? [];
     if (kind) await this.handInEverywhere(`${kind}-${name}`, proof);
@@ -195,7 +212,7 @@ class PageAssignment {
     const [first] = this.classes;
     const name = first ? (first.sheet?.name ?? readStored(LAST_NAME) ?? first.id) : "";
     /** @type {SavedSolution} */
-    const solution = { key, proof, name, sentTo: [] };
+    const solution = { key, proof, name, likelyName: readStored(LAST_NAME), sentTo: [] };
     keepSolution(solution);
     const sending = this.classes.map(async (joined) => {
       const error = await this.send(joined, "", key, proof);

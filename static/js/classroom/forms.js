@@ -111,6 +111,7 @@ export class Dialog {
         <button class="button wraps ${prefersNo ? "" : "primary"}" id="class-dialog-yes">${yes}</button>
         ${button(no, () => this.box.close(), prefersNo ? "wraps primary" : "wraps")}</p></form>`,
     );
+    /** @type {HTMLElement} */ (this.box.querySelector(".primary")).focus();
     return new Promise((resolve) => this.box.addEventListener("close", () => resolve(answer), { once: true }));
   }
 

@@ -8,14 +8,14 @@ import { html, render } from "lit";
 import { studentRequests } from "../assignments/hand_in.js";
 import { byId, onClick, onSubmit, setText, showProblem } from "../lib/dom.js";
 import { send } from "../lib/http.js";
-import { classesAs, loadSignIns } from "../lib/sign_ins.js";
+import { classesAs, loadSignIns, signIns } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
 import { mayRetry, updateNames } from "./requests.js";
-import { choicesIn, earlierStudents, offerSignIn, rememberField, signInAs, signOutLink, workField } from "./sign_in.js";
+import { choicesIn, earlierStudents, offerReturn, offerSignIn, signInAs, signOutLink, workField } from "./sign_in.js";
 import { isSameName } from "./stored_work.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
@@ -37,6 +37,7 @@ const form = byId("join", HTMLFormElement);
 const code = byId("join-code", HTMLInputElement);
 const name = byId("join-name", HTMLInputElement);
 const again = byId("join-again", HTMLButtonElement);
+const remember = byId("join-remember", HTMLInputElement);
 let isAsking = false;
 /** The class in which the visitor has said that they aren't the student who this browser knows. */
 let newPersonIn = "";
@@ -57,6 +58,7 @@ for (const field of [code, name]) field.addEventListener("input", () => showFiel
 addEventListener("pageshow", (event) => {
   if (event.persisted) isAsking = false;
 });
+byId("join-device").addEventListener("change", () => showFieldProblem(remember, ""));
 name.addEventListener("input", showChoices);
 showChoices();
 (code.value ? name : code).focus();
@@ -64,9 +66,8 @@ await loadSignIns();
 listKnownClasses();
 void resume();
 
-/** A new student has no link yet, so this browser is their only way back. */
 function showChoices() {
-  render([rememberField(true), workField(name.value.trim())], byId("join-choices"));
+  render(workField(name.value.trim()), byId("join-choices"));
 }
 
 /** Continue to wait after a reload. Or offer the way back, if the student has scanned its code again. */
@@ -74,7 +75,7 @@ async function resume() {
   /** @type {[string, JoinForm, Choices?] | null} */
   const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
   const [waitingClassId, request, choices] = waiting ?? [];
-  const hasJoined = classesAs("student").length > 0;
+  const hasJoined = signIns().some(({ role }) => role === "student");
   let classId = waitingClassId;
   if (code.value && (waiting || hasJoined)) {
     const answer = await send("classes/find", { code: code.value });
@@ -88,6 +89,7 @@ async function resume() {
     name.value = request.name;
     return ask(classId, request, choices);
   }
+  if (!name.value && (await offerReturn(classId, "student"))) return enter(classId);
   const known = await knownStudent(classId);
   if (known.name && !isAsking && !name.value) askWho(classId, known.name, "");
 }
@@ -148,7 +150,14 @@ async function join(returning) {
   else if (known.name?.toLowerCase() === typed.toLowerCase()) enter(lookup.class_id);
   else if (earlier) await switchTo(earlier);
   else if (known.name) askWho(lookup.class_id, known.name, typed);
+  else if (!new FormData(form).has("remember")) askAboutDevice();
   else await ask(lookup.class_id, { code: code.value, name: name.value, returning });
+}
+
+/** No default is safe: a shared computer must forget a student, and their own phone may be their only way back. */
+function askAboutDevice() {
+  isAsking = false;
+  showFieldProblem(remember, t("join.remember_required"));
 }
 
 /** Return the student with this name who was here before another, if their token works. @param {string} id @param {string} typed */

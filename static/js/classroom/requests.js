@@ -89,6 +89,14 @@ export async function updateNames(isWanted = ({ role }) => role === "student") {
   return working;
 }
 
+/** Return the latest person who only has to confirm that they're back. @param {SignIn["role"]} role @param {string} [id] */
+export async function whoCanReturn(role, id) {
+  const isWanted = (/** @type {SignIn} */ signIn) =>
+    !signIn.isCurrent && signIn.role === role && (id === undefined || signIn.id === id);
+  const working = await updateNames(isWanted);
+  return signIns().find(({ token }) => working.has(token));
+}
+
 /** The request is fine, but the server can't take it now. */
 export const TEMPORARY = new Set(["moved", "not_stored", "disk_full", "busy"]);
 /** The server has failed with this request, and may fail again. */

@@ -7,18 +7,27 @@
  */
 import { html, nothing } from "lit";
 import { toast } from "../lib/dom.js";
-import { addSignIn, loadSignIns, signIns, syncCookies, tokenFor, updateSignIn } from "../lib/sign_ins.js";
+import {
+  addSignIn,
+  loadSignIns,
+  removeSignIns,
+  signIns,
+  syncCookies,
+  tokenFor,
+  updateSignIn,
+} from "../lib/sign_ins.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, checkbox, Dialog } from "./forms.js";
-import { ClassRequests, identify, mayRetry, reasonOf, updateNames } from "./requests.js";
+import { ClassRequests, identify, mayRetry, reasonOf, updateNames, whoCanReturn } from "./requests.js";
 import {
   adoptSolutions,
-  followsAnother,
-  forgetUnclaimed,
+  claimSolutions,
+  disclaimSolutions,
+  expectStudent,
+  isLikelyBy,
   isSameName,
-  leaveLessonRooms,
-  unclaimedCount,
+  unclaimed,
 } from "./stored_work.js";
 import { noteLinkSaved, syncAccount } from "./teacher_access.js";
 
@@ -42,6 +51,7 @@ export async function enterClass(id, role, hasAccount = false) {
   // A chat may have added punctuation. The server would overlook it, but a cookie can't have it.
   const token = linkToken()?.replace(/[^\w.-]/g, "");
   if (token) await openLink(id, role, token);
+  else await offerReturn(id, role);
   return new ClassRequests(id, tokenFor(id, role));
 }
 
@@ -66,6 +76,13 @@ async function openLink(id, role, token) {
   if (role === "teacher" && currentIn(id, role)) noteLinkSaved({ id, token: tokenFor(id, role) });
 }
 
+/** If no one is in a class, offer the latest person. Return true if they agree. @param {string} id @param {Role} role */
+export async function offerReturn(id, role) {
+  if (currentIn(id, role) || role === "viewer") return false;
+  const person = await whoCanReturn(role, id);
+  return person ? offerSignIn(person) : false;
+}
+
 /** Ask whether to continue as someone. Return true if the browser is them now. @param {Person} person */
 export async function offerSignIn(person) {
   await updateNames();
@@ -79,39 +96,42 @@ export async function offerSignIn(person) {
     title || t("class.title"),
     html`<p>${t(`sign_in.about.${role}`, { name })}</p>
       ${isAnother ? html`<p><b>${t("sign_in.replaces", { known })}</b></p>` : nothing}
-      ${rememberField(wasRemembered)}${role === "student" ? workField(name) : nothing}`,
+      ${isAnother ? checkbox("end", t("sign_in.end_other", { known }), t("sign_in.end_other_about")) : nothing}
+      ${checkbox("remember", t("sign_in.remember"), t("sign_in.remember_about"), wasRemembered)}
+      ${role === "student" ? workField(name) : nothing}`,
     {
       yes: t(role === "student" ? "join.continue_as" : "sign_in.as_teacher", { name }),
       no: t(isAnother ? "sign_in.stay" : "class.cancel", { known }),
       prefersNo: isAnother,
     },
   );
-  if (fields) await signInAs(person, choicesIn(fields));
-  return fields !== null;
+  if (!fields) return false;
+  await signInAs(person, choicesIn(fields));
+  if (fields.has("end")) await removeSignIns((other) => !other.isCurrent && isSameName(other.name, known));
+  return true;
 }
-
-/** @param {boolean} isChecked */
-export const rememberField = (isChecked) =>
-  checkbox("remember", t("sign_in.remember"), t("sign_in.remember_about"), isChecked);
 
 /** Ask whose the solutions are that no one has handed in, if there are any. @param {string} name */
 export function workField(name) {
-  const count = unclaimedCount();
-  return count ? checkbox("work", t("sign_in.work", {}, count), "", !followsAnother(name)) : nothing;
+  const count = unclaimed().length;
+  const areLikelyTheirs = unclaimed().every((solution) => isLikelyBy(solution, name));
+  return count ? checkbox("work", t("sign_in.work", {}, count), "", areLikelyTheirs) : nothing;
 }
 
 /** @param {FormData} fields @returns {Choices} */
-export const choicesIn = (fields) => ({ remember: fields.has("remember"), claimsWork: fields.has("work") });
+export const choicesIn = (fields) => ({ remember: fields.get("remember") === "on", claimsWork: fields.has("work") });
 
 /** Make this browser someone, after they've agreed. @param {Person} person @param {Choices} choices */
 export async function signInAs(person, { remember, claimsWork }) {
   if (person.role === "student") {
-    if (followsAnother(person.name)) leaveLessonRooms();
-    if (!claimsWork) forgetUnclaimed();
+    expectStudent(person.name);
+    if (claimsWork) claimSolutions(person.name);
+    else disclaimSolutions(person.name);
     await sortOutOtherClasses(person);
     adoptSolutions(person, person.name);
   }
-  await addSignIn({ ...person, lasts: remember ? "remembered" : "session", isCurrent: true });
+  const lasts = remember ? "remembered" : "session";
+  await addSignIn({ ...person, lasts, isCurrent: true }, () => toast(t("sign_in.delayed")));
 }
 
 /** A solution goes to all of the browser's classes, so it must be the same person in each. @param {Person} person */

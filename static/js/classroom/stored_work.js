@@ -2,8 +2,12 @@
  * The work in this browser that could become a point. A computer can be shared, so none of it may pass to the next
  * student.
  *
- * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} SavedSolution `name` is its student's, or ""
- *   before they've joined a class. `sentTo` has the endings of tokens
+ * @typedef {object} SavedSolution
+ * @property {string} key
+ * @property {object} proof
+ * @property {string} name its student's, or "" if no one was signed in
+ * @property {string | null} [likelyName] who was expected at this browser then
+ * @property {string[]} sentTo the endings of tokens
  */
 import { SCORE } from "../challenges/scores.js";
 import { Progress } from "../lessons/progress.js";
@@ -23,11 +27,17 @@ export const isSameName = (name, other) => name.toLowerCase() === other.toLowerC
 /** @returns {SavedSolution[]} */
 const solutions = () => readList(SOLUTIONS);
 
-/** Return how many solutions were found while no student was signed in. */
-export const unclaimedCount = () => solutions().filter(({ name }) => !name).length;
+/** Return the solutions that were found while no student was signed in. */
+export const unclaimed = () => solutions().filter(({ name }) => !name);
 
-/** Return true if another student was the last to work here. @param {string} name */
-export const followsAnother = (name) => !isSameName(readStored(LAST_NAME) ?? name, name);
+/** @param {SavedSolution} solution @param {string} name */
+export const isLikelyBy = (solution, name) => isSameName(solution.name || solution.likelyName || name, name);
+
+/** Note who works here from now on. They don't get the rooms of another student. @param {string} name */
+export function expectStudent(name) {
+  if (!isSameName(readStored(LAST_NAME) ?? name, name)) leaveLessonRooms();
+  writeStored(LAST_NAME, name);
+}
 
 /** @param {SavedSolution} solution */
 export function keepSolution(solution) {
@@ -41,22 +51,28 @@ export function keepSolution(solution) {
 export function adoptSolutions({ id, token }, name) {
   writeStored(LAST_NAME, name);
   for (const solution of solutions()) {
-    const isTheirs = !solution.name || isSameName(solution.name, name);
-    if (!isTheirs || solution.sentTo.includes(ending(token))) continue;
+    if (!isSameName(solution.name, name) || solution.sentTo.includes(ending(token))) continue;
     const entry = JSON.stringify([`${id}//${solution.key}`, solution.proof, ending(token)]);
     writeStored(WAITING, JSON.stringify([...readList(WAITING), entry]));
     keepSolution({ ...solution, name, sentTo: [...solution.sentTo, ending(token)] });
   }
 }
 
-export function forgetUnclaimed() {
-  if (!unclaimedCount()) return;
-  writeStored(SOLUTIONS, JSON.stringify(solutions().filter(({ name }) => name)));
+/** @param {string} name */
+export function claimSolutions(name) {
+  for (const solution of unclaimed()) keepSolution({ ...solution, name });
+}
+
+/** Delete the solutions that a student says aren't theirs, unless they're likely another's. @param {string} name */
+export function disclaimSolutions(name) {
+  if (!unclaimed().length) return;
+  const remaining = solutions().filter((solution) => solution.name || !isLikelyBy(solution, name));
+  writeStored(SOLUTIONS, JSON.stringify(remaining));
   leaveLessonRooms();
 }
 
 /** A lesson returns to its room, and would hand in a solved puzzle again. */
-export function leaveLessonRooms() {
+function leaveLessonRooms() {
   const progress = Progress.load();
   for (const slug of [...progress.lessons.keys()]) progress.change(slug, () => ({ room: null }));
 }
@@ -74,12 +90,14 @@ export function waitingOfOthers(staying) {
   });
 }
 
-/** Delete all that could be handed in, except the waiting hand-ins of these people. @param {{ token: string }[]} staying */
+/** Delete all that could be handed in, except the work of these people. @param {{ token: string, name: string }[]} staying */
 export function forgetWork(staying) {
   const dropped = waitingOfOthers(staying);
   const waiting = readList(WAITING).filter((entry) => !dropped.includes(entry));
   writeStored(WAITING, waiting.length ? JSON.stringify(waiting) : null);
+  const theirs = solutions().filter((solution) => staying.some(({ name }) => name && isLikelyBy(solution, name)));
   forgetSolutions();
+  for (const solution of theirs) keepSolution(solution);
   leaveLessonRooms();
 }
 

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { byId, onSubmit, showProblem, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
-import { classesAs, removeSignIns } from "../lib/sign_ins.js";
+import { leaveWith, removeSignIns, signIns } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
@@ -31,13 +31,19 @@ onSubmit(byId("teach-new"), async () => {
 
 async function load() {
   const isSignedIn = await syncAccount(hasAccount);
-  const known = classesAs("teacher").slice(0, TOKENS_MAX);
+  // If only a cookie knows a class, its page asks first.
+  const taught = signIns().filter(({ role }) => role === "teacher");
+  leaveWith(taught);
+  const known = taught.slice(0, TOKENS_MAX);
   byId("teach-sign-out").hidden = !known.length && !isSignedIn;
   const summaries = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
   if (!Array.isArray(summaries)) return showProblem(problem, reasonOf(summaries));
-  const row = (/** @type {(typeof known)[number]} */ { id, title, token, lasts }, /** @type {number} */ index) => {
+  const row = (
+    /** @type {(typeof known)[number]} */ { id, title, token, lasts, isCurrent },
+    /** @type {number} */ index,
+  ) => {
     const summary = summaries[index];
-    const forget = () => removeSignIns((other) => other.id === id && other.role === "teacher").then(load);
+    const forget = () => removeSignIns((other) => other.token === token).then(load);
     if ("error" in summary)
       return html`<li class="card"><div><h2>${title || id}</h2><p class="soft">${summary.error.sentence}</p></div>
         ${button(t("teach.forget"), forget)}</li>`;
@@ -48,7 +54,7 @@ async function load() {
     };
     return html`<li class="card"><div><h2><a href=${urlOf(`teach/${id}`)}>${summary.title}</a></h2>
       <p class="soft">${t("class.students", {}, summary.members)}${lasts === "account" ? ` · ${t("account.holds")}` : ""}</p></div>
-      ${isSignedIn && lasts !== "account" ? button(t("account.take_in"), add) : nothing}</li>`;
+      ${isSignedIn && isCurrent && lasts !== "account" ? button(t("account.take_in"), add) : nothing}</li>`;
   };
   show(known.map(row), byId("teach-classes"));
 }

@@ -3,22 +3,20 @@ import { fetchAnswer, send } from "../lib/http.js";
 import {
   addSignIn,
   ending,
+  fromAccount,
   leaveIfSignedOut,
   loadSignIns,
+  noteToken,
   removeSignIns,
   signIns,
   syncCookies,
   updateSignIn,
 } from "../lib/sign_ins.js";
-import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
+import { AFTER_SIGN_IN, EXPECTED_ACCOUNT, readStored, writeStored } from "../lib/storage.js";
 import { urlOf } from "../lib/urls.js";
 
 /** Followed by a class's ID, it stores the ending of the token whose link the teacher has saved. */
 export const SAVED_LINK = "quorumscope.saved-link.";
-/** Stores the ID of the account that's signed in, until someone opens a form for signing in. */
-export const EXPECTED_ACCOUNT = "quorumscope.expected-account";
-
-const fromAccount = () => signIns().filter(({ lasts }) => lasts === "account");
 
 /** Return true if the teacher can get back into a class without this browser. @param {{ id: string, token: string }} link */
 export function isLinkSaved({ id, token }) {
@@ -71,6 +69,7 @@ export async function syncAccount(hasAccount = false) {
   if (!account && error?.code !== "sign_in_first") return false;
   writeStored(EXPECTED_ACCOUNT, account?.id ?? null);
 
+  for (const { token } of classes) noteToken(token);
   const lost = fromAccount().filter(({ id }) => !classes.some((kept) => kept.id === id));
   if (lost.length) await removeSignIns(({ token }) => lost.some((signIn) => signIn.token === token));
   // The class that's added last is the first in the list.
@@ -100,6 +99,6 @@ async function fetchAccount() {
 /** Keep the account's classes in this browser, because the account will be deleted. Return whether that worked. */
 export async function keepAccountClasses() {
   if (!(await syncAccount(true))) return false;
-  for (const signIn of fromAccount()) updateSignIn(signIn, { lasts: "remembered" });
+  for (const signIn of fromAccount()) updateSignIn(signIn, { token: signIn.token, lasts: "remembered" });
   return syncCookies();
 }

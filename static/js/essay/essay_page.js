@@ -1,6 +1,6 @@
 /** The essay. Its first figure comes with the page, and the others follow in one file. */
 import { byId, createElement, setText } from "../lib/dom.js";
-import { classesAs, loadSignIns } from "../lib/sign_ins.js";
+import { classesAs, loadSignIns, signIns } from "../lib/sign_ins.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
@@ -31,7 +31,7 @@ function start() {
 
 /** A student who has joined a class comes here for its assignments. */
 function linkToClass() {
-  const [joined] = classesAs("student");
+  const joined = classesAs("student")[0] ?? signIns().find(({ role }) => role === "student");
   if (!joined) return;
   const note = byId("essay-class");
   note.querySelector("a")?.setAttribute("href", urlOf(`class/${joined.id}`));

@@ -3,7 +3,8 @@
  *
  * The list in `localStorage` decides, because only this site can write there. Cookies keep the tokens
  * (webapp/classroom/cookies.py), but another port or subdomain can plant one. So they only add to the list if the
- * browser has lost it. A token that isn't remembered is only in its cookie, and ends with the browser's session.
+ * browser has lost it, and never make anyone current. Only a remembered token is stored. The others come from a
+ * cookie that ends with the browser's session, or from the account.
  *
  * @import { KeptToken } from "../wire.js"
  * @typedef {"teacher" | "student" | "viewer"} Role
@@ -12,22 +13,24 @@
  * @property {string} title
  * @property {Role} role
  * @property {string} name a student's, if it's known
- * @property {string} token in storage, only its ending once a session cookie has it
+ * @property {string} token in storage, only its ending unless it's remembered
  * @property {"session" | "remembered" | "account"} lasts
- * @property {boolean} isCurrent false: a student who was here before another
+ * @property {boolean} isCurrent false: they have to confirm first, because another student came, or only a cookie knew them
  */
-import { engine } from "./http.js";
+import { engine, fetchFrom } from "./http.js";
 import { CLASSES, clearStored, readJson, readList, readStored, writeStored } from "./storage.js";
 import { addresses } from "./urls.js";
 
 /** Up to version 3.0, it stored which classes came from an account. */
 const FROM_ACCOUNT = "quorumscope.account";
+/** Stores what the server still has to delete after a sign-out: the "cookies", or also the session of the "account". */
+const SIGNING_OUT = "quorumscope.signing-out";
 const OLD_COOKIE = "quorumscope_class.";
 const COOKIES_MAX = 20;
 const RETRY_MS = 2000;
 
-/** The tokens that this page has seen in cookies, by their endings. @type {Map<string, string>} */
-const inCookies = new Map();
+/** The tokens that this page has seen, by their endings. @type {Map<string, string>} */
+const seenTokens = new Map();
 /** The people who this page has acted for. @type {Set<string>} */
 const actedFor = new Set();
 /** The list, if the storage is blocked or full. @type {SignIn[] | null} */
@@ -45,10 +48,19 @@ export const hasToken = ({ token }) => token !== ending(token);
 export const personOf = ({ id, role, token }) => `${id} ${role === "student" ? ending(token) : role}`;
 
 /** @param {SignIn} signIn */
-const withToken = (signIn) => ({ ...signIn, token: inCookies.get(signIn.token) ?? signIn.token });
+const withToken = (signIn) => ({ ...signIn, token: seenTokens.get(signIn.token) ?? signIn.token });
+
+/** Let this page use a token of which only the ending is stored. @param {string} token */
+export const noteToken = (token) => seenTokens.set(ending(token), token);
 
 /** Return all sign-ins, the newest first. Call `loadSignIns` before. */
 export const signIns = () => read().map(withToken).filter(hasToken);
+
+/** Return the sign-ins that came from an account, even if this page doesn't have their tokens yet. */
+export function fromAccount() {
+  const inAccount = read().filter(({ lasts }) => lasts === "account");
+  return inAccount.map(withToken);
+}
 
 /**
  * Return the classes in which this browser has a role now. If another tab ends one of them, this page starts over.
@@ -71,23 +83,45 @@ export function leaveWith(people) {
 /** @param {string} id @param {Role} role */
 export const tokenFor = (id, role) => classesAs(role, id)[0]?.token ?? "";
 
-/** Get the tokens that only cookies have, if there can be any. */
-export async function loadSignIns() {
-  if (engine) return;
-  if (isLost()) await recover();
-  else if (document.cookie.includes(OLD_COOKIE)) await syncCookies();
-  // Without its token, a student's work would count for no one.
-  while (signIns().length < read().length) {
-    if (!(await syncCookies())) await new Promise((done) => setTimeout(done, RETRY_MS));
+/** @param {() => Promise<unknown>} request returns nothing or false without an answer @param {() => void} [onDelay] */
+async function untilAnswered(request, onDelay) {
+  while (!(await request())) {
+    onDelay?.();
+    await new Promise((done) => setTimeout(done, RETRY_MS));
   }
 }
 
-/** Add or update a sign-in. A student who was in that class before stays in the list. @param {SignIn} added */
-export async function addSignIn(added) {
+/** Finish an earlier page's sign-out. Then get the tokens that only cookies have, if there can be any. */
+export async function loadSignIns() {
+  if (engine) return;
+  const unfinished = readStored(SIGNING_OUT);
+  if (unfinished === "cookies") void finishSignOut(unfinished);
+  if (unfinished === "account") {
+    await untilAnswered(() => finishSignOut(unfinished));
+    // The server has made this page for the account.
+    location.reload();
+  }
+
+  if (isLost()) await recover();
+  else if (document.cookie.includes(OLD_COOKIE)) await syncCookies();
+  // Without its token, a student's work would count for no one.
+  const needsCookie = (/** @type {SignIn} */ signIn) => signIn.lasts !== "account" && !hasToken(withToken(signIn));
+  while (read().some(needsCookie)) await untilAnswered(syncCookies);
+}
+
+/**
+ * Add or update a sign-in. A student who was in that class before stays in the list.
+ * @param {SignIn} added @param {() => void} [onDelay] while one for the session waits for its cookie
+ */
+export async function addSignIn(added, onDelay) {
   await loadSignIns();
+  // The cookie comes first, or another tab would conclude that the session has ended.
+  if (added.lasts === "session") await untilAnswered(() => exchangeCookies(cookiesFor([added, ...read()])), onDelay);
+  noteToken(added.token);
+  const token = added.lasts === "remembered" ? added.token : ending(added.token);
   const others = read().filter((other) => personOf(other) !== personOf(added));
   for (const other of others) if (other.id === added.id && other.role === added.role) other.isCurrent = false;
-  write([added, ...others]);
+  write([{ ...added, token }, ...others]);
   await syncCookies();
 }
 
@@ -97,35 +131,55 @@ export function updateSignIn(signIn, changes) {
 }
 
 /**
- * End sign-ins. A teacher's projector goes with them.
- * @param {(signIn: SignIn) => boolean} isEnded @returns {Promise<boolean>} whether their cookies are gone, too
+ * End sign-ins, and wait until their cookies are gone. A teacher's projector goes with them.
+ * @param {(signIn: SignIn) => boolean} isEnded @param {{ endsAccount?: boolean, onDelay?: () => void }} [options]
  */
-export function removeSignIns(isEnded) {
+export async function removeSignIns(isEnded, { endsAccount, onDelay } = {}) {
+  const unfinished = endsAccount ? "account" : (readStored(SIGNING_OUT) ?? "cookies");
+  // Before the other tabs start over, or they would get the account's classes again.
+  writeStored(SIGNING_OUT, unfinished);
   const ended = read().map(withToken).filter(isEnded);
   const taught = ended.filter(({ role }) => role === "teacher").map(({ id }) => id);
   const isTheirProjector = (/** @type {SignIn} */ { id, role }) => role === "viewer" && taught.includes(id);
   write(read().filter((signIn) => !isEnded(withToken(signIn)) && !isTheirProjector(signIn)));
-  return syncCookies();
+  await untilAnswered(() => finishSignOut(unfinished), onDelay);
+}
+
+/** Return false if the server didn't answer. @param {string} unfinished as in `SIGNING_OUT` */
+async function finishSignOut(unfinished) {
+  if (unfinished === "account") {
+    const answer = await fetchFrom("account/session", { method: "DELETE" }).catch(() => null);
+    const hasNoAccounts = answer?.status === 404;
+    if (!answer?.ok && !hasNoAccounts) return false;
+  }
+  if (!(await syncCookies())) return false;
+  if (readStored(SIGNING_OUT) === unfinished) writeStored(SIGNING_OUT, null);
+  return true;
+}
+
+/** @param {SignIn[]} list */
+function cookiesFor(list) {
+  const wanted = list.filter(({ lasts }) => lasts !== "account");
+  // If there are too many, those without another copy come first. But any link can add a projector.
+  wanted.sort((a, b) => Number(b.lasts === "session") - Number(a.lasts === "session"));
+  wanted.sort((a, b) => Number(a.role === "viewer") - Number(b.role === "viewer"));
+  return wanted
+    .slice(0, COOKIES_MAX)
+    .map(({ token, lasts, isCurrent }) => ({ token, is_remembered: lasts === "remembered", is_current: isCurrent }));
 }
 
 /** Make the cookies match the list, and renew them. Return false if the server didn't answer. */
 export async function syncCookies() {
   if (isLost()) return recover();
   const sent = read().filter(({ lasts }) => lasts !== "account");
-  // If there are too many, those without another copy come first. But any link can add a projector.
-  sent.sort((a, b) => Number(b.lasts === "session") - Number(a.lasts === "session"));
-  sent.sort((a, b) => Number(a.role === "viewer") - Number(b.role === "viewer"));
-  const keep = sent
-    .slice(0, COOKIES_MAX)
-    .map(({ token, lasts, isCurrent }) => ({ token, is_remembered: lasts === "remembered", is_current: isCurrent }));
-  const kept = await exchangeCookies(keep);
+  const kept = await exchangeCookies(cookiesFor(sent.map(withToken)));
   if (!kept) return false;
 
   const keptEndings = kept.map(({ token }) => ending(token));
   const expired = sent.filter((signIn) => !hasToken(signIn) && !keptEndings.includes(signIn.token));
   // Another tab may have changed the list in the meantime.
   const remaining = read().filter((signIn) => !expired.some(({ token }) => token === signIn.token));
-  leaveToCookies(remaining, kept);
+  write(remaining);
   return true;
 }
 
@@ -133,22 +187,19 @@ export async function syncCookies() {
 async function recover() {
   const kept = await exchangeCookies(null);
   if (!kept) return false;
+  kept.sort((a, b) => Number(b.is_current) - Number(a.is_current));
   /** @type {SignIn[]} */
-  const recovered = kept.map(({ class_id, role, token, is_remembered, is_current }) => {
-    const rivals = kept.filter((other) => other.is_current && other.class_id === class_id && other.role === role);
-    // If two students claim the browser, one of them was planted, and the person has to choose.
-    const isCurrent = is_current && (role !== "student" || rivals.length === 1);
-    return {
-      id: class_id,
-      title: "",
-      role,
-      name: "",
-      token,
-      lasts: is_remembered ? "remembered" : "session",
-      isCurrent,
-    };
-  });
-  leaveToCookies(isLost() ? recovered : read(), kept);
+  const recovered = kept.map(({ class_id, role, token, is_remembered }) => ({
+    id: class_id,
+    title: "",
+    role,
+    name: "",
+    token: is_remembered ? token : ending(token),
+    lasts: is_remembered ? "remembered" : "session",
+    // A projector is no one, and may have no keyboard.
+    isCurrent: role === "viewer",
+  }));
+  if (isLost()) write(recovered);
   return true;
 }
 
@@ -158,20 +209,13 @@ async function exchangeCookies(keep) {
   try {
     // The cookies' path has no language.
     const answer = await fetch(`${addresses.top()}classes/cookies`, request);
-    return answer.ok ? await answer.json() : null;
+    if (!answer.ok) return null;
+    const kept = await answer.json();
+    for (const { token } of kept) noteToken(token);
+    return kept;
   } catch {
     return null;
   }
-}
-
-/** Store a list without the tokens that session cookies have. @param {SignIn[]} list @param {readonly KeptToken[]} kept */
-function leaveToCookies(list, kept) {
-  for (const { token } of kept) inCookies.set(ending(token), token);
-  for (const signIn of list) {
-    const hasCookie = kept.some(({ token }) => token === signIn.token);
-    if (hasCookie && signIn.lasts === "session") signIn.token = ending(signIn.token);
-  }
-  write(list);
 }
 
 /** Even a browser that's in no class has a list, once it has been here. */

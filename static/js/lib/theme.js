@@ -5,7 +5,7 @@ import { startPops } from "./dialogs.js";
 import { byId, isRendered } from "./dom.js";
 import { startLanguages } from "./languages.js";
 import { startSearch } from "./search.js";
-import { CLASSES, readList, readStored, writeStored } from "./storage.js";
+import { CLASSES, EXPECTED_ACCOUNT, readList, readStored, writeStored } from "./storage.js";
 import { t } from "./words.js";
 
 const NAME = "theme";
@@ -42,7 +42,8 @@ export function startHeader() {
 }
 
 function offerSignOut() {
-  document.getElementById("sign-out-place")?.toggleAttribute("hidden", readList(CLASSES).length === 0);
+  const isSignedIn = readList(CLASSES).length || readStored(EXPECTED_ACCOUNT);
+  document.getElementById("sign-out-place")?.toggleAttribute("hidden", !isSignedIn);
 }
 
 /**

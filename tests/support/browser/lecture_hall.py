@@ -43,14 +43,24 @@ def knock(open_page: Open, known: Class, name: str, viewport: dict = PHONE) -> P
     """Follow the join link in a new profile, and enter a name."""
     address = f"{known.server.address}join/{known.code}"
     page = open_page(address, viewport, ready=lambda page: page.wait_for_selector("#join-name:focus"))
-    page.keyboard.type(f"{name}\n")
+    join_as(page, name)
     return page
+
+
+def join_as(page: Page, name: str) -> None:
+    """Fill in the form for joining, on the student's own device."""
+    page.wait_for_selector("#join-name:focus")
+    page.check("#join-remember")
+    page.locator("#join-name").press_sequentially(f"{name}\n")
 
 
 def sign_out(page: Page) -> None:
     """Sign everyone out, from the menu that every page has."""
     page.click("#more > summary")
     page.click("#sign-out-place")
+    page.wait_for_selector("#sign-out form")
+    for student in page.locator("#sign-out input:not([name=progress])").all():
+        student.check()
     press(page, "Sign out")
     expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
 

@@ -60,8 +60,10 @@ def visit(page: Page, address: str) -> None:
 def agree(page: Page) -> None:
     """Agree to sign in, and wait until the browser has its cookie."""
     page.wait_for_selector("#class-dialog-yes")
+    before = page.evaluate("localStorage['quorumscope.classes']")
     with page.expect_response("**/classes/cookies"):
         page.click("#class-dialog-yes")
+    page.wait_for_function("before => localStorage['quorumscope.classes'] !== before", arg=before)
 
 
 def live(page: Page) -> None:

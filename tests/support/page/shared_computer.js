@@ -91,6 +91,7 @@ const actions = {
     inTab("sign-out", async (tab) => {
       await until(() => tab.text("#sign-out"));
       await tab.settle();
+      for (const box of tab.all("#sign-out input")) if (!box.checked && box.name !== "progress") box.click();
       tab.all("#sign-out .primary")[0]?.click();
       await tab.shows("#sign-out", "No one is signed in");
     }),

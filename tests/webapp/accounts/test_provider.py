@@ -73,6 +73,14 @@ def sent(person: Person, then: str = "") -> str:
     return back.headers["Location"].removeprefix("http://localhost")
 
 
+@pytest.mark.parametrize("choice", ["", "&remember=on"])
+def test_you_are_only_remembered_if_you_say_so(site: Flask, provider: str, choice: str) -> None:
+    be(provider)
+    ada = Person(site)
+    answer = ada.get(sent(ada, f"/teach{choice}"))
+    assert ("Expires" in answer.headers["Set-Cookie"]) == bool(choice)
+
+
 def test_after_the_provider_you_are_signed_in_and_back_on_your_page(site: Flask, provider: str) -> None:
     be(provider)
     ada = Person(site)

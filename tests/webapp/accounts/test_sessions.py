@@ -68,6 +68,18 @@ def test_the_cookie_is_hidden_from_scripts_other_sites_and_plain_http(
     assert visitor.get("/account/delete", base_url=base).location == f"{path}/account"
 
 
+@pytest.mark.parametrize("choice", [{}, {"remember": "on"}])
+def test_a_session_only_outlasts_the_browser_if_you_say_so(site: Flask, choice: dict[str, str]) -> None:
+    person = Person(site).enter(f"Chooser {len(choice)}")
+    name = str(person.name)
+    person.post("/account/sign-out")
+    signed_in = person.sign_in(name, **choice)
+    person.get("/account")
+    changed = person.post("/account/password", password="correct horse battery", new="a new password")
+    for answer in (signed_in, changed):
+        assert ("Expires" in answer.headers["Set-Cookie"]) == bool(choice)
+
+
 def test_signing_in_starts_a_new_session(site: Flask) -> None:
     victim, attacker = Person(site), Person(site)
     attacker.get("/account")

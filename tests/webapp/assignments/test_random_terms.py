@@ -349,6 +349,7 @@ def test_a_day_in_the_library(new_term: Callable[[], RandomTerm], request: pytes
     term, library = machine.term, machine.library
     term.assign("replication", term.now_ms() + HOUR_MS, ["challenge-slow_mail"])
     cam, dev, eli = map(term.join, ("Cam", "Dev", "Eli"))
+    library.plant_cookie(eli)
     library.solve()
     library.open_link(cam, agrees=True)
     library.open_link(dev, agrees=False)
@@ -357,6 +358,9 @@ def test_a_day_in_the_library(new_term: Callable[[], RandomTerm], request: pytes
     library.plant_cookie(eli)
     library.open_link(dev, agrees=True, remembers=True)
     library.open_teachers_link(remembers=False)
+    library.quit_browser()
+    library.check()
+    library.open_link(cam, agrees=True)
     library.quit_browser()
     library.check()
     library.open_link(cam, agrees=True)

@@ -57,3 +57,10 @@ def test_merging_many_skips_rivals_chains_and_claims_that_the_teacher_has_not_se
     hall.classes.record(hall.id, "class", [events.ClaimChanged(member, earlier) for member, earlier in claims.items()])
     hall.teach(c.ConfirmClaims(("m1", "m4", "m5", "m7", "m99")))
     assert {member.id: member.into for member in hall.state.members.values() if member.into} == {"m4": "m1"}
+
+
+def test_a_revoked_device_is_neither_merged_nor_a_rival(hall: Hall) -> None:
+    hall.fill(3)
+    hall.classes.record(hall.id, "class", [events.ClaimChanged(member, "m1") for member in ("m2", "m3")])
+    hall.teach(c.ReplaceMemberLink("m2"), c.ConfirmClaims(("m2", "m3")))
+    assert [member.into for member in hall.state.members.values()] == [None, None, "m1"]
