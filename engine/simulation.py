@@ -213,6 +213,16 @@ class Simulation:
         """Return where a key is on the hash ring, and which nodes follow it."""
         return walk_ring(self._cluster, key, self.now_us)
 
+    def counts(self) -> dict[str, int]:
+        """Return how many it has of each thing that takes memory."""
+        return {
+            "actors": len(self._cluster.nodes) + len(self._cluster.clients),
+            "entities": self._journal.world.count,
+            "events": self._schedule.count,
+            "operations": self._cluster.operations,
+            "streams": self._streams.count,
+        }
+
     def digest(self) -> str:
         """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""
         return self._journal.digest()

@@ -14,6 +14,7 @@ import socketio
 from packaging.requirements import Requirement
 
 from tests.support import ROOT
+from webapp.server.transport.sessions import Session
 from webapp.static_site import downloads
 
 
@@ -73,30 +74,30 @@ def test_internals_of_eventlet(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_internals_of_python_engineio() -> None:
-    """For the backends and sockets.py in webapp/server/transport, and for webapp/rooms/sockets.py."""
+    """For the backends and sessions.py in webapp/server/transport, and for webapp/rooms/sockets.py."""
     eio = socketio.Server(async_mode="threading").eio
     # The table has the class for new WebSockets.
     assert isinstance(eio._async["websocket"], type)
     assert eio.sockets == {}
 
-    # We wrap these two handlers, and each socket's ``receive``.
+    # We wrap this handler, and give each socket a subclass that overrides these methods.
     assert parameters(eio.handlers["connect"]) == ["eio_sid", "environ"]
-    assert parameters(eio.handlers["message"]) == ["eio_sid", "data"]
+    for name in ("receive", "send", "poll", "close", "schedule_ping", "_upgrade_websocket"):
+        assert parameters(getattr(Session, name)) == parameters(getattr(engineio.socket.Socket, name))
     client = engineio.socket.Socket(eio, "sid")
-    assert parameters(client.receive) == ["pkt"]
     for reader in (client.handle_post_request, client._websocket_handler):
         assert "self.receive(pkt)" in inspect.getsource(reader)
+    for writer in (client.handle_get_request, client._websocket_handler):
+        assert "self.poll()" in inspect.getsource(writer)
+    assert eio._bad_request()["status"].startswith("400")
 
-    # We look at the packets that wait for a client, and close its socket without sending them.
     client.send(engineio.packet.Packet(engineio.packet.MESSAGE, "plum"))
     assert [packet.data for packet in client.queue.queue] == ["plum"]
-    assert (client.upgraded, client.closed) == (False, False)
-    assert {"wait", "abort"} <= set(parameters(client.close))
+    assert (client.connected, client.upgrading, client.upgraded, client.closed) == (False, False, False, False)
 
 
 def test_internals_of_python_socketio() -> None:
     """For sockets.py and codec.py in webapp/server/transport."""
-    assert parameters(socketio.Server._send_eio_packet) == ["self", "eio_sid", "eio_pkt"]
     assert parameters(socketio.Manager.eio_sid_from_sid) == ["self", "sid", "namespace"]
     assert parameters(socketio.packet.Packet.decode) == ["self", "encoded_packet"]
     assert socketio.packet.Packet.uses_binary_events

@@ -14,6 +14,8 @@ from engine.model.settings import Settings
 TOKEN_SPACE = 2**64
 _GOLDEN_ANGLE = 0x61C8864680B583EB
 
+_ORDERS_MAX = 1_000
+
 
 def token_of(name: str) -> int:
     return int.from_bytes(hashlib.blake2b(name.encode(), digest_size=8).digest(), "big")
@@ -43,6 +45,9 @@ class HashRing:
         """Return all nodes, in the order in which they follow the key: its preference list, then the fallbacks."""
         order = self._orders.get(key)
         if order is None:
+            # A ring outlives its clusters, which can have any keys.
+            if len(self._orders) >= _ORDERS_MAX:
+                self._orders.clear()
             order = self._orders[key] = self.after(token_of(key), self._node_count)
         return order
 
@@ -62,7 +67,7 @@ class HashRing:
         return min((own - token) % TOKEN_SPACE for own in owned)
 
 
-@lru_cache(maxsize=64)
+@lru_cache(maxsize=8)
 def hash_ring(nodes: tuple[str, ...], vnodes: int) -> HashRing:
     """Return the ring of these nodes. It's a pure function of them, so everyone can share one."""
     return HashRing(nodes, vnodes)

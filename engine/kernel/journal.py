@@ -110,6 +110,11 @@ class World:
                 self._entities.pop(("coordination", f"{operation}@{state.via}"), None)
                 return
 
+    @property
+    def count(self) -> int:
+        """The number of ``entities``."""
+        return len(self._entities) + len(self.messages) + len(self._operations) + len(self.notes)
+
     def entities(self) -> list[Change]:
         """Return every existing entity once. Within each kind, the oldest version comes first."""
         return [*self._entities.values(), *self.messages.values(), *self._operations.values(), *self.notes]

@@ -24,6 +24,11 @@ class Streams:
         self._blocks_drawn: dict[tuple[str, ...], int] = {}
         self._ready: dict[tuple[str, ...], list[float]] = {}
 
+    @property
+    def count(self) -> int:
+        """How many streams were used."""
+        return len(self._ready)
+
     def uniform(self, name: tuple[str, ...]) -> float:
         """Return the stream's next number."""
         ready = self._ready.get(name)

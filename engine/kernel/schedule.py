@@ -22,6 +22,10 @@ class Schedule:
         self._heap: list[tuple[Us, int, int, object]] = []
         self._seq = 0
 
+    @property
+    def count(self) -> int:
+        return len(self._heap)
+
     def push(self, at_us: Us, priority: int, event: object) -> None:
         self._seq += 1
         heapq.heappush(self._heap, (at_us, priority, self._seq, event))

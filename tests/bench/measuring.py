@@ -71,6 +71,12 @@ def cpu_s(process: psutil.Process) -> float:
     return float(times.user + times.system)
 
 
+def peak_megabytes(server: Server) -> float:
+    """Return the most memory that a server's own process has ever had. This needs Linux."""
+    status = Path(f"/proc/{server.pid}/status").read_text()
+    return int(status.partition("VmHWM:")[2].split()[0]) * 1024 / 1e6
+
+
 def percentile(values: Sequence[float], place: int) -> float:
     """Return a percentile, or NaN if there are no values."""
     if len(values) < 2:

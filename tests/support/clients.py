@@ -44,7 +44,9 @@ class Client:
         self._news = threading.Condition()
         # Decoding a message checks it anyway, and much faster.
         options = {"skip_utf8_validation": True}
-        self._socket = _SocketIo(reconnection=False, handle_sigint=False, websocket_extra_options=options)
+        self._socket = _SocketIo(
+            reconnection=False, handle_sigint=False, request_timeout=ANSWER_WITHIN_S, websocket_extra_options=options
+        )
         self.frames = self.record("frame")
         self.errors = self.record("error")
         self.branches = self.record("branches")

@@ -106,7 +106,8 @@ class FullSite:
         """Send a request with the ``options`` of the library requests."""
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         url = self._address + path
-        return requests.request(method, url, headers=headers, allow_redirects=False, timeout=QUEUED_S, **options)
+        options.setdefault("timeout", QUEUED_S)
+        return requests.request(method, url, headers=headers, allow_redirects=False, **options)
 
     def sign_up(self, name: str) -> dict[str, Any]:
         """Create an account, and return the cookie of its session."""
@@ -165,6 +166,12 @@ class FullClass:
 
     def send(self, route: str, token: str, member: str = "m1", **options: Any) -> requests.Response:
         """Send a request that's valid if the token is. ``options`` are as in ``FullSite.send``."""
+        method = route.partition(" ")[0]
+        if method == "POST":
+            options.setdefault("json", self.body(route, token))
+        return self.site.send(method, self.path(route, member), token, **options)
+
+    def path(self, route: str, member: str = "m1") -> str:
         method, rule = route.split(" ", 1)
         values = {
             "class_id": self.known.id,
@@ -176,12 +183,9 @@ class FullClass:
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),
         }
         ending = rule.rpartition("/")[2]
-        path = re.sub("<(.*?)>", lambda name: values.get(name[1], "other"), rule + _ARGUMENTS.get(ending, ""))
-        if method == "POST":
-            options.setdefault("json", self._body(ending, token))
-        return self.site.send(method, path, token, **options)
+        return re.sub("<(.*?)>", lambda name: values.get(name[1], "other"), rule + _ARGUMENTS.get(ending, ""))
 
-    def _body(self, ending: str, token: str) -> object:
+    def body(self, route: str, token: str) -> object:
         bodies = {
             "classes": {"title": "Next term", "copy_of": token},
             "mine": {"tokens": [token] * 100},
@@ -198,4 +202,4 @@ class FullClass:
             "sandbox": {"room": self.stage},
             "<key>": {"proof": BEST_ATTACK},
         }
-        return bodies.get(ending)
+        return bodies.get(route.rpartition("/")[2])

@@ -12,6 +12,7 @@ from flask import Flask
 
 from engine.simulation import Simulation
 from tests.support import ROOT
+from tests.support.socket_client import socket_client
 from webapp.app import create_app
 from webapp.classroom.registry import Classes
 from webapp.settings import ServerSettings
@@ -20,7 +21,6 @@ from webapp.settings import ServerSettings
 LIBRARY_PATCHES = {
     "server/transport/eventlet_backend.py: RFC6455WebSocket._apply_mask",
     "server/transport/eventlet_backend.py: websocket.Message",
-    "server/transport/sockets.py: socket.receive",
 }
 
 
@@ -74,8 +74,8 @@ def test_rooms_do_not_know_that_classes_exist() -> None:
 @pytest.mark.parametrize("in_class", [False, True], ids=["sandbox", "class"])
 def test_the_call_stack_of_a_write(tmp_path: Path, in_class: bool) -> None:
     """docs/contribute/guide.md shows the same way. With ``-s``, this prints it."""
-    app, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
-    line = site.socketio.test_client(app)
+    _, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
+    line = socket_client(site)
     if in_class:
         assert line.emit("enter", {"token": site[Classes].create("Quorums")[1]}, callback=True)["role"]
     assert line.emit("open", {}, callback=True)["accepted"]

@@ -146,6 +146,8 @@ class HandIns:
         stored_under = ANY_CHAPTER if counts_anywhere else chapter
         receipt = "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
 
+        # The class may have been evicted while the job was running.
+        self.classes.preload(access.class_id)
         with self.classes.storage():
             # The student may have been removed while the job was running.
             self.classes.allow(access, "hand_in")

@@ -121,7 +121,6 @@ def _assigned_chapter(
 
 
 @feature.get("/classes/<class_id>/assignments/<chapter>/<key>")
-@costs(Cost.LARGE)
 def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.AssignedQuestion] | Response:
     """Return a student's question. Once they've made their ``choice``, the ``answer`` follows if they may see it.
 
@@ -197,7 +196,7 @@ def teacher_page(class_id: str) -> str:
 
 
 @feature.get("/classes/<class_id>/results")
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LONG)
 def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
     """Return the results of all students."""
     allowed(class_id, "manage")
@@ -254,7 +253,7 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
 
 
 @feature.get("/classes/<class_id>/results.csv")
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LONG)
 def results_table(class_id: str) -> Response:
     allowed(class_id, "manage")
     read_state = site()[Classes].reader(class_id)
@@ -267,7 +266,7 @@ def results_table(class_id: str) -> Response:
 
 
 @feature.get("/classes/<class_id>/code.zip")
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LONG)
 def code(class_id: str) -> Response:
     """Return the students' code for the lab's exercises."""
     allowed(class_id, "manage")

@@ -15,6 +15,7 @@ from webapp.classroom.pictures import picture_sizes
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import LECTURE_MS, ClassState
 from webapp.rooms.ownership import Loaded
+from webapp.server.memory import Reservation
 from webapp.store.log_store import ClassEntry, ClassRow
 
 # How often to send updates. Many answers within this time make one update. After a quiet period, updates are immediate.
@@ -46,7 +47,8 @@ class Classroom(Loaded):
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
 
-    def __init__(self, row: ClassRow, stored_seq: int, emit: Emit, wall_s: float) -> None:
+    def __init__(self, row: ClassRow, stored_seq: int, emit: Emit, wall_s: float, reservation: Reservation) -> None:
+        self.reservation = reservation
         self.row = row
         self.state = ClassState()
         self.waiting = WaitingRoom()

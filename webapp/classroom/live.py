@@ -10,7 +10,6 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import lru_cache
 
 from msgspec import convert, json, structs
 
@@ -34,14 +33,13 @@ from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.rooms.registry import Rooms
+from webapp.rooms.replay import log_bytes
+from webapp.rooms.room import RunCache
 from webapp.rooms.scenarios import RoomStart
-from webapp.rooms.sharing import Sharing
+from webapp.rooms.sharing import Checkpoint, Sharing
 from webapp.server import jobs
 from webapp.server.locks import LocksByKey
 from webapp.server.requests import http_status
-
-# How many starting points of copies to keep in memory. Hundreds of students may start from the same one.
-CHECKPOINTS_MAX = 20
 
 # A run that the class only watches is sped up if it would take longer than this.
 WATCHING_S = 12
@@ -72,7 +70,7 @@ class Teaching:
 
     def __post_init__(self) -> None:
         self._sharing = Sharing(self.rooms)
-        self._checkpoint = lru_cache(CHECKPOINTS_MAX)(self._sharing.checkpoint)
+        self._checkpoints = RunCache[Checkpoint](self.rooms.quotas)
         # For each class, one lock for its teachers and one for its students, so that each of them go one at a time.
         self._commanding = LocksByKey()
         # By class ID. Held while its cluster is being replaced after an upgrade.
@@ -368,7 +366,9 @@ class Teaching:
         try:
             asked = self._about_next(room, operation)
             with self.rooms.lock:
-                if (state.stage, self.rooms.current_run(room).seq) != (room, asked.seq):
+                # It can't be loaded under the lock.
+                is_same_run = self.rooms.is_loaded(room) and self.rooms.current_run(room).seq == asked.seq
+                if state.stage != room or not is_same_run:
                     raise Refused("not_now")
                 self._record(access, live, [asked])
         except Refused:
@@ -487,7 +487,10 @@ class Teaching:
             step = lesson.experiment.steps[lesson.experiment.place(live.step)]
             if step.kind == "puzzle" or (step.kind == "goal" and self._has_met(room, step)):
                 return self.rooms.begin(lesson.opening(live.step, show=False), class_id)
-        return self._sharing.open_checkpoint(self._checkpoint(room, moment.at_us, moment.seq, class_id))
+        key = room, moment.at_us, moment.seq, class_id
+        checkpoint = self._checkpoints.get(key) or self._sharing.checkpoint(*key)
+        self._checkpoints.put(key, checkpoint, checkpoint.run.memory_bytes + log_bytes(checkpoint.entries))
+        return self._sharing.open_checkpoint(checkpoint)
 
     def _has_met(self, room: str, step: LessonStep) -> bool:
         """Return True if a room has met all that a goal's text asks for."""
@@ -496,7 +499,7 @@ class Teaching:
 
     def forget_copies(self) -> None:
         """Forget all starting points, because a class was deleted. The others are read from their logs again."""
-        self._checkpoint.cache_clear()
+        self._checkpoints.clear()
 
     def _pick_client(self, state: ClassState, member: str) -> str:
         """Pick a free client of the class cluster, or a new one, or else the least used one."""

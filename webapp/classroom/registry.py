@@ -8,6 +8,7 @@ Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, ``_
 """
 
 import logging
+import statistics
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -37,8 +38,10 @@ from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.registry import Rooms, new_id
 from webapp.server.jobs import Answer, Job
+from webapp.server.limits.scheduling import storage_allowance
 from webapp.server.listeners import Listeners
 from webapp.server.locks import LocksByKey
+from webapp.server.memory import CLASS, Reservation, memory_full
 from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken
 
 if TYPE_CHECKING:
@@ -61,6 +64,14 @@ TEACHING_BYTES = 3_000_000
 
 # How many events to read under the lock. That takes a few milliseconds.
 EVENTS_AT_ONCE = 125
+
+# A class that no one is in becomes evictable this long after a request has used it.
+IN_USE_S = 5
+# The classes of a network can always have this part of its share of memory, whatever else it holds.
+SHARE_MIN = 0.2
+# A whole term needs less memory than this.
+BYTES_PER_STUDENT = 100_000
+BYTES_PER_EVENT = 1_000
 
 # How long an export or an erasure waits for the one before it.
 SCAN_WAIT_S = 20
@@ -109,6 +120,8 @@ class Classes:
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
         # The classes that this process has read, perhaps only in part, but doesn't own.
         self._cached: dict[str, Classroom] = {}
+        # A copy shares its texts with its original, so it needs no memory of its own while it's being made.
+        self._creating: set[str] = set()
         self._preloading = LocksByKey()
         self._scanning = LocksByKey()
         # However much long work there is, a hand-in waits for one step of it.
@@ -134,6 +147,7 @@ class Classes:
                 store.create_class(row)
                 break
         access = Access(class_id, "teacher", token_id=new_token_id())
+        self._creating.add(class_id)
         try:
             room = self.rooms.open(next(iter(SCENARIOS)), None, class_id)
             first = [events.ClassNamed(title), events.StageChanged(room), events.LinkReplaced(access.token_id)]
@@ -145,6 +159,8 @@ class Classes:
             with suppress(Refused):
                 self.delete(class_id)
             raise
+        finally:
+            self._creating.remove(class_id)
         return row, self.tokens.sign(access)
 
     def join(self, class_id: str, request: admission.JoinRequest) -> str:
@@ -220,13 +236,18 @@ class Classes:
         """Return the class in order to read it, however long its log is. Call this without the lock.
 
         Raises:
-            Refused: unknown_class or class_outdated.
+            Refused: unknown_class, class_outdated, or memory_full.
         """
         with self._preloading[class_id]:
             classroom = self._catch_up(class_id)
             while classroom is None:
                 with self.step():
+                    if class_id not in self._cached and class_id not in self.loaded:
+                        # It was deleted, or another class has taken its memory. Don't take that back.
+                        self.row(class_id)
+                        raise memory_full()
                     classroom = self._catch_up(class_id)
+            classroom.idle_since_s = self.rooms.clock()
             return classroom
 
     def read(self, class_id: str) -> Classroom:
@@ -237,25 +258,92 @@ class Classes:
 
     def _catch_up(self, class_id: str) -> Classroom | None:
         """Read the next batch of a class's events. Return the class if that was the last one."""
-        with self.storage() as store:
-            if class_id in self.loaded:
-                return self.loaded[class_id]
-            # If anything fails, the cache has no class that's half updated, or deleted.
-            cached = self._cached.pop(class_id, None)
-            row = self.row(class_id)
-            now_s = self.rooms.clock()
-            length = store.class_length(class_id)
-            classroom = cached or Classroom(row, length, self.emit, now_s)
-            entries = store.class_entries(class_id, classroom.state.seq, EVENTS_AT_ONCE)
-            new_events = [read_event(entry.event) for entry in entries]
-            for entry, event in zip(entries, new_events, strict=True):
-                if isinstance(event, events.LogRewritten) and entry.seq > classroom.stored_seq:
-                    # The events that were read earlier are outdated, so start over without the cached class.
-                    return self._catch_up(class_id)
-            classroom.apply(entries, new_events)
-            classroom.idle_since_s = now_s
-            self._cached[class_id] = classroom
-            return classroom if classroom.state.seq >= length else None
+        with self.rooms.lock:
+            if classroom := self.loaded.get(class_id):
+                classroom.reservation.keep()
+                return classroom
+            try:
+                return self._read_batch(class_id)
+            except BaseException:
+                # The cache must have no class that's half updated, or deleted.
+                self._uncache(class_id)
+                raise
+
+    def _read_batch(self, class_id: str) -> Classroom | None:
+        row = self.row(class_id)
+        now_s = self.rooms.clock()
+        length = self.store.class_length(class_id)
+        if class_id not in self._cached:
+            reservation = Reservation(self.rooms.quotas.memory, CLASS, self.rooms.quotas.address())
+            self._cached[class_id] = Classroom(row, length, self.emit, now_s, reservation)
+        classroom = self._cached[class_id]
+        entries = self.store.class_entries(class_id, classroom.state.seq, EVENTS_AT_ONCE)
+        new_events = [read_event(entry.event) for entry in entries]
+        for entry, event in zip(entries, new_events, strict=True):
+            if isinstance(event, events.LogRewritten) and entry.seq > classroom.stored_seq:
+                # The events that were read earlier are outdated, so start over.
+                self._uncache(class_id)
+                return self._read_batch(class_id)
+        classroom.apply(entries, new_events)
+        classroom.idle_since_s = now_s
+        classroom.reservation.keep()
+        self._count_growth(classroom)
+        is_complete = class_id in self._cached and classroom.state.seq >= length
+        return classroom if is_complete else None
+
+    def _uncache(self, class_id: str) -> None:
+        if classroom := self._cached.pop(class_id, None):
+            classroom.reservation.release()
+
+    def _in_memory(self) -> list[Classroom]:
+        classrooms = self._cached | self.loaded
+        return [classroom for class_id, classroom in classrooms.items() if class_id not in self._creating]
+
+    def _count_growth(self, classroom: Classroom) -> None:
+        """Count a class's memory. If its network has too much, unload the classes that need the most per event.
+
+        A class that's really taught has many small events, so a stranger's large ones go first. Needs the lock.
+        """
+        reservation = classroom.reservation
+        reservation.move(reservation.network, reservation.network if _is_mostly_work(classroom) else "")
+        if reservation.size == classroom.memory_bytes:
+            return
+        reservation.record(classroom.memory_bytes)
+        memory = self.rooms.quotas.memory
+        bytes_min = SHARE_MIN * memory.share
+        while not reservation.fits(reservation.size):
+            neighbors = [other for other in self._in_memory() if other.reservation.network == reservation.network]
+            in_use = [other for other in neighbors if other.reservation.counts_for_network]
+            # However large a class is, there has to be a way to open it.
+            is_almost_alone = memory.in_use(reservation.network) - reservation.size <= bytes_min
+            if is_almost_alone or sum(other.reservation.size for other in in_use) <= bytes_min:
+                return
+            # Unloading a small class would gain little.
+            average_bytes = statistics.mean(other.reservation.size for other in in_use)
+            large = [other for other in in_use if other.reservation.size >= average_bytes / 2]
+            self._unload(max(large, key=_bytes_per_event))
+
+    def _unload(self, classroom: Classroom) -> None:
+        self._uncache(classroom.row.id)
+        self.loaded.unload([classroom.row.id])
+        if classroom.here:
+            self.on_lost(list(classroom.here))
+
+    def _count_memory(self, wall_s: float) -> None:
+        """Update the reservations of all classes, and unload the evicted ones. Needs the lock."""
+        for classroom in self._in_memory():
+            reservation = classroom.reservation
+            if reservation.is_evicted:
+                self._unload(classroom)
+            # One before it may have taken its memory.
+            if reservation.size == 0 or not reservation.is_in_use:
+                continue
+            is_idle = classroom.is_unused and classroom.idle_since_s < wall_s - IN_USE_S
+            # The people at the door aren't in the log.
+            if is_idle and not classroom.waiting.requests:
+                reservation.offer(classroom.memory_bytes)
+            else:
+                self._count_growth(classroom)
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
@@ -306,6 +394,7 @@ class Classes:
             if class_id not in self.loaded:
                 self.loaded[class_id] = self.loaded.claim(class_id, partial(self.read, class_id))
                 del self._cached[class_id]
+            self.loaded[class_id].reservation.keep()
             return self.loaded[class_id]
 
     def use(self, class_id: str) -> Classroom:
@@ -331,7 +420,8 @@ class Classes:
             self.loaded.unload(self.loaded.idle(wall_s - self.unload_after_s))
             for class_id, classroom in list(self._cached.items()):
                 if classroom.idle_since_s < wall_s - UNLOAD_AFTER_S:
-                    del self._cached[class_id]
+                    self._uncache(class_id)
+            self._count_memory(wall_s)
             if self.loaded.is_check_due(wall_s):
                 self._reconnect(self.loaded.forget_lost())
 
@@ -358,7 +448,7 @@ class Classes:
             for sid, access in list(here.items()):
                 self.on_access_ended(sid, access, Refused("unknown_class", "class"))
             self.rooms.owned.forget(room_ids)
-            self._cached.pop(class_id, None)
+            self._uncache(class_id)
             self.loaded.forget([class_id])
             self.teaching.forget_copies()
         self.store.delete_class(class_id, self.step)
@@ -409,7 +499,8 @@ class Classes:
                 with self.rooms.lock:
                     self.record(access.class_id, access.actor, admission.replace_links(classroom.state, member))
             case _:
-                self.teaching.do(access, command)
+                with storage_allowance(f"{access.class_id}/rooms"):
+                    self.teaching.do(access, command)
                 self.record(access.class_id, "class", classroom.newly_shown())
         return None
 
@@ -471,7 +562,8 @@ class Classes:
                 for seq, event in enumerate(new_events, start=state.seq + 1)
             ]
             try:
-                store.append_to_class(class_id, entries, pictures)
+                with storage_allowance("" if _saves_chapter(new_events[0]) else f"{class_id}/events"):
+                    store.append_to_class(class_id, entries, pictures)
             except SeqTaken:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None
@@ -486,6 +578,21 @@ class Classes:
                 check(access, classroom.state)
             except Refused as refused:
                 self.on_access_ended(sid, access, refused)
+
+
+def _bytes_per_event(classroom: Classroom) -> float:
+    """Return its memory for each event of its whole log, even if that's still being read."""
+    return classroom.memory_bytes / max(1, classroom.stored_seq, classroom.state.seq)
+
+
+def _is_mostly_work(classroom: Classroom) -> bool:
+    """Return True if a class is no larger than its students' work explains. Then it uses their allowance."""
+    is_explained = classroom.memory_bytes <= BYTES_PER_STUDENT * len(classroom.state.members)
+    return is_explained and _bytes_per_event(classroom) <= BYTES_PER_EVENT
+
+
+def _saves_chapter(event: Event) -> bool:
+    return isinstance(event, events.ChapterSaved) and event.content is not None
 
 
 def _fits(classroom: Classroom, event: Event) -> bool:

@@ -51,7 +51,7 @@ class ClassSockets:
             viewer.actor = access.actor
             viewer.realm = access.class_id
             viewer.role = access.role
-            viewer.holder = access.holder
+            viewer.socket.count_for(access.holder)
             for audience in _audiences(access):
                 self._site.socketio.server.enter_room(viewer.sid, audience)
             self._classes.arrive(access, viewer.sid)
@@ -64,7 +64,7 @@ class ClassSockets:
         if access is None:
             raise Refused("not_in_class")
         if creates_room(command):
-            self._site.limits.count_created(viewer.address)
+            self._site.limits.count_created(viewer.address, access.class_id)
         return Done(self._classes.do(access, command))
 
     def _on_move(self, viewer: Viewer, room: str, is_new: bool) -> None:
@@ -81,7 +81,7 @@ class ClassSockets:
             viewer.actor = viewer.own_name
             viewer.realm = None
             viewer.role = ""
-            viewer.holder = ""
+            viewer.socket.count_for("")
             self._classes.depart(access, viewer.sid)
             for audience in _audiences(access):
                 self._site.socketio.server.leave_room(viewer.sid, audience, namespace="/")

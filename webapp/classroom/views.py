@@ -348,11 +348,9 @@ def projector(class_id: str) -> str:
 
 
 def _live_page(name: str, class_id: str, slug: str | None) -> str:
-    boot = sandbox_boot(scenario=None)
-    template_values: dict[str, Any] = {}
-    if slug is not None:
-        template_values = lesson_boot(site()[Library].get(slug))
-        boot |= template_values.pop("boot", {})
+    # A teacher's own lesson may have to wait for its class, and a request that waits should hold little.
+    template_values: dict[str, Any] = {} if slug is None else lesson_boot(site()[Library].get(slug))
+    boot = sandbox_boot(scenario=None) | template_values.pop("boot", {})
     return class_page(name, class_id, boot, **template_values)
 
 
@@ -395,7 +393,7 @@ def qr(code: str) -> Response:
 
 
 @feature.post("/classes")
-@costs(Cost.CREATES)
+@costs(Cost.CREATES | Cost.LONG)
 def create() -> JsonResponse[answers.CreatedClass]:
     """Create a class. Returns its ID, its join code, and the access token for its teachers.
 
@@ -409,6 +407,7 @@ def create() -> JsonResponse[answers.CreatedClass]:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
         chapters_to_copy = classes.chapter_files(source.class_id)
+    site().limits.count_new_class(request.remote_addr or "")
     row, token = classes.create(form.title, site().settings.worker, chapters_to_copy)
     code = row.code or ""
     site()[JoinLimits].note_use(request.remote_addr or "", code)
@@ -550,12 +549,11 @@ def command(class_id: str) -> JsonResponse[Done]:
     class_command = body(InClass).command
     access = allowed(class_id, f"class.{class_command.__struct_config__.tag}")
     if commands.creates_room(class_command):
-        site().limits.count_created(request.remote_addr or "")
+        site().limits.count_created(request.remote_addr or "", class_id)
     return JsonResponse(Done(site()[Classes].do(access, class_command)))
 
 
 @feature.get("/classes/<class_id>/item")
-@costs(Cost.LARGE)
 def live_item(class_id: str) -> JsonResponse[answers.LiveItem]:
     """Return the live item's title and page, and its picture or its challenge. Later items stay secret."""
     allowed(class_id, "item")
@@ -616,7 +614,6 @@ def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AtTheDo
 
 
 @feature.get("/classes/<class_id>/chapters/<chapter_id>")
-@costs(Cost.LARGE)
 def chapter_file(class_id: str, chapter_id: str) -> JsonResponse[ClassChapter]:
     """Return a chapter as in its file, by default its latest version."""
     state = _managed(class_id).state(class_id)
@@ -638,6 +635,8 @@ def save_chapter(class_id: str, chapter_id: str | None = None) -> JsonResponse[a
     classes = site()[Classes]
     version = arguments(ChapterArguments).version
     chapter = checked(body(ClassChapter), site()[Library].get, classes.run_job)
+    # The class may have been evicted during the checks.
+    classes.preload(class_id)
     return JsonResponse(answers.Saved(classes.save_chapter(access, chapter_id, chapter, version)))
 
 
@@ -685,7 +684,6 @@ def pack_sandbox(class_id: str) -> JsonResponse[answers.PackedSandbox]:
 
 
 @feature.get("/classes/<class_id>/export")
-@costs(Cost.LARGE)
 def export(class_id: str) -> Response:
     """Export the class as one JSON object, which is streamed."""
     classes = _managed(class_id)
@@ -748,7 +746,6 @@ def delete(class_id: str) -> JsonResponse[answers.Deleted]:
 
 
 @feature.get("/classes/<class_id>/members/<member>")
-@costs(Cost.LARGE)
 def export_student(class_id: str, member: str) -> Response:
     """Export everything that the class stores about a student."""
     classes = _managed(class_id)

@@ -105,7 +105,7 @@ def embed_history(call: ApiCall, _: Arguments) -> JobStream[jobs.StreamEmbed]:
 
 
 @endpoints.route("GET", "/r/<room>/log.jsonl", UntilArguments)
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LONG)
 def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's log for ``quorumscope run``."""
     lines = []
@@ -116,7 +116,6 @@ def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
 
 
 @endpoints.route("GET", "/r/<room>/operations.jsonl", UntilArguments)
-@costs(Cost.LARGE)
 def operations_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
     is_short = _is_short(call, room)

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, suppress
 from typing import TypeVar
 
+from webapp.server.memory import Reservation
 from webapp.store.log_store import OwnerStore, StoreFailed
 
 # Unload a room or class after no one has been in it for this long. Its log brings it back.
@@ -28,6 +29,7 @@ class Loaded(ABC):
     """
 
     idle_since_s: float
+    reservation: Reservation
     is_outdated = False
     needs_owner = True
 
@@ -70,6 +72,7 @@ class Owned(dict[str, T]):
             removed = {name: self.pop(name) for name in list(names) if name in self}
             for loaded in removed.values():
                 loaded.is_outdated = True
+                loaded.reservation.release()
             return removed
 
     def unload(self, names: Iterable[str]) -> None:

@@ -3,10 +3,11 @@
 ``ownership.py`` says what happens if several processes want the same room.
 
 A *moment* is everything that happens at one virtual time. A *keyframe* has a room's full state. A *realm* is a class
-that rooms belong to, and a *tenant* is the network whose share of time and memory they use.
+that rooms belong to, and a *tenant* is the network whose share of time they use.
 """
 
 import logging
+import math
 import secrets
 import threading
 from collections import Counter
@@ -14,7 +15,6 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
-from weakref import WeakValueDictionary
 
 import msgspec
 
@@ -25,11 +25,12 @@ from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.replay import CommonPrefix, never_yield, replay, replay_stored
-from webapp.rooms.room import CHANGES_PER_TICK, Quotas, Room, Tenant
+from webapp.rooms.room import CHANGES_PER_TICK, Audience, Quotas, Room, RunCache, Tenant
 from webapp.rooms.run import Run, comparison_for
 from webapp.rooms.scenarios import RoomStart, built_in, is_from_other_engine
 from webapp.server.listeners import Listeners
 from webapp.server.locks import LocksByKey
+from webapp.server.memory import memory_full
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
@@ -48,8 +49,11 @@ CHANGES_PER_FRAME = 300
 # Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
 CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 
-# If the process is short of memory, no tenant gets more than this many bytes.
-BYTES_PER_TENANT = 50_000_000
+# If a network's rooms have no memory left, this many of them can still finish what they do. They get another part of
+# its share for that, unless they're larger than a lesson's.
+FINISHING_MAX = 3
+FINISHING_MARGIN = 0.12
+FINISHING_BYTES_MAX = 3_000_000
 
 # If a room's pause at a stop couldn't be stored, try again after this long.
 RETRY_PAUSE_S = 1.0
@@ -100,8 +104,10 @@ class Rooms:
         self.owned = Owned[Room](self.store, self.lock)
         # By room ID. Held while the room is being loaded or created.
         self._loading = LocksByKey()
-        # By realm, scenario, and seed, as long as one of these rooms is loaded.
-        self._prefixes: WeakValueDictionary[tuple[str | None, str, int], CommonPrefix] = WeakValueDictionary()
+        # By realm, scenario, and seed.
+        self._prefixes = RunCache[CommonPrefix](self.quotas)
+        # By room ID. Readers of a lesson mostly watch a room that rests, and that needs no memory.
+        self._audiences = Owned[Audience](self.store, self.lock)
 
     # Create rooms
 
@@ -115,14 +121,15 @@ class Rooms:
         """
         seed = secrets.randbits(53) if seed is None else seed
         row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
-        self.create(row)
+        with self.quotas.making_room(realm):
+            self.create(row)
         return row.id
 
     def begin(self, start: RoomStart, realm: str | None = None, shard: str = "") -> str:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         row, entries = start.log()
         row = msgspec.structs.replace(row, id=new_id(realm or shard), realm=realm)
-        with self.quotas.turn():
+        with self.quotas.making_room(realm), self.quotas.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)
         return row.id
@@ -137,14 +144,13 @@ class Rooms:
         # A branch is listed before its log is complete, but no one must load it yet.
         with self._loading[row.id]:
             with self.lock:
-                tenant = self.quotas.tenant(row)
+                self.quotas.check(run.memory_bytes if run else 0)
                 if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                     raise Refused("too_many_branches", max=BRANCHES_MAX)
                 self.store.create(row, log[:ENTRIES_PER_WRITE], claim=run is not None)
             self._store_rest(row.id, log[ENTRIES_PER_WRITE:])
             if run is not None:
-                with self.lock:
-                    self.owned[row.id] = Room(row, run, self.store, self.clock(), tenant)
+                self._add(Room(row, run, self.store, self.clock(), self.quotas.reservation()))
 
     def _store_rest(self, room_id: str, entries: list[Entry]) -> None:
         """Complete the log of a new room. If that fails, delete the room."""
@@ -161,7 +167,7 @@ class Rooms:
     def is_private(self, room_id: str) -> bool:
         """Return True if a room has exactly one viewer, and no branches. Raises Refused("unknown_room")."""
         with self.lock:
-            room = self.owned.get(room_id)
+            room = self.owned.get(room_id) or self._audiences.get(room_id)
             return room is not None and room.viewers == 1 and len(self.branch_tree(room_id)) == 1
 
     def discard(self, room_id: str) -> None:
@@ -228,7 +234,7 @@ class Rooms:
             row = self.row(room_id)
             if not row.is_recording and self._is_owned_elsewhere(room_id):
                 with self.quotas.turn():
-                    return self._replayed(room_id, self.quotas.tenant(row)).keyframe()
+                    return self._replayed(room_id).keyframe()
         with self._locked(room_id) as room:
             self.publish_changes(room)
             return room.keyframe()
@@ -270,36 +276,70 @@ class Rooms:
         Raises:
             Refused: unknown_room, log_outdated, memory_full, busy, or canceled.
         """
-        with self._loading[room_id]:
+        with self.quotas.making_room(self.row(room_id).realm), self._loading[room_id]:
             if room_id not in self.owned:
-                room = self._claim(room_id)
-                with self.lock:
-                    self.owned.setdefault(room_id, room)
+                self._add(self._claim(room_id))
+
+    def _add(self, room: Room) -> None:
+        with self.lock:
+            self.owned[room.row.id] = room
+            if audience := self._audiences.pop(room.row.id, None):
+                for frame in room.resume(audience):
+                    self.publish(frame)
+            room.reservation.record(room.run.memory_bytes)
+
+    def count_memory(self, room: Room) -> None:
+        """Update a room's reservation. If no one needs the room now, it's evictable until it's used again."""
+        if self.owned.get(room.row.id) is not room:
+            return
+        reservation = room.reservation
+        if room.is_evictable:
+            reservation.offer(room.run.memory_bytes)
+        else:
+            reservation.move(reservation.network, room.holder)
+            reservation.record(room.run.memory_bytes)
+
+    def unload_evicted(self) -> None:
+        """Unload the rooms whose memory others need. Those with viewers keep their owner. Needs the lock."""
+        evicted = [room for room in self.loaded if room.reservation.is_evicted]
+        self.save_clocks(evicted)
+        audiences = {room.row.id: room.audience() for room in evicted if room.viewers}
+        self._audiences.update(audiences)
+        self.owned.forget(audiences)
+        self.owned.unload(room.row.id for room in evicted)
 
     def _claim(self, room_id: str) -> Room:
         """Take ownership of a room, and only then read its log. A recording has no owner."""
         row = self.row(room_id)
-        tenant = self.quotas.tenant(row)
         # A page gives up before a very long log has loaded, and tries again. So that must not stop the replay.
         with self.quotas.turn(can_stop=False):
-            read = partial(self._replayed, room_id, tenant)
+            read = partial(self._replayed, room_id)
             return read() if row.is_recording else self.owned.claim(room_id, read)
 
-    def _replayed(self, room_id: str, tenant: Tenant) -> Room:
+    def _replayed(self, room_id: str) -> Room:
         """Build a room by replaying its stored log."""
         row, entries = self.log(room_id)
-        prefix = None
         if is_from_other_engine(row):
             run = replay_stored(row, entries, self.yield_control)
             # Its clock is stored, too, and so it has to stay where it is.
             run.pace = run.pace.after(Pause())
         elif row.realm:
             # Only a realm has many copies of one room. Elsewhere, sharing their beginning isn't worth the memory.
-            prefix = self._prefixes.setdefault((row.realm, row.scenario, row.seed), CommonPrefix())
-            run = prefix.replay(row, entries, self.yield_control)
+            run = self._replay_with_prefix(row, entries)
         else:
             run = replay_stored(row, entries, self.yield_control)
-        return Room(row, run, self.store, self.clock(), tenant, prefix)
+        self.quotas.check(run.memory_bytes)
+        return Room(row, run, self.store, self.clock(), self.quotas.reservation())
+
+    def _replay_with_prefix(self, row: RoomRow, entries: list[Entry]) -> Run:
+        key = row.realm, row.scenario, row.seed
+        prefix = self._prefixes.get(key) or CommonPrefix()
+        # Before, for the rooms that load at the same time, and afterward for its new size.
+        self._prefixes.put(key, prefix, prefix.memory_bytes)
+        try:
+            return prefix.replay(row, entries, self.yield_control)
+        finally:
+            self._prefixes.put(key, prefix, prefix.memory_bytes + len(row.scenario))
 
     def _reload(self, room_id: str) -> None:
         """Reload a room after another process has added to its log, and show the new state to all viewers."""
@@ -315,7 +355,8 @@ class Rooms:
                 if self.owned.get(room_id) is outdated:
                     room.viewers = outdated.viewers
                     room.idle_since_s = outdated.idle_since_s
-                    self.owned[room_id] = room
+                    outdated.reservation.release()
+                    self._add(room)
                     self.publish(room.keyframe())
         finally:
             loading.release()
@@ -323,7 +364,10 @@ class Rooms:
     def _loaded(self, room_id: str) -> Room | None:
         """Return a room if it's loaded, with its clock up to date. Use this whenever you read or change a room."""
         room = self.owned.get(room_id)
-        if room is not None and room.idle_until_s:
+        if room is None:
+            return None
+        room.reservation.keep()
+        if room.idle_until_s:
             room.sync_clock(self.clock())
             room.idle_until_s = 0.0
         return room
@@ -361,15 +405,16 @@ class Rooms:
     def close(self) -> None:
         """Save all clocks, release all rooms, and close the store. Don't use the rooms after that."""
         with self.lock:
-            self.save_clocks()
+            self.save_clocks(self.loaded)
             self.owned.unload(self.owned)
+            self._audiences.unload(self._audiences)
             self.store.close()
 
-    def save_clocks(self) -> None:
-        """Save the time of each loaded room. Needs the lock."""
-        for room in self.loaded:
+    def save_clocks(self, rooms: list[Room]) -> None:
+        """Save the time of these rooms. Needs the lock."""
+        for room in rooms:
             room.sync_clock(self.clock())
-        moved = [room for room in self.loaded if room.saved_us != room.now_us]
+        moved = [room for room in rooms if room.saved_us != room.now_us]
         # It's a cache: the next save is enough, or a replay from the last command.
         with suppress(StoreFailed):
             self.store.mark_clocks({room.row.id: room.now_us for room in moved})
@@ -378,7 +423,7 @@ class Rooms:
 
     def unload_lost(self) -> None:
         """Unload the rooms that another process has taken, and notify their viewers."""
-        if lost := self.owned.forget_lost():
+        if lost := self.owned.forget_lost() | self._audiences.forget_lost():
             self.on_lost(list(lost))
 
     # Watch
@@ -398,6 +443,8 @@ class Rooms:
             joined = self.resync(room_id, enter)
             if room.viewers == 0:
                 room.anchor(self.clock())  # The clock didn't run without viewers.
+                room.holder = self.quotas.holder()
+                room.reservation.move(self.quotas.address(), room.holder)
             room.viewers += 1
             return joined
 
@@ -406,6 +453,13 @@ class Rooms:
             if room := self._loaded(room_id):
                 room.viewers -= 1
                 room.idle_since_s = self.clock()
+            elif audience := self._audiences.get(room_id):
+                audience.viewers -= 1
+                # If it's being loaded, this process has to stay its owner.
+                if audience.is_unused and self._loading[room_id].locked():
+                    self._audiences.forget([room_id])
+                elif audience.is_unused:
+                    self._audiences.unload([room_id])
 
     def resync(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
         """Send another keyframe to a viewer who missed a frame. Raises Refused."""
@@ -438,7 +492,9 @@ class Rooms:
             with self.quotas.turn():
                 comparison = comparison_for(compared_run, command, self.yield_control)
         with self._locked(room_id) as room:
-            self.quotas.check(room.tenant)
+            # A paused room is evictable, so that makes room.
+            if not room.has_memory and not isinstance(command, Pause):
+                raise memory_full()
             if not room.is_outdated:
                 room.advance(room.due_us(self.clock()))
         try:
@@ -456,6 +512,7 @@ class Rooms:
                     raise
                 finally:
                     if not room.is_outdated:
+                        room.reservation.record(room.run.memory_bytes)
                         self.publish_changes(room)
         except SeqTaken:
             # Don't take the room back, or two processes would take it from each other with every command.
@@ -470,7 +527,6 @@ class RoomTicker:
 
     _rooms: Rooms
     unload_after_s: float = UNLOAD_AFTER_S
-    is_short_of_memory: Callable[[], bool] = lambda: False
     _ticks: int = 0
 
     def tick(self) -> None:
@@ -483,48 +539,52 @@ class RoomTicker:
         rooms = self._rooms
         cost_by_tenant: Counter[Tenant] = Counter()
         self._ticks += 1
+        starved = self._starved()
         for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
-            if room.tenant in rooms.quotas.over_limit:
+            if room.idle_until_s > wall_s:
+                continue
+            if room in starved:
                 room.anchor(wall_s)  # It waits, and won't catch up on this time.
-            elif room.idle_until_s <= wall_s and cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
+            elif cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
                 room.last_tick = self._ticks
                 cost_by_tenant[room.tenant] += self._advance(room, wall_s)
+                with rooms.lock:
+                    rooms.count_memory(room)
                 rooms.yield_now()
 
+    def _starved(self) -> set[Room]:
+        """Return the rooms that have to wait for memory.
+
+        A room only gives up its memory once it rests. So a few of each network go on: those that have come furthest.
+        """
+        due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
+        starved = {room for room in due if not room.has_memory and room.is_running}
+        going_on: Counter[str] = Counter()
+        for room in sorted(starved, key=lambda room: room.reservation.size, reverse=True):
+            reservation = room.reservation
+            has_room = reservation.size < FINISHING_BYTES_MAX and reservation.fits(reservation.size, -FINISHING_MARGIN)
+            if has_room and going_on[reservation.network] < FINISHING_MAX:
+                going_on[reservation.network] += 1
+                starved.remove(room)
+        return starved
+
     def _clean_up(self) -> None:
-        """Unload idle rooms. About once a second, also check the memory, and look for rooms that others have taken."""
+        """Unload idle rooms. About once a second, also look for rooms that others have taken."""
         rooms = self._rooms
         wall_s = rooms.clock()
         with rooms.lock:
+            rooms.unload_evicted()
             idle_rooms = rooms.owned.idle(wall_s - self.unload_after_s)
             is_check_due = rooms.owned.is_check_due(wall_s)
             if idle_rooms or is_check_due:
                 # The clocks are saved with each check. So a crash can turn a clock back by that much, but it loses no
                 # commands, because they are in the log.
-                rooms.save_clocks()
+                rooms.save_clocks(rooms.loaded)
                 rooms.owned.unload(idle_rooms)
-            if not is_check_due:
-                return
-            self._limit_memory()
-        rooms.unload_lost()
-
-    def _limit_memory(self) -> None:
-        """If memory is short, unload the unwatched rooms of large tenants, and stop their others. Needs the lock."""
-        rooms = self._rooms
-        if not self.is_short_of_memory():
-            rooms.quotas.over_limit = set()
-            return
-        tenants = self._large_tenants()
-        rooms.owned.unload(room.row.id for room in rooms.loaded if room.tenant in tenants and room.is_unused)
-        rooms.quotas.over_limit = self._large_tenants()
-
-    def _large_tenants(self) -> set[Tenant]:
-        sizes: Counter[Tenant] = Counter()
-        for room in self._rooms.loaded:
-            sizes[room.tenant] += room.size
-        return {tenant for tenant, size in sizes.items() if size > BYTES_PER_TENANT}
+        if is_check_due:
+            rooms.unload_lost()
 
     def _advance(self, room: Room, wall_s: float) -> int:
         """Advance a room in slices, and let other tasks run in between. Return the cost."""

@@ -136,6 +136,9 @@ class _AlreadyReplayed(Exception):
     """Another request has finished the prefix that this one is working on."""
 
 
+_BYTES_PER_ENTRY = 200
+
+
 class CommonPrefix:
     """Replays logs with the same scenario and seed. If they begin alike, as copies of one room do, that part runs once.
 
@@ -147,6 +150,12 @@ class CommonPrefix:
         self._previous = _TimedLog([], 0)
         # While one replay yields, another may replace this.
         self._prefix = _NO_PREFIX
+
+    @property
+    def memory_bytes(self) -> int:
+        """An estimate of its memory."""
+        run = self._prefix.run
+        return log_bytes(self._previous.entries) + log_bytes(self._prefix.entries) + (run.memory_bytes if run else 0)
 
     def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
         """Return the same as ``replay_stored``."""
@@ -184,6 +193,11 @@ class CommonPrefix:
 
         diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
         self._prefix = _Prefix(common, prefix.resume(room, common, yield_or_stop, diverges_us))
+
+
+def log_bytes(entries: list[Entry]) -> int:
+    """Return an estimate of a log's memory."""
+    return sum(entry.command.__sizeof__() + _BYTES_PER_ENTRY for entry in entries)
 
 
 def _common_entries(entries: list[Entry], others: list[Entry]) -> list[Entry]:

@@ -27,7 +27,6 @@ Name: TypeAlias = Annotated[str, Meta(min_length=1, max_length=40, pattern=r"\S"
 
 register_status(404, "unknown_room", "unknown_scenario")
 register_status(409, "log_outdated", "moved")
-register_status(503, "memory_full")
 
 
 class Open(SocketRequest, frozen=True):

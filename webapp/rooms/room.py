@@ -2,25 +2,24 @@
 
 import math
 import secrets
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TypeAlias
+from typing import Generic, TypeAlias, TypeVar
 
 from engine.checks.monitored import SLICE
 from engine.model.changes import Change
-from engine.model.outcomes import Refused
 from engine.model.units import SECOND, Us
 from webapp.rooms.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.ownership import Loaded
-from webapp.rooms.replay import CommonPrefix
 from webapp.rooms.run import Comparison, Run
+from webapp.server.memory import LONG_WORK, ROOM, Memory, Reservation, memory_full
 from webapp.store.log_store import LogStore, RoomRow
 
-# The account that a room counts for: the network that has loaded it, and whether it belongs to a realm. So private
-# sandboxes in a lecture hall can't take anything from the lecture.
+# The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
+# private sandboxes in a lecture hall can't take anything from the lecture.
 Tenant: TypeAlias = tuple[str, bool]
 
 # Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
@@ -35,10 +34,14 @@ COMPARISON_HISTORY_MAX = 30_000
 # command. That leaves a gap between two operations, but doesn't fill the run with a viewer's reading time.
 REST_AFTER_S = 1.0
 
-# A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
-_BYTES = 200_000
-_BYTES_PER_WORK = 30
-_BYTES_PER_ENTRY = 1_500
+# New rooms leave this part of a network's share of memory to those that are running.
+GROWTH_MARGIN = 0.06
+NEW_ROOM_BYTES = 250_000
+MEMORY_WAIT_S = 30
+
+CACHED_RUNS_MAX = 20
+
+T = TypeVar("T")
 
 
 @dataclass
@@ -51,23 +54,89 @@ class Quotas:
         turn: Returns the context for a replay. It waits for the visitor's turn, and inside it, ``yield_control`` may
             raise Refused. Don't load a room in there: another request may be loading it, and waiting for this turn.
         address: Returns the network that the current request comes from.
-        over_limit: The tenants whose rooms use too much memory. Their rooms wait, and they get no new ones.
+        sleep: Waits for a number of seconds, and lets other tasks run.
+        holder: Returns the owner of its access token, or "".
     """
 
     turn: Callable[..., AbstractContextManager[None]] = lambda **_options: nullcontext()
     address: Callable[[], str] = str
-    over_limit: set[Tenant] = field(default_factory=set)
+    holder: Callable[[], str] = str
+    memory: Memory = field(default_factory=Memory)
+    sleep: Callable[[float], object] = lambda _seconds: None
 
-    def tenant(self, row: RoomRow) -> Tenant:
-        """Return the tenant for a room that the current request needs. Raises Refused like ``check``."""
-        tenant = self.address(), row.realm is not None
-        self.check(tenant)
-        return tenant
+    def reservation(self) -> Reservation:
+        """Return an empty reservation for a room that the current request needs."""
+        return Reservation(self.memory, ROOM, self.address(), self.holder())
 
-    def check(self, tenant: Tenant) -> None:
-        """Raise Refused("memory_full") if a tenant is over the limit."""
-        if tenant in self.over_limit:
-            raise Refused("memory_full")
+    @contextmanager
+    def making_room(self, realm: str | None) -> Iterator[None]:
+        """Hold memory for a room that's about to be loaded. If there's none, wait a while for other rooms to rest.
+
+        So a lecture hall that presses a button together takes turns. A realm's rooms have allowances instead.
+
+        Raises:
+            Refused: memory_full.
+        """
+        for _ in range(0 if realm else MEMORY_WAIT_S):
+            if self.reservation().fits(NEW_ROOM_BYTES, GROWTH_MARGIN):
+                break
+            self.sleep(1)
+        self.check(NEW_ROOM_BYTES)
+        placeholder = Reservation(self.memory, LONG_WORK, self.address())
+        placeholder.record(0 if realm else NEW_ROOM_BYTES)
+        try:
+            yield
+        finally:
+            placeholder.release()
+
+    def check(self, size: int) -> None:
+        """Raise Refused("memory_full") if the current request can't have another room of this size."""
+        if not self.reservation().fits(size):
+            raise memory_full()
+
+
+class RunCache(Generic[T]):
+    """The latest things that save a replay. Each counts for the network that has last used it, and is evictable."""
+
+    def __init__(self, quotas: Quotas) -> None:
+        self._quotas = quotas
+        self._cached: dict[Hashable, tuple[T, Reservation]] = {}
+
+    def get(self, key: Hashable) -> T | None:
+        return self._cached[key][0] if key in self._cached else None
+
+    def put(self, key: Hashable, value: T, size: int) -> None:
+        address = self._quotas.address()
+        _, reservation = self._cached.pop(key, None) or (None, Reservation(self._quotas.memory, ROOM, address))
+        self._cached[key] = value, reservation
+        reservation.move(address, "")
+        reservation.record(size, partial(self._remove, key))
+        if len(self._cached) > CACHED_RUNS_MAX:
+            self._remove(next(iter(self._cached)))
+
+    def clear(self) -> None:
+        for key in list(self._cached):
+            self._remove(key)
+
+    def _remove(self, key: Hashable) -> None:
+        _, reservation = self._cached.pop(key)
+        reservation.release()
+
+
+@dataclass
+class Audience(Loaded):
+    """The viewers of a room that was evicted while nothing happened in it, and the last frame that they have."""
+
+    viewers: int
+    epoch: str
+    frame_number: int
+    seq: int
+    now_us: Us
+    reservation: Reservation = field(compare=False)
+
+    @property
+    def is_unused(self) -> bool:
+        return self.viewers == 0
 
 
 class Room(Loaded):
@@ -76,6 +145,7 @@ class Room(Loaded):
     The speed never changes what happens, only when you see it. An outdated room stops, and accepts no commands.
 
     Attributes:
+        holder: Whose allowance it uses while it's watched.
         saved_us: The time that this process has last saved in the store.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
@@ -83,14 +153,13 @@ class Room(Loaded):
         last_tick: The number of the tick that has last advanced it.
     """
 
-    def __init__(
-        self, row: RoomRow, run: Run, store: LogStore, wall_s: float, tenant: Tenant, prefix: CommonPrefix | None = None
-    ) -> None:
-        """Continue from a replay of the room's log. The room keeps ``prefix`` in memory, for others that load later."""
-        self._prefix = prefix
+    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, reservation: Reservation) -> None:
+        """Continue from a replay of the room's log."""
         self.row = row
         self.run = run
-        self.tenant = tenant
+        self.reservation = reservation
+        self.holder = reservation.holder
+        self.tenant: Tenant = reservation.network, row.realm is not None
         self.viewers = 0
         self.idle_since_s = wall_s
         self.needs_owner = not row.is_recording
@@ -120,9 +189,30 @@ class Room(Loaded):
         return self.viewers == 0 and not self.waiting
 
     @property
-    def size(self) -> int:
-        """An estimate of its memory in bytes."""
-        return _BYTES + _BYTES_PER_WORK * self.run.work + _BYTES_PER_ENTRY * self.run.seq
+    def is_evictable(self) -> bool:
+        """Whether no one would notice if it had to be loaded again. A realm needs its rooms under the lock."""
+        is_resting = self.idle_until_s == math.inf and self.row.realm is None
+        return self.is_unused or is_resting
+
+    @property
+    def is_running(self) -> bool:
+        """Whether something will happen without another command."""
+        return self.viewers > 0 and self.run.pace.running and self._next_us is not None
+
+    @property
+    def has_memory(self) -> bool:
+        """Whether it may grow. If not, it waits."""
+        return self.reservation.fits(self.reservation.size)
+
+    def audience(self) -> Audience:
+        return Audience(self.viewers, self._epoch, self._frame_number, self.run.seq, self.now_us, self.reservation)
+
+    def resume(self, audience: Audience) -> list[Frame]:
+        """Take over the viewers from before an eviction. Return a keyframe if the room isn't as they know it."""
+        self.viewers = audience.viewers
+        self._epoch = audience.epoch
+        self._frame_number = audience.frame_number
+        return [] if self.audience() == audience else [self.keyframe()]
 
     def submit(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         """Log a command, then run it. This is only allowed between two moments.

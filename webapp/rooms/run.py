@@ -74,6 +74,12 @@ Route = tuple[str, str, str, str | None]
 
 _log = logging.getLogger(__name__)
 
+# Measured, and rounded up. The checks remember each operation.
+_BYTES_PER_CLUSTER = 10_000
+_BYTES_PER_SCENARIO_CHARACTER = 10
+_BYTES_PER_COMMAND = 500
+_BYTES_PER = {"actors": 6_000, "entities": 1_300, "events": 300, "operations": 2_500, "streams": 1_100}
+
 
 def route(simulation: Simulation, command: object) -> Route | None:
     """Return the route of the message that a command names, or None if there is none."""
@@ -217,6 +223,7 @@ class Run:
         self.pace = Pace(speed=SPEED_DEFAULT * min(FAR_SPEEDUP_MAX, max(1, speedup)))
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
+        self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
         # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
         script = (step.command for step in scenario.script)
@@ -226,6 +233,15 @@ class Run:
     @property
     def scenario(self) -> Scenario:
         return self.first.simulation.scenario
+
+    @property
+    def memory_bytes(self) -> int:
+        """An estimate of its memory."""
+        size = _BYTES_PER_COMMAND * self.seq
+        for cluster in self.clusters:
+            size += self._scenario_bytes
+            size += sum(_BYTES_PER[thing] * count for thing, count in cluster.simulation.counts().items())
+        return size
 
     def raise_if_protocol_failed(self) -> None:
         """Raise Refused("protocol_failed") if an error in a protocol has stopped the first cluster."""

@@ -195,7 +195,7 @@ class EncodedEvent:
         text = PlainPacket(EVENT, data=[event, value]).encode()
         assert isinstance(text, str)
         self.packet = Packet(MESSAGE, text)
-        self._framed = framed(self.packet.encode())
+        self._framed = framed(f"{MESSAGE}{text}")
         self.size = len(self._framed)
 
     def send(self, viewer: Viewer) -> bool:
@@ -271,11 +271,11 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         return answer
 
     def count_created(self, viewer: Viewer) -> None:
-        self._site.limits.count_created(viewer.address)
+        self._site.limits.count_created(viewer.address, viewer.realm)
 
     def _wait_for_keyframe(self, room: str) -> None:
         """Load a room, and wait until the server has time to send its keyframe. Raises Refused."""
-        entities = sum(len(cluster.simulation.snapshot()) for cluster in self.rooms.current_run(room).clusters)
+        entities = sum(cluster.simulation.counts()["entities"] for cluster in self.rooms.current_run(room).clusters)
         if entities <= SMALL_KEYFRAME_MAX:
             return
         turn = self._large_keyframes.wait(structs.replace(visitor.get() or Sender(), group=room))
@@ -315,7 +315,11 @@ class RoomSockets(requests.RoomRequests[Viewer]):
 
     def _on_seen(self, viewer: Viewer, seen: requests.Seen) -> Done:
         if self.feeds.seen(viewer, seen.epoch, seen.number) and viewer.room is not None:
-            self.answer(viewer, requests.Resync())
+            try:
+                self.answer(viewer, requests.Resync())
+            except Refused:
+                # The page expects no answer to this event, and would wait for its keyframe forever.
+                self._site.sockets.ask_to_reconnect([viewer])
         return Done()
 
     def _on_lost(self, rooms: Iterable[str]) -> None:

@@ -19,7 +19,6 @@ from engine.model.scenario import Scenario
 from engine.model.settings import named
 from engine.scenarios import STARTS
 from engine.simulation import SEED_MAX
-from webapp import system
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
 from webapp.paths import STATIC
@@ -35,7 +34,7 @@ from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 from webapp.server.limits.retention import RetentionRule
-from webapp.server.limits.scheduling import visitor_address
+from webapp.server.limits.scheduling import visitor_address, visitor_holder
 from webapp.server.site import Site, arguments, site
 from webapp.settings import ServerSettings
 from webapp.store.sql_store import SqlLogStore
@@ -62,16 +61,13 @@ def _set_up(site: Site) -> None:
         clock=time.monotonic,
         yield_control=site.long_work.yield_control,
         yield_now=site.time_slice.yield_now,
-        quotas=Quotas(site.long_work.turn, visitor_address),
+        quotas=Quotas(site.long_work.turn, visitor_address, visitor_holder, site.memory, site.socketio.sleep),
         lock=site.lock,
     )
     site.add(rooms)
     site.add(RoomSockets(site, rooms, feeds))
 
-    def is_short_of_memory() -> bool:
-        return settings.memory_mb > 0 and system.resident_bytes() > settings.memory_mb * 1_000_000
-
-    ticker = RoomTicker(rooms, settings.unload_after_s, is_short_of_memory)
+    ticker = RoomTicker(rooms, settings.unload_after_s)
     site.ticks.append(ticker.tick)
     site.closing.callback(rooms.close)
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))

@@ -1,7 +1,7 @@
 """What serves the features: pages, sockets, jobs, limits, and monitoring. It knows none of the features.
 
-``feature`` says what they can register. ``endpoints``, ``listeners``, ``locks``, ``policy``, ``requests``, ``jobs``,
-and ``jobs.plugins`` also run in a browser.
+``feature`` says what they can register. ``endpoints``, ``listeners``, ``locks``, ``memory``, ``policy``, ``requests``,
+``jobs``, and ``jobs.plugins`` also run in a browser.
 """
 
 # The URL of Socket.IO, and those for monitoring, which has no rate limit and may not know the site's address.
@@ -12,5 +12,5 @@ DOCTOR = "/doctor"
 
 # The key in a request's WSGI environment for a function that returns True once the client has closed the connection.
 HAS_LEFT = "quorumscope.has_left"
-# The key for its ``resources.Buffer``.
-BUFFER = "quorumscope.buffer"
+# The key for its ``tcp.TcpConnection``.
+CONNECTION = "quorumscope.connection"

@@ -32,7 +32,7 @@ register_status(404, "unknown_node")
 register_status(429, "too_fast", "too_fast_together", "too_much", "too_much_stored")
 register_status(429, "too_many_connections", "too_many_requests", "too_many_rooms")
 register_status(500, "internal")
-register_status(503, "not_stored", "disk_full", "disk_low", "busy", "took_too_long", "too_much_memory")
+register_status(503, "not_stored", "disk_full", "disk_low", "busy", "memory_full", "took_too_long", "too_much_memory")
 
 
 class SocketRequest(Struct, frozen=True, forbid_unknown_fields=True):

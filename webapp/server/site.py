@@ -10,12 +10,14 @@ from flask import Flask, current_app, request
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
+from webapp.server import CONNECTION
 from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.jobs.pool import RESERVED_WAITING_MAX, JobLimits, Pool
 from webapp.server.limits.rates import Limits
-from webapp.server.limits.resources import StorageLimits
 from webapp.server.limits.retention import Retention
 from webapp.server.limits.scheduling import FairLock, LongWork, TimeSlice
+from webapp.server.limits.storage import StorageLimits
+from webapp.server.memory import Memory
 from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.policy import Policy
 from webapp.server.transport.sockets import Connection, Sockets
@@ -79,10 +81,12 @@ class Site(Parts):
         self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
+        self.memory = Memory(settings.memory_mb)
+        self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(app, async_mode, self.policy, connection, self.limits, self.metrics, settings.worker)
         self.socketio = self.sockets.socketio
         self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
-        self.long_work = LongWork(self.time_slice)
+        self.long_work = LongWork(self.time_slice, memory=self.memory)
         self.pool = Pool()
         # With a lower priority, these jobs would take ten times as long whenever they share a core with long work.
         self.reserved_pool = Pool(children=1, waiting_max=RESERVED_WAITING_MAX, limits=JobLimits(niceness=0))
@@ -98,7 +102,12 @@ class Site(Parts):
         self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)
 
         self.ticks: list[Callable[[], None]] = []
-        self.tasks: list[Callable[[], None]] = [self._tick_forever, self._warm_pool, self.retention.sweep_forever]
+        self.tasks: list[Callable[[], None]] = [
+            self._tick_forever,
+            self._warm_pool,
+            self.sockets.beat_forever,
+            self.retention.sweep_forever,
+        ]
         self.closing = ExitStack()
         self.boot: dict[str, Any] = {}
         self.picked_texts: dict[str, list[str]] = {}
@@ -160,10 +169,12 @@ def bearer_token() -> str:
 
 
 def body(form: type[A]) -> A:
-    """Parse the request's JSON body. Raises Refused("invalid")."""
+    """Parse the request's JSON body. Raises Refused: invalid or memory_full."""
     if request.mimetype != "application/json":
         # Browsers don't let other sites send this type without permission, which prevents cross-site requests.
         raise Refused("invalid", reason="expected application/json")
+    if connection := request.environ.get(CONNECTION):
+        connection.reserve_for_json(request.get_data())
     return parse_json(request.get_data(), form)
 
 

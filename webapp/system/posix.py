@@ -143,14 +143,17 @@ def raise_file_limit(needed: int) -> int:
 OUT_OF_PROCESSOR_TIME = (-signal.SIGXCPU,)
 
 
-def resident_bytes() -> int:
-    """Return the memory that this process uses now."""
-    with suppress(FileNotFoundError):
-        # psutil also needs other parts of /proc, which systemd hides from the service.
-        return int(Path("/proc/self/statm").read_bytes().split()[1]) * resource.getpagesize()
-    import psutil
+def return_large_blocks() -> None:
+    """Let the system have large blocks of memory back as soon as they're freed.
 
-    return int(psutil.Process().memory_info().rss)
+    glibc stops doing that after the first one. Python's small objects can't use what it keeps (mallopt(3)).
+    """
+    # Most commands don't need this module.
+    import ctypes
+
+    mmap_threshold = -3
+    with suppress(AttributeError, OSError):
+        ctypes.CDLL(None).mallopt(mmap_threshold, 128 * 1024)
 
 
 def limit_memory(megabytes: int, *, is_hard: bool = False) -> bool:

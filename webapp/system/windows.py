@@ -232,11 +232,8 @@ def _own_job() -> _JobObject:
     return _JobObject(_THIS_PROCESS)
 
 
-def resident_bytes() -> int:
-    # Most commands don't need this module.
-    import psutil
-
-    return int(psutil.Process().memory_info().rss)
+def return_large_blocks() -> None:
+    """Windows does that anyway."""
 
 
 def limit_memory(megabytes: int, *, is_hard: bool = False) -> bool:

@@ -21,6 +21,7 @@ from webapp.classroom.classroom import Classroom
 from webapp.classroom.events import Event, read_event
 from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import LessonFiles
+from webapp.server.memory import CLASS, Memory, Reservation
 from webapp.store.log_store import ClassEntry, ClassRow
 
 NOW_MS = 1_700_000_000_000
@@ -33,7 +34,7 @@ def measured(log: Iterable[Event]) -> tuple[int, int]:
     lines = [json.encode(event).decode() for event in log]
     tracemalloc.start()
     try:
-        classroom = Classroom(ClassRow("class", None), 0, lambda *_: None, 0)
+        classroom = Classroom(ClassRow("class", None), 0, lambda *_: None, 0, Reservation(Memory(), CLASS, ""))
         for seq, line in enumerate(lines, 1):
             classroom.apply(
                 [ClassEntry(seq, NOW_MS + seq, "teacher", "", 0, line)], [read_event(line.encode().decode())]

@@ -19,8 +19,8 @@ from webapp.classroom.events import ChapterSaved
 from webapp.classroom.own_lessons import ParsedLessons
 from webapp.cli.upgrade import upgrade_effects
 from webapp.lessons.lesson import LessonFiles
-from webapp.server.limits.resources import StorageLimits
 from webapp.server.limits.scheduling import Sender, visitor
+from webapp.server.limits.storage import StorageLimits
 
 
 def url(number: int) -> str:

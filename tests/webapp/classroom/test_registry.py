@@ -7,12 +7,13 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-import sqlalchemy
+import sqlalchemy.event
 from flask_socketio.test_client import SocketIOTestClient
 
 from engine.model.commands import Crash
 from engine.model.outcomes import Refused
 from tests.support.school import SANDBOX, Hall
+from tests.support.socket_client import socket_client
 from webapp.app import create_app
 from webapp.classroom import commands as c
 from webapp.classroom.access import Access
@@ -255,8 +256,8 @@ class Entering:
 
 @pytest.fixture
 def entering(tmp_path: Path) -> Iterator[Entering]:
-    app, site = create_app(ServerSettings(data_dir=tmp_path), async_mode="threading")
-    yield Entering(site[Classes], site.socketio.test_client(app))
+    _, site = create_app(ServerSettings(data_dir=tmp_path), async_mode="threading")
+    yield Entering(site[Classes], socket_client(site))
     site.close()
 
 

@@ -1,13 +1,25 @@
 """The rooms of one address can't take the processor or the memory from others."""
 
-import pytest
+import gc
+import tracemalloc
 
-from engine.model.commands import Workload, Write
+import pytest
+from msgspec import json
+
+from engine import ENGINE_VERSION, Scenario, Scripted
+from engine.model.commands import Configure, Read, Workload, Write
 from engine.model.outcomes import Refused
+from tests.support.clients import fold, lasting
 from tests.support.rooms import Site
-from webapp.rooms import registry
-from webapp.rooms.commands import SetSpeed
-from webapp.rooms.registry import CHANGES_PER_TENANT, RoomTicker
+from webapp.rooms.commands import Pause, SetSpeed
+from webapp.rooms.registry import CHANGES_PER_TENANT
+from webapp.rooms.replay import replay
+from webapp.rooms.scenarios import entries_of, text_of
+from webapp.server.memory import SOCKET, Memory, Reservation
+from webapp.store.log_store import RoomRow
+from webapp.store.sql_store import SqlLogStore
+
+STRATEGIES = ("coordinator", "leader", "cassandra")
 
 
 def busy_rooms(site: Site, address: str, count: int) -> list[str]:
@@ -32,17 +44,18 @@ def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
     assert work(site, modest)[0] > 5_000
 
 
-def test_if_memory_is_short_only_the_address_with_too_much_waits(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(registry, "BYTES_PER_TENANT", 900_000)
-    is_short = True
-    site.ticker = RoomTicker(site.rooms, is_short_of_memory=lambda: is_short)
-    modest, (unwatched, *many) = busy_rooms(site, "modest", 1), busy_rooms(site, "greedy", 6)
+def test_only_the_address_with_too_much_memory_waits(site: Site) -> None:
+    site.rooms.quotas.memory = Memory(megabytes=19)
+    unwatched, *many = busy_rooms(site, "greedy", 10)
     site.rooms.leave(unwatched)
-    site.pass_time(0.05)
-    assert not site.rooms.is_loaded(unwatched)
+    site.pass_time(0.5)
+    modest = busy_rooms(site, "modest", 1)
     before = work(site, many + modest)
     site.pass_time(0.05)
-    assert [now > then for now, then in zip(work(site, many + modest), before, strict=True)] == [False] * 5 + [True]
+    assert [now > then for now, then in zip(work(site, many + modest), before, strict=True)] == [False] * 9 + [True]
+
+    site.rooms.quotas.address = lambda: "greedy"
+    site.rooms.owned.unload([unwatched])
     for request in (
         lambda: site.rooms.open("five-masters", 1),
         lambda: site.rooms.load(unwatched),
@@ -50,8 +63,77 @@ def test_if_memory_is_short_only_the_address_with_too_much_waits(site: Site, mon
     ):
         with pytest.raises(Refused, match="memory_full"):
             request()
-    assert site.rooms.quotas.over_limit == {("greedy", False)}, "a class at the same address goes on"
 
-    is_short = False
+    site.rooms.quotas.holder = lambda: "student"
+    in_class = busy_rooms(site, "greedy", 1)
+    site.pass_time(0.1)
+    assert work(site, in_class)[0] > 1_500, "a class at the same address goes on"
+
+    for room in many[1:]:
+        site.rooms.submit(room, "t", Pause())
+    site.pass_time(0.2)
+    assert work(site, many[:1])[0] > before[0]
+
+
+def test_rooms_that_run_out_of_memory_together_finish_one_after_another(site: Site) -> None:
+    site.rooms.quotas.memory = memory = Memory(megabytes=40)
+    rooms = [site.rooms.open("five-nodes", seed) for seed in range(8)]
+    for room in rooms:
+        site.rooms.join(room, lambda _frame: None)
+        site.rooms.submit(room, "t", Write("A", "x", "plum"))
+    sockets = Reservation(memory, SOCKET, "")
+    sockets.resize(int(SOCKET.ceiling * memory.share) - memory.held - 1)
+    site.pass_time(100, tick_s=5)
+    sockets.release()
+    assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
+
+
+def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -> None:
+    site.rooms.quotas.memory = memory = Memory(megabytes=7)
+    rooms = []
+    for seed in range(15):
+        rooms.append(room := site.rooms.open("five-nodes", seed))
+        site.rooms.join(room, site.frames.append)
+        site.rooms.submit(room, "t", Write("A", "x", "plum"))
+        site.pass_time(30, tick_s=5)
+    first, second, *_, last = rooms
+    assert [site.rooms.is_loaded(room) for room in (first, second, last)] == [False, False, True]
+    assert memory.held <= memory.share
+    assert site.rooms.is_private(first)
+
+    site.rooms.submit(first, "t", Read("B", "x"))
+    site.pass_time(30, tick_s=5)
+    assert site.outcomes(first) == [("plum", "ok"), ("plum", "ok")]
+    frames = [json.decode(json.encode(frame)) for frame in site.frames if frame.room == first]
+    assert not any(frame["is_keyframe"] for frame in frames[1:])
+    assert lasting(fold(frames)) == lasting(fold([json.decode(json.encode(site.keyframe(first)))]))
+
+    lost: list[str] = []
+    site.rooms.on_lost.append(lost.extend)
+    SqlLogStore(site.store.database).claim(rooms[2])
     site.pass_time(2, tick_s=1)
-    assert sum(work(site, many)) > sum(before[:5])
+    assert lost == [rooms[2]]
+
+    for room in rooms:
+        site.rooms.leave(room)
+    site.pass_time(0.05)
+    site.rooms.load(second)
+    site.pass_time(200, tick_s=100)
+    assert (site.rooms.loaded, memory.held) == ([], 0)
+
+
+@pytest.mark.parametrize("strategy", ["client", *(pytest.param(name, marks=pytest.mark.slow) for name in STRATEGIES)])
+@pytest.mark.parametrize(("nodes", "until_us"), [(5, 0), (5, 10_000), pytest.param(30, 10_000, marks=pytest.mark.slow)])
+def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int, until_us: int) -> None:
+    scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(strategy=strategy))
+    row = RoomRow("room", ENGINE_VERSION, text_of(scenario), 1, until_us)
+    entries = entries_of([Scripted(0, Workload(5_000, keys=100))])
+    # The first one also fills caches.
+    replay(row, entries)
+    tracemalloc.start()
+    run = replay(row, entries)
+    run.drain()
+    gc.collect()
+    measured, _peak = tracemalloc.get_traced_memory()
+    tracemalloc.stop()
+    assert 0.9 < run.memory_bytes / measured < 2

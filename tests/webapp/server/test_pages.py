@@ -27,7 +27,7 @@ from webapp.app import create_app
 from webapp.bundles import CannotBundle, bundles_of
 from webapp.i18n.languages import ENGLISH
 from webapp.rooms.views import settings
-from webapp.server.http.static_files import ENCODINGS_MAX, Assets, StaticCache
+from webapp.server.http.static_files import Assets, StaticCache
 from webapp.settings import ServerSettings
 
 FIRST_LOAD_BYTES_MAX = 200_000
@@ -314,7 +314,7 @@ def test_cached_files_are_served_whatever_the_spelling_of_the_path() -> None:
     assert got(ready, path, Range="bytes=0-1")[1] == "5"
     for number in range(20):
         got(ready, path, **{"Accept-Encoding": f"own-{number}"})
-    assert len(ready._cached) == ENCODINGS_MAX
+    assert set(ready._cached) == {"identity", "br"}
     # Changed content has a new address and replaces the old entry.
     assert got(ready, "/static/v2/js/app.js")[1] == got(ready, "/static/v2/js/app.js")[1]
     assert len(ready._cached) == 1

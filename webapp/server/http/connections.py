@@ -5,12 +5,11 @@ two. WebSockets and requests that are being answered aren't idle, and ``webapp.s
 """
 
 import io
-import socket as sockets
+import sys
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
-from functools import partial
+from contextlib import ExitStack, contextmanager
 from itertools import islice, takewhile
 from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
@@ -21,12 +20,12 @@ from werkzeug.utils import redirect
 from werkzeug.wsgi import ClosingIterator
 
 from engine.model.outcomes import Refused
-from webapp import system
 from webapp.i18n.catalog import ENGLISH
-from webapp.server import BUFFER, DOCTOR, HAS_LEFT, MONITORING, SOCKETS
+from webapp.server import CONNECTION, DOCTOR, HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
-from webapp.server.limits.resources import Buffer, Buffers
+from webapp.server.limits.tcp import TcpConnection
+from webapp.server.memory import Memory
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 from webapp.settings import ServerSettings
 
@@ -39,6 +38,10 @@ Peer: TypeAlias = tuple[str, str]
 CLOSE_EVERY_S = 0.1
 CLOSE_AT_ONCE = 15
 
+# Bodies are read and written in pieces of this size, because the servers copy each piece several times.
+PIECE_BYTES = 16_384
+_REFUSAL_S = 0.001
+
 
 class Connections:
     """All TCP connections of a server. If there are too many, those that have been idle longest are closed.
@@ -46,28 +49,34 @@ class Connections:
     So there's always room for a new client, even if one address has all the other connections.
     """
 
-    def __init__(self, settings: ServerSettings, most: int) -> None:
+    def __init__(self, settings: ServerSettings, most: int, memory: Memory) -> None:
         """``most`` is the limit for all addresses together."""
         self._most = most
+        self._memory = memory
+        self._eager: Counter[str] = Counter()
         # Behind a proxy, everyone has the proxy's address.
         self._most_per_network = 0 if settings.proxies else settings.connections
         self._timeout_s = settings.request_timeout_s
-        self._open: dict[Peer, Any] = {}
+        self._open: dict[Peer, TcpConnection] = {}
         # Since when they've been idle, the longest first.
         self._idle: dict[Peer, float] = {}
         self._idle_by_network: defaultdict[str, dict[Peer, None]] = defaultdict(dict)
 
     @contextmanager
-    def open(self, address: tuple[Any, ...], socket: Any) -> Iterator[None]:
+    def open(self, address: tuple[Any, ...], socket: Any) -> Iterator[TcpConnection]:
         """Track a connection from ``address`` while the server handles it."""
         peer = (str(address[0]), str(address[1]))
-        self._open[peer] = socket
-        self.idle(peer)
+        connection = self._open[peer] = TcpConnection(socket, self._memory, network(peer[0]), self._eager)
         try:
-            yield
+            self.idle(peer)
+            connection.reserve_while_idle()
+            yield connection
         finally:
-            self.busy(peer)
-            del self._open[peer]
+            connection.release()
+            # The client may already have another connection from the same port.
+            if self._open.get(peer) is connection:
+                self.busy(peer)
+                del self._open[peer]
 
     def idle(self, peer: Peer) -> None:
         """Note that the server is waiting for the client's next request."""
@@ -88,13 +97,6 @@ class Connections:
         if not neighbors:
             del self._idle_by_network[network(peer[0])]
 
-    def has_left(self, peer: Peer) -> bool:
-        """Return True if the client has closed the connection."""
-        try:
-            return system.is_closed_by_peer(self._open[peer])
-        except (KeyError, OSError):
-            return peer not in self._open
-
     def close_forever(self, sleep: Callable[[float], object]) -> None:
         """Close connections that have been idle for too long, and those beyond the limit of their address."""
         while True:
@@ -112,19 +114,26 @@ class Connections:
                 yield from islice(neighbors, max(0, len(neighbors) - self._most_per_network))
 
     def _close(self, peer: Peer) -> None:
-        """Shut down the socket. The connection's handler then sees the end of the stream, and finishes."""
         self.busy(peer)
-        with suppress(OSError):
-            self._open[peer].shutdown(sockets.SHUT_RDWR)
+        self._open[peer].close()
 
 
 class RequestTracker:
-    """The outermost WSGI app. ``in_progress`` counts the requests in progress, without those to the sockets."""
+    """The outermost WSGI app. It counts the memory of every request, whatever answers it.
 
-    def __init__(self, app: WSGIApplication, connections: Connections, proxies: int) -> None:
+    Args:
+        holder_of: Returns the owner of a request's access token, or "".
+
+    Attributes:
+        in_progress: The number of requests in progress, without those to the sockets.
+    """
+
+    def __init__(
+        self, app: WSGIApplication, connections: Connections, proxies: int, holder_of: Callable[[WSGIEnvironment], str]
+    ) -> None:
         self._app = app
         self._proxies = proxies
-        self._buffers = Buffers()
+        self._holder_of = holder_of
         self._connections = connections
         self.in_progress = 0
         self.stopping = False
@@ -142,18 +151,20 @@ class RequestTracker:
         if self.stopping and path not in MONITORING and not continues_session:
             start_response("503 Service Unavailable", [("Content-Length", "0"), ("Retry-After", "1")])
             return []
-        # Neither library yields between two requests of a connection if the second one is already there.
-        time.sleep(0)
         peer = environ["REMOTE_ADDR"], environ["REMOTE_PORT"]
         is_counted = not path.startswith(SOCKETS)
-        environ[HAS_LEFT] = partial(self._connections.has_left, peer)
-        environ[BUFFER] = buffer = Buffer(self._buffers, self._address(environ))
+        connection: TcpConnection = environ[CONNECTION]
+        connection.move(network(self._address(environ)), self._holder_of(environ))
+        connection.yield_control()
+        environ[HAS_LEFT] = connection.has_left
 
         def done() -> None:
             if is_counted:
                 self.in_progress -= 1
-            buffer.resize(0)
+            # The server keeps the environment until the next request, and Socket.IO for a whole session.
+            environ["wsgi.input"] = io.BytesIO()
             self._connections.idle(peer)
+            connection.reserve_while_idle()
 
         if is_counted:
             self.in_progress += 1
@@ -162,16 +173,23 @@ class RequestTracker:
             return ClosingIterator(self._answer(environ, start_response, peer), cleanup.pop_all().close)
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
+        connection: TcpConnection = environ[CONNECTION]
         try:
             # The connection stays idle while the client sends the body.
-            _read_body(environ, environ[BUFFER])
+            _read_body(environ, connection)
+            connection.begin_request()
         except Refused as refused:
-            return responses.refusal(refused, ENGLISH)(environ, start_response)
+            # Reading the rest of the body would take memory, too.
+            refusal = responses.refusal(refused, ENGLISH)
+            refusal.headers["Connection"] = "close"
+            refusal.call_on_close(connection.close)
+            return refusal(environ, start_response)
         except OSError:
             start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
             return []
         self._connections.busy(peer)
-        return self._app(environ, start_response)
+        response = self._app(environ, start_response)
+        return ClosingIterator(_counted(response, environ, start_response), getattr(response, "close", None))
 
     def _address(self, environ: WSGIEnvironment) -> str:
         """Return the client's address. Behind proxies, the app only restores it after the body has been read."""
@@ -182,18 +200,46 @@ class RequestTracker:
         return environ["REMOTE_ADDR"]
 
 
-def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:
+def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
     """Read a request's body. Raises Refused if there's no room for it, and OSError if the connection ends first."""
-    if environ["REQUEST_METHOD"] != "POST":
-        return
-    # No endpoint accepts more than this. The length of a chunked body isn't known yet.
-    bytes_max = PACKET_BYTES_MAX + 1
-    length = str(environ.get("CONTENT_LENGTH") or "0")
-    is_length_known = "HTTP_TRANSFER_ENCODING" not in environ and length.isdecimal() and len(length) < 10
-    buffer.resize(min(int(length), bytes_max) if is_length_known else bytes_max)
-    body = environ["wsgi.input"].read(bytes_max)
-    buffer.resize(len(body))
-    environ["wsgi.input"] = io.BytesIO(body)
+    if environ["REQUEST_METHOD"] == "POST":
+        body = bytearray()
+        # No endpoint accepts more than this.
+        while not connection.is_closed and len(body) <= PACKET_BYTES_MAX:
+            connection.reserve_for_upload(len(body))
+            if not (piece := environ["wsgi.input"].read(PIECE_BYTES)):
+                break
+            body += piece
+        if environ["PATH_INFO"].startswith(SOCKETS):
+            connection.reserve_for_message(body)
+        else:
+            connection.reserve_for_body(len(body))
+        environ["wsgi.input"] = io.BytesIO(body)
+    if connection.is_closed:
+        raise ConnectionAbortedError
+
+
+def _counted(response: Iterable[bytes], environ: WSGIEnvironment, start_response: StartResponse) -> Iterator[bytes]:
+    """Yield a response, and count each of its parts until the client has read it."""
+    connection: TcpConnection = environ[CONNECTION]
+    for number, part in enumerate(response):
+        # A view is of something that all requests share.
+        size = PIECE_BYTES if isinstance(part, memoryview) else len(part)
+        try:
+            connection.reserve_for_response(size + 2 * min(size, PIECE_BYTES))
+        except Refused as refused:
+            if number == 0:
+                refusal = responses.refusal(refused, ENGLISH)
+                start_response(refusal.status, [*refusal.headers, ("Connection", "close")], sys.exc_info())
+                # The response is still in memory, so this must not wait for the client.
+                connection.socket.settimeout(_REFUSAL_S)
+                yield refusal.get_data()
+            connection.close()
+            return
+        for start in range(0, len(part), PIECE_BYTES):
+            yield bytes(part[start : start + PIECE_BYTES])
+        if connection.stream_bytes:
+            connection.continue_stream()
 
 
 def below_path(app: WSGIApplication, path: str) -> WSGIApplication:

@@ -35,7 +35,7 @@ def file(path: str) -> ResponseReturnValue:
     response = send_from_directory(DOCS, name, mimetype="text/plain" if is_recipe else None, conditional=False)
     # Read the whole file, so that it can be compressed.
     response.direct_passthrough = False
-    response.make_sequence()
+    response.set_data(response.get_data())
     if response.mimetype == "text/html":
         for script in INLINE_SCRIPT.findall(response.get_data()):
             allow_inline(Markup(script.decode()))

@@ -5,12 +5,12 @@ from contextlib import ExitStack
 from urllib.parse import parse_qs
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, Response, g, request
+from flask import Flask, g, request
 from werkzeug.wsgi import ClosingIterator
 
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH
-from webapp.server import BUFFER, HAS_LEFT, MONITORING, SOCKETS
+from webapp.server import HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.endpoints import Cost
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
@@ -52,7 +52,7 @@ def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
 
 
 def _apply_costs(app: Flask, site: Site) -> None:
-    """Add the hooks that count each request, make long ones take turns, and reserve memory for large responses."""
+    """Add the hooks that count each request, and make long ones take turns."""
     entrance = Entrance(site.socketio.sleep)
 
     def cost() -> Cost:
@@ -68,10 +68,10 @@ def _apply_costs(app: Flask, site: Site) -> None:
         # Each size class is eight times as large as the one before.
         size_class = (request.content_length or 0).bit_length() // 3
         group = f"{request.path} {size_class}"
-        entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False)))
+        token = bearer_token()
+        holder = site.policy.holder(token) if token else ""
+        entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False), holder))
         if Cost.OWN_LIMIT not in cost():
-            token = bearer_token()
-            holder = site.policy.holder(token) if token else ""
             site.limits.count_request(address, holder)
         if Cost.CREATES in cost():
             site.limits.count_created(address)
@@ -83,12 +83,3 @@ def _apply_costs(app: Flask, site: Site) -> None:
     def end_turn(_error: BaseException | None) -> None:
         if "turn" in g:
             g.turn.close()
-
-    @app.after_request
-    def reserve_memory(response: Response) -> Response:
-        if Cost.LARGE in cost() and BUFFER in request.environ:
-            try:
-                request.environ[BUFFER].resize(response.content_length or 0)
-            except Refused as refused:
-                return responses.refusal(refused)
-        return response

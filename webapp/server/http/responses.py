@@ -14,6 +14,7 @@ from engine.model.outcomes import Refused
 from webapp import __version__
 from webapp.i18n.catalog import ENGLISH, Language, all_words, sentence
 from webapp.i18n.languages import current_language
+from webapp.server import CONNECTION
 from webapp.server.endpoints import NDJSON, error_body, translated
 from webapp.server.http.network import shared_origin
 from webapp.server.http.security import shared_address
@@ -29,6 +30,10 @@ SERVERLESS = "quorumscope.serverless"
 
 # A larger response is streamed. Compressing this much takes a few milliseconds.
 CHUNK_BYTES = 200_000
+
+# What a stream holds between two of its chunks.
+_COMPRESSOR_BYTES = 200_000
+_PIECES_BYTES = 1_000_000
 
 T = TypeVar("T")
 
@@ -148,6 +153,9 @@ def large(pieces: Iterator[bytes], mimetype: str) -> Response:
     if len(first_chunk) < CHUNK_BYTES:
         return Response(first_chunk, mimetype=mimetype)
 
+    if connection := request.environ.get(CONNECTION):
+        connection.stream_bytes = _COMPRESSOR_BYTES + _PIECES_BYTES
+
     @copy_current_request_context
     def next_chunk() -> bytes:
         with site().long_work.turn(can_stop=False):
@@ -186,7 +194,15 @@ def no_store(response: Response) -> Response:
 def stream(lines: Generator[bytes, None, None]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
     language = current_language()
-    body = (translated(line, language) for line in chain([first(lines)], lines))
+    connection = request.environ.get(CONNECTION)
+
+    def counted(line: bytes) -> bytes:
+        if connection:
+            connection.stream_bytes = _COMPRESSOR_BYTES + 2 * len(line)
+        return translated(line, language)
+
+    # Unlike a list, an iterator lets go of its values at its end.
+    body = map(counted, chain(iter([first(lines)]), lines))
     accepts_gzip = request.accept_encodings.quality("gzip") > 0
     response = Response(_zipped(body) if accepts_gzip else body, mimetype=NDJSON)
     response.call_on_close(lines.close)

@@ -10,12 +10,15 @@ import posixpath
 import re
 import time
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 from pathlib import Path
+from typing import cast
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from flask import Flask, Response, abort, send_file
 from flask_compress import Compress
 from markupsafe import Markup
+from werkzeug.http import parse_accept_header
 
 from webapp.bundles import OLDEST_BROWSERS, PREFIX_OF_CODE, CannotBundle, bundles_of
 from webapp.paths import BUNDLES, STATIC
@@ -46,8 +49,7 @@ _TYPES = {
     ".woff2": "font/woff2",
 }
 
-# Browsers use only a few different values of ``Accept-Encoding``. Responses for others aren't cached.
-ENCODINGS_MAX = 6
+_ENCODINGS = ("br", "gzip")
 
 # How often to check whether files have changed, at most. A page asks many times.
 REFRESH_EVERY_S = 0.2
@@ -149,10 +151,12 @@ def serve_assets(app: Flask) -> None:
 
     @app.get(f"{PREFIX}<version>/<path:filename>")
     def static(version: str, filename: str) -> Response:
-        response = send_file(assets.files().get(filename) or abort(404), conditional=False)
+        file = assets.files().get(filename) or abort(404)
+        response = send_file(file, conditional=False)
         # Read the whole file, so that it can be compressed and cached.
         response.direct_passthrough = False
-        response.make_sequence()
+        response.close()
+        response.set_data(file.read_bytes())
         response.headers["Cache-Control"] = FOREVER if version == assets.version() else "no-cache"
         return response
 
@@ -176,7 +180,7 @@ def serve_assets(app: Flask) -> None:
             if (bundled := f"{BUNDLED}{values.get('filename')}") in assets.files():
                 values["filename"] = bundled
 
-    app.config.update(COMPRESS_MIMETYPES=_COMPRESSED, COMPRESS_ALGORITHM=["br", "gzip"], COMPRESS_BR_LEVEL=5)
+    app.config.update(COMPRESS_MIMETYPES=_COMPRESSED, COMPRESS_ALGORITHM=list(_ENCODINGS), COMPRESS_BR_LEVEL=5)
     Compress(app)
 
 
@@ -187,7 +191,7 @@ class StaticCache:
         self._app = app
         self._assets = assets
         self._version = ""
-        # Status, headers, and content, by ``Accept-Encoding`` and path.
+        # Status, headers, and content, by encoding and path.
         self._cached: dict[str, dict[str, tuple[str, list[tuple[str, str]], bytes]]] = {}
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
@@ -195,23 +199,32 @@ class StaticCache:
         is_static_file = path.startswith(PREFIX) and environ["REQUEST_METHOD"] == "GET"
         if not is_static_file or any(environ.get(name) for name in _PARTIAL):
             return self._app(environ, start_response)
-        encodings = environ.get("HTTP_ACCEPT_ENCODING", "")
-        answer = self._cached.get(encodings, {}).get(path)
-        if answer is None:
-            response = Response.from_app(self._app, environ, buffered=True)
-            answer = response.status, response.headers.to_wsgi_list(), response.get_data()
-            if response.status_code == 200 and response.cache_control.immutable:
-                self._add(path, encodings, answer)
-        status, headers, content = answer
-        start_response(status, headers)
+        # Any number of different headers ask for the same few encodings.
+        encoding = _best_encoding(environ.get("HTTP_ACCEPT_ENCODING", ""))
+        answer = self._cached.get(encoding, {}).get(path)
+        if answer is not None:
+            status, headers, content = answer
+            start_response(status, list(headers))
+            # A view doesn't count as the memory of this request.
+            return [cast(bytes, memoryview(content))]
+        environ["HTTP_ACCEPT_ENCODING"] = encoding
+        response = Response.from_app(self._app, environ, buffered=True)
+        answer = status, headers, content = response.status, response.headers.to_wsgi_list(), response.get_data()
+        if response.status_code == 200 and response.cache_control.immutable:
+            self._add(path, encoding, answer)
+        start_response(status, list(headers))
         return [content]
 
-    def _add(self, path: str, encodings: str, answer: tuple[str, list[tuple[str, str]], bytes]) -> None:
+    def _add(self, path: str, encoding: str, answer: tuple[str, list[tuple[str, str]], bytes]) -> None:
         """Cache a response. A new version of the files empties the cache first."""
         version, _, name = path.removeprefix(PREFIX).partition("/")
         if version != self._version:
             self._version = version
             self._cached = {}
-        has_room = encodings in self._cached or len(self._cached) < ENCODINGS_MAX
-        if name in self._assets.files() and has_room:
-            self._cached.setdefault(encodings, {})[path] = answer
+        if name in self._assets.files():
+            self._cached.setdefault(encoding, {})[path] = answer
+
+
+@lru_cache(maxsize=16)
+def _best_encoding(accepted: str) -> str:
+    return parse_accept_header(accepted).best_match(_ENCODINGS) or "identity"

@@ -74,12 +74,14 @@ class Child:
         self._in, self._out = cast(tuple[IO[bytes], IO[bytes]], (self.process.stdin, self.process.stdout))
         self._preamble = msgspec.json.encode(SOURCES) + b"\n"
 
-    def lines(self, job: Job) -> Iterator[bytes]:
-        """Send a job, and yield the lines of its output. If the process ends, so does the output."""
+    def send(self, job: Job) -> None:
         with contextlib.suppress(OSError):
             self._in.write(self._preamble + job.encode() + b"\n")
             self._preamble = b""
             self._in.flush()
+
+    def lines(self) -> Iterator[bytes]:
+        """Yield the lines of its output. If the process ends, so does the output."""
         bytes_max = self._limits.line_megabytes * 1_000_000
         while (line := self._out.readline(bytes_max)).endswith(b"\n"):
             yield line
@@ -172,7 +174,10 @@ class Pool:
         threading.Thread(target=self._watch, args=(child, queue, turn, is_over), daemon=True).start()
         ended = False
         try:
-            for line in child.lines(job):
+            child.send(job)
+            # It may have a whole log, and its visitor may never read the output.
+            del job
+            for line in child.lines():
                 ended = line.startswith((DONE, ERROR))
                 yield line
                 if ended:

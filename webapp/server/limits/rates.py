@@ -31,6 +31,11 @@ SESSION_S = 20
 # address.
 PER_HOLDER = "5/second;150/minute"
 
+# If an address can store no more, each class still has this many megabytes for its events, and as many for its rooms.
+# So an address can't have any number of new classes.
+STORED_PER_CLASS = "20/day"
+NEW_CLASSES = "300/day"
+
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
 
@@ -170,6 +175,10 @@ class RateLimit:
         for prefix, _, _ in self._windows:
             self._counters.clear(prefix + who)
 
+    def restart_shortest_window(self, who: str) -> None:
+        prefix, _, _ = self._windows[0]
+        self._counters.clear(prefix + who)
+
     def _refusal(self, key: str, amount: int, within_s: int) -> Refused:
         retry_s = max(1, ceil(self._counters.get_expiry(key) - self._counters.clock()))
         minutes = {"within_min": ceil(within_s / 60), "retry_min": ceil(retry_s / 60)}
@@ -222,6 +231,8 @@ class Limits:
         self._per_holder = RateLimit("holder", PER_HOLDER, addresses)
         self._created = RateLimit("too_many_rooms", settings.new_rooms, self.shared)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
+        self._stored_per_class = RateLimit("too_much_stored", STORED_PER_CLASS, addresses, 1_000_000)
+        self._new_classes = RateLimit("too_much_stored", NEW_CLASSES if settings.megabytes_stored else "", self.shared)
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
@@ -244,6 +255,10 @@ class Limits:
         """Return True if a connection ignores its rate limit. Closing it is then cheaper than answering."""
         return self._bytes.is_flooded(connection) or self._events.is_flooded(connection)
 
+    def restart_shortest_window(self, connection: str) -> None:
+        """Let a connection that's too fast send the events of another second."""
+        self._events.restart_shortest_window(connection)
+
     def forget(self, connection: str) -> None:
         """Forget a closed connection."""
         self._bytes.forget(connection)
@@ -262,15 +277,30 @@ class Limits:
         """Count a new session of a client that uses long polling. Raises Refused("too_many_connections")."""
         self._sessions.hit(network(address))
 
-    def count_created(self, address: str) -> None:
-        """Count a new room, class, or recording. Raises Refused("too_many_rooms")."""
-        self._created.hit(network(address))
+    def count_created(self, address: str, realm: str | None = None) -> None:
+        """Count a new room, class, or recording. A realm has its own count. Raises Refused("too_many_rooms")."""
+        self._created.hit(realm or network(address))
 
-    def count_stored(self, address: str, size: int) -> None:
-        """Count bytes before they're written to the database. Raises Refused("too_much_stored")."""
-        # A large copy that's refused must not keep others from sending their commands.
-        self._stored.check(network(address), size)
-        self._stored.count(network(address), size)
+    def count_new_class(self, address: str) -> None:
+        """Raise Refused("too_much_stored") if an address has too many new classes."""
+        self._new_classes.hit(f"classes/{network(address)}")
+
+    def count_stored(self, address: str, size: int, allowance: str = "") -> None:
+        """Count bytes before they're written to the database. If the address has no room, the ``allowance`` may.
+
+        Raises:
+            Refused: too_much_stored.
+        """
+        # Check first, because a large copy that's refused must not keep others from sending their commands.
+        try:
+            self._stored.check(network(address), size)
+        except Refused:
+            if not allowance:
+                raise
+            self._stored_per_class.check(allowance, size)
+            self._stored_per_class.count(allowance, size)
+        else:
+            self._stored.count(network(address), size)
 
     def _counts_for(self, holder: str) -> bool:
         """Count a request for the holder of a token. Return False if there's none, or if it exceeds their allowance."""

@@ -15,6 +15,7 @@ from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.server.locks import LocksByKey
+from webapp.server.memory import LONG_WORK, Memory, Reservation
 
 # An estimate, because no one knows when a job will end.
 RETRY_S = 2
@@ -34,6 +35,11 @@ SLOW_WAITING_MAX = 4
 
 PROCESSOR_S_MAX = 30.0
 
+# No one knows how large a replay is before it ends, but it only grows so fast. Short ones aren't counted.
+COUNTED_AFTER_S = 0.3
+BYTES_PER_S = 4_000_000
+WORK_BYTES_MAX = 20_000_000
+
 # Yield to other tasks after working for this long. A slice of work takes about as long again at most.
 STRETCH_S = 0.001
 
@@ -48,11 +54,13 @@ class Sender(Struct, frozen=True):
         address: The network that the request comes from.
         group: The same for similar requests. A lecture hall often has one address, so its groups take turns, too.
         has_left: Returns True if no one is waiting for the answer anymore.
+        holder: The owner of the request's access token, if it has one.
     """
 
     address: str = ""
     group: str = ""
     has_left: Callable[[], bool] = lambda: False
+    holder: str = ""
 
 
 class Turn:
@@ -174,6 +182,17 @@ class FairQueue:
 
 # The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
 visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
+current_allowance: ContextVar[str] = ContextVar("allowance", default="")
+
+
+@contextmanager
+def storage_allowance(name: str) -> Iterator[None]:
+    """If the visitor's network can store no more, count what's stored inside for this allowance. "" means none."""
+    token = current_allowance.set(name)
+    try:
+        yield
+    finally:
+        current_allowance.reset(token)
 
 
 class FairLock:
@@ -253,6 +272,11 @@ def visitor_address() -> str:
     return (visitor.get() or Sender()).address
 
 
+def visitor_holder() -> str:
+    """Return the owner of the current request's access token, or ""."""
+    return (visitor.get() or Sender()).holder
+
+
 class _Work(Struct):
     """The work for one request, and its turn."""
 
@@ -260,6 +284,7 @@ class _Work(Struct):
     turn: Turn
     can_stop: bool
     resumed_s: float
+    reservation: Reservation
     spent_s: float = 0.0
 
 
@@ -274,7 +299,13 @@ class LongWork:
         clock: Returns the processor time in seconds.
     """
 
-    def __init__(self, time_slice: Callable[[], None], clock: Callable[[], float] = time.process_time) -> None:
+    def __init__(
+        self,
+        time_slice: Callable[[], None],
+        clock: Callable[[], float] = time.process_time,
+        memory: Memory | None = None,
+    ) -> None:
+        self._memory = memory or Memory()
         self._time_slice = time_slice
         self._clock = clock
         self._quick = FairQueue(PLACES, WAITING_MAX)
@@ -294,12 +325,14 @@ class LongWork:
         if requester is None or _current.get() is not None:
             yield
             return
-        work = _Work(self._quick, self._quick.wait(requester), can_stop, self._clock())
+        reservation = Reservation(self._memory, LONG_WORK, requester.address)
+        work = _Work(self._quick, self._quick.wait(requester), can_stop, self._clock(), reservation)
         _current.set(work)
         try:
             yield
         finally:
             _current.set(None)
+            reservation.release()
             # Work that never yields would otherwise follow itself without a pause.
             self._time_slice()
             work.queue.end(work.turn)
@@ -308,7 +341,7 @@ class LongWork:
         """Let other tasks run. Call it often.
 
         Raises:
-            Refused: Only inside a ``turn``: took_too_long, busy, or canceled.
+            Refused: Only inside a ``turn``: took_too_long, memory_full, busy, or canceled.
         """
         work = _current.get()
         if work is None:
@@ -320,6 +353,8 @@ class LongWork:
             raise Refused("took_too_long", seconds=f"{PROCESSOR_S_MAX:g}")
         if work.can_stop and work.turn.visitor.has_left():
             raise Refused("canceled")
+        if work.spent_s > COUNTED_AFTER_S:
+            work.reservation.resize(min(WORK_BYTES_MAX, int(BYTES_PER_S * work.spent_s)))
         if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
             work.turn = self._slow.wait(work.turn.visitor)

@@ -1,7 +1,6 @@
 """The interface to a library for green threads, and what all of them need."""
 
 import socket
-import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Any, TypeAlias
@@ -9,17 +8,22 @@ from wsgiref.types import WSGIApplication, WSGIEnvironment
 
 from engine.model.outcomes import Refused
 from webapp import system
-from webapp.server import BUFFER
+from webapp.server import CONNECTION
+from webapp.server.limits.tcp import TcpConnection
+from webapp.server.transport.codec import PACKET_BYTES_MAX
 
-# A context manager that's entered with the client's address and socket while the connection is handled.
-Opened: TypeAlias = Callable[[tuple[Any, ...], Any], AbstractContextManager[None]]
+# A context manager that's entered with the client's address and socket while the connection is handled. Its
+# value belongs into the environment of each request, and into a ``LimitedReader``.
+Opened: TypeAlias = Callable[[tuple[Any, ...], Any], AbstractContextManager[TcpConnection]]
 
 # ``serve`` in the module for a library, whose import patches the standard library. It gets the listener, the app, and
 # Flask-SocketIO's server, and accepts connections in the background. It returns a function that refuses new ones.
 Backend: TypeAlias = Callable[[socket.socket, WSGIApplication, Any, Opened], Callable[[], None]]
 
-BACKLOG = 1_024
+BACKLOG = 4_096
 CONNECTIONS_MAX = 10_000
+# How much of a WebSocket's message to read at a time.
+READ_BYTES = 16_384
 
 
 class CannotServe(Exception):
@@ -42,14 +46,16 @@ def listen(host: str, port: int, unread_s: int) -> socket.socket:
     return listener
 
 
-def reserve(environ: WSGIEnvironment, size: int) -> bool:
-    """Reserve memory for a WebSocket's message so far. Return False if there's none.
-
-    This also lets other tasks run, which neither library does as long as data keeps coming.
-    """
-    time.sleep(0)
+def reserve(environ: WSGIEnvironment, message: bytearray, *, is_whole: bool) -> bool:
+    """Reserve memory for a WebSocket's message so far. Return False if it's too long, or if there's no room."""
+    connection: TcpConnection = environ[CONNECTION]
+    if connection.is_closed or len(message) > PACKET_BYTES_MAX:
+        return False
     try:
-        environ[BUFFER].resize(size)
+        if is_whole:
+            connection.reserve_for_message(message)
+        else:
+            connection.reserve_for_upload(len(message))
     except Refused:
         return False
     return True

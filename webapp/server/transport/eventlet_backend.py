@@ -5,9 +5,9 @@ import logging
 import subprocess
 import warnings
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import partial
-from socket import MSG_PEEK, SHUT_RDWR
+from socket import MSG_PEEK
 from types import SimpleNamespace
 from typing import Any
 from wsgiref.types import WSGIApplication, WSGIEnvironment
@@ -49,9 +49,9 @@ import eventlet.wsgi  # noqa: E402
 from eventlet.websocket import FailedConnectionError, RFC6455WebSocket  # noqa: E402
 from flask_socketio import SocketIO  # noqa: E402
 
-from webapp.server import BUFFER  # noqa: E402
-from webapp.server.transport.backend import CONNECTIONS_MAX, Opened, reserve  # noqa: E402
-from webapp.server.transport.codec import PACKET_BYTES_MAX  # noqa: E402
+from webapp.server import CONNECTION  # noqa: E402
+from webapp.server.limits.tcp import LimitedReader, TcpConnection  # noqa: E402
+from webapp.server.transport.backend import CONNECTIONS_MAX, READ_BYTES, Opened, reserve  # noqa: E402
 
 # Too many files are open. Wait until a connection closes.
 _FULL = (errno.EMFILE, errno.ENFILE)
@@ -85,14 +85,29 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     _connect_directly(socketio)
 
     class EventletHandler(eventlet.wsgi.HttpProtocol):
+        # A WebSocket keeps both buffers, and uses neither.
+        rbufsize = 2_048
+        wbufsize = 2_048
+
         def __init__(self, connection: Any, server: Any) -> None:
             address, socket, _ = connection
-            with opened(address, socket):
+            with opened(address, socket) as self._tracked:
                 # Wait for data before creating buffers. This halves the memory of idle connections.
                 with suppress(OSError):
                     if not socket.recv(1, MSG_PEEK):
                         return
-                super().__init__(connection, server)
+                try:
+                    super().__init__(connection, server)
+                finally:
+                    # Its last request refers to it. That cycle would keep the headers until the next collection.
+                    self.__dict__.clear()
+
+        def setup(self) -> None:
+            super().setup()
+            self.rfile: Any = LimitedReader(self.rfile, self._tracked)
+
+        def get_environ(self) -> WSGIEnvironment:
+            return super().get_environ() | {CONNECTION: self._tracked}
 
     server = eventlet.spawn(
         eventlet.wsgi.server,
@@ -143,7 +158,8 @@ class _Listener:
 class _DirectSocket:
     """A WebSocket. Direct writes overtake the messages in the connection's queue."""
 
-    def __init__(self, websocket: RFC6455WebSocket) -> None:
+    def __init__(self, websocket: RFC6455WebSocket, count_unsent: Callable[[int], None]) -> None:
+        self._count_unsent = count_unsent
         self._websocket = websocket
         # Senders hold this lock until their whole message is in the socket.
         self._lock = websocket._sendlock
@@ -168,17 +184,14 @@ class _DirectSocket:
         if sent < len(message):
             self._lock.acquire()
             eventlet.spawn(self._finish, message[sent:])
-
-    def abort(self) -> None:
-        """Shut down the socket, which stops everyone who is reading from it or writing to it."""
-        with suppress(OSError):
-            self._websocket.socket.fd.shutdown(SHUT_RDWR)
+            self._count_unsent(len(message) - sent)
 
     def _finish(self, rest: bytes) -> None:
         try:
             with suppress(OSError):
                 self._websocket.socket.sendall(rest)
         finally:
+            self._count_unsent(0)
             self._lock.release()
 
 
@@ -204,14 +217,36 @@ class _LimitedWebSocketMessage(RFC6455WebSocket.Message):
     def push(self, data: bytes, final: bool = False) -> None:
         self.finished = final
         self._bytes += data
-        # Control frames are short, and can come in the middle of another message.
-        size = self._environ[BUFFER].size if self.opcode & _CONTROL else len(self._bytes)
-        if size > PACKET_BYTES_MAX or not reserve(self._environ, size):
-            raise FailedConnectionError(_TOO_BIG, "The message is too long.")
+        self._reserve(is_whole=False)
+        self._environ[CONNECTION].yield_control()
 
     def getvalue(self) -> Any:
+        self._reserve(is_whole=True)
         self.data = [self._bytes]
-        return super().getvalue()
+        try:
+            return super().getvalue()
+        finally:
+            self._bytes.clear()
+
+    def _reserve(self, *, is_whole: bool) -> None:
+        # Control frames are short, and can come in the middle of another message.
+        if not self.opcode & _CONTROL and not reserve(self._environ, self._bytes, is_whole=is_whole):
+            self._bytes.clear()
+            raise FailedConnectionError(_TOO_BIG, "The message is too long.")
+
+
+class _SocketWithShortReads:
+    """A WebSocket's socket. The library would read megabytes of a frame before they're counted."""
+
+    def __init__(self, connection: TcpConnection) -> None:
+        self._connection = connection
+        self._socket = connection.socket
+
+    def recv(self, size: int) -> bytes:
+        return b"" if self._connection.is_closed else self._socket.recv(min(size, READ_BYTES))
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._socket, name)
 
 
 def _connect_directly(socketio: SocketIO) -> None:
@@ -229,9 +264,12 @@ def _connect_directly(socketio: SocketIO) -> None:
 
             def handle(websocket: Any) -> Any:
                 if isinstance(websocket, RFC6455WebSocket):
-                    eio_socket.direct = _DirectSocket(websocket)
+                    eio_socket.direct = _DirectSocket(websocket, eio_socket.count_direct)
+                    websocket.socket = _SocketWithShortReads(websocket.environ[CONNECTION])
                     websocket.Message = partial(_LimitedWebSocketMessage, websocket.environ)
-                return handler(websocket)
+                # Its iterator refers to it. That cycle would keep the last message until the next collection.
+                with closing(websocket.iterator):
+                    return handler(websocket)
 
             super().__init__(handle, server)
 

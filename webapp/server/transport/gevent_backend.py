@@ -18,12 +18,9 @@ from wsproto.connection import SERVER, Connection  # noqa: E402
 from wsproto.frame_protocol import CloseReason  # noqa: E402
 from wsproto.utilities import LocalProtocolError, generate_accept_token  # noqa: E402
 
-from webapp.server import BUFFER  # noqa: E402
-from webapp.server.transport.backend import Opened, reserve  # noqa: E402
-from webapp.server.transport.codec import PACKET_BYTES_MAX  # noqa: E402
-
-_SOCKET = "quorumscope.socket"
-_READ_BYTES = 65_536
+from webapp.server import CONNECTION  # noqa: E402
+from webapp.server.limits.tcp import LimitedReader  # noqa: E402
+from webapp.server.transport.backend import READ_BYTES, Opened, reserve  # noqa: E402
 
 
 def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opened) -> Callable[[], None]:
@@ -32,8 +29,13 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     eio._async = {**eio._async, "websocket": _WebSocket}
 
     class GeventHandler(gevent.pywsgi.WSGIHandler):
+        def handle(self) -> None:
+            with opened(self.client_address, self.socket) as self._tracked, suppress(OSError):
+                self.rfile: Any = LimitedReader(self.rfile, self._tracked)
+                super().handle()
+
         def get_environ(self) -> WSGIEnvironment:
-            return super().get_environ() | {_SOCKET: self.socket}
+            return super().get_environ() | {CONNECTION: self._tracked}
 
         def handle_one_response(self) -> None:
             super().handle_one_response()
@@ -48,10 +50,6 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     class Server(gevent.pywsgi.WSGIServer):
         # Accept only a few connections at a time, so that the stream continues and old connections can close.
         max_accept = 16
-
-        def handle(self, socket: Any, address: Any) -> None:
-            with opened(address, socket):
-                super().handle(socket, address)
 
     # The library's log messages contain IP addresses.
     server = Server(listener, app, handler_class=GeventHandler, log=None, error_log=None)
@@ -81,7 +79,7 @@ class _WebSocket:
         start_response("101 Switching Protocols", headers)(b"")
         # Engine.IO gives ``socket`` a timeout.
         self._environ = environ
-        self.socket = environ[_SOCKET]
+        self.socket = environ[CONNECTION].socket
         try:
             return self._handler(self)
         finally:
@@ -92,18 +90,19 @@ class _WebSocket:
         message = bytearray()
         with suppress(OSError):
             while event := self._receive():
-                if isinstance(event, events.CloseConnection):
+                if isinstance(event, events.CloseConnection) or self._environ[CONNECTION].is_closed:
                     break
-                size = self._environ[BUFFER].size
+                self._environ[CONNECTION].yield_control()
                 if isinstance(event, events.Ping):
                     self._send(event.response())
-                elif isinstance(event, events.Message):
-                    message += event.data.encode() if isinstance(event.data, str) else event.data
-                    size = len(message)
-                if size > PACKET_BYTES_MAX or not reserve(self._environ, size):
+                if not isinstance(event, events.Message):
+                    continue
+                message += event.data.encode() if isinstance(event.data, str) else event.data
+                if not reserve(self._environ, message, is_whole=event.message_finished):
+                    message.clear()
                     self.close(CloseReason.MESSAGE_TOO_BIG)
                     break
-                if isinstance(event, events.Message) and event.message_finished:
+                if event.message_finished:
                     return message.decode() if isinstance(event, events.TextMessage) else bytes(message)
         return None
 
@@ -123,7 +122,7 @@ class _WebSocket:
         while True:
             if event := next(self._connection.events(), None):
                 return event
-            data = self.socket.recv(_READ_BYTES)
+            data = self.socket.recv(READ_BYTES)
             if not data:
                 return None
             self._connection.receive_data(data)

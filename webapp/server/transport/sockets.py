@@ -3,8 +3,9 @@
 import logging
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from functools import partial
 from typing import Any
+from urllib.parse import parse_qs
+from wsgiref.types import WSGIEnvironment
 
 import flask_socketio
 import msgspec
@@ -16,18 +17,15 @@ from engine.model.outcomes import Refused
 from webapp import __version__
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
-from webapp.server import HAS_LEFT
+from webapp.server import HAS_LEFT, SOCKETS
 from webapp.server.limits.rates import Limits, network
-from webapp.server.limits.scheduling import Entrance, Sender, visitor
+from webapp.server.limits.scheduling import Entrance, Sender, storage_allowance, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Handler, Policy
-from webapp.server.requests import Done, Reconnect, Rejected, SocketRequest, parse, rejected
+from webapp.server.requests import Reconnect, Rejected, SocketRequest, parse, rejected
 from webapp.server.transport.codec import MALFORMED, PACKET_BYTES_MAX, Json, PlainPacket
-
-# Close connections that keep sending requests without reading the answers, once this many bytes or packets wait.
-WAITING_MAX = 16_000_000
-PACKETS_WAITING_MAX = 5_000
+from webapp.server.transport.sessions import PING_EVERY_S, PONG_WITHIN_S, Session, beat_forever
 
 # Spread out reconnections, so that not everyone comes back at the same moment.
 BACK_AFTER_MS = 200
@@ -44,13 +42,12 @@ class Connection:
     """A connected client.
 
     Attributes:
-        socket: Its Engine.IO socket. On eventlet, it gets its WebSocket as ``direct``.
+        socket: Its ``Session``.
         post: Adds a packet to its queue.
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
         realm: The realm that it has entered. Its long work takes turns with that of other realms at the same address.
         role: Its role in that realm. Roles take turns, too, so a teacher doesn't wait behind each student.
-        holder: The owner of its access token, if it has one. Its events count toward that person's rate limit.
     """
 
     sid: str
@@ -62,16 +59,6 @@ class Connection:
     is_closed: Callable[[], bool] = lambda: False
     realm: str | None = None
     role: str = ""
-    holder: str = ""
-
-    @property
-    def waiting(self) -> int:
-        """The number of bytes in its queue."""
-        # After the connection has ended, the queue may no longer exist.
-        queue = getattr(self.socket, "queue", None)
-        if queue is None or queue.empty():
-            return 0
-        return sum(len(packet.data or "") for packet in list(queue.queue) if packet)
 
     def has_left(self) -> bool:
         return getattr(self.socket, "closed", False) or self.is_closed()
@@ -124,8 +111,9 @@ class Sockets:
             json=Json,
             max_http_buffer_size=PACKET_BYTES_MAX,
             http_compression=False,
-            ping_interval=10,
-            ping_timeout=10,
+            ping_interval=PING_EVERY_S,
+            ping_timeout=PONG_WITHIN_S,
+            monitor_clients=False,
             # The gate checks the origin.
             cors_allowed_origins=[],
         )
@@ -138,51 +126,61 @@ class Sockets:
         socketio.server.on("*", self._on_any)
         # With pauses, the votes of a large class would take seconds.
         self._entrance = Entrance(socketio.sleep, burst_pause_s=0)
-        self._packet_bytes = 0
-        self._watch_packets()
+        self._sessions: dict[str, Session] = socketio.server.eio.sockets
+        self._adopt_sessions()
 
     def on(self, request: type[SocketRequest], handler: Handler) -> None:
         """Set the handler for a type of request."""
         self._handlers[request] = handler
 
-    def _watch_packets(self) -> None:
-        """Measure each packet, and limit the answers to those that aren't requests, which no other limit counts."""
-        eio = self.socketio.server.eio
-        connect = eio.handlers["connect"]
-        handle = eio.handlers["message"]
+    def _adopt_sessions(self) -> None:
+        handlers = self.socketio.server.eio.handlers
+        connect = handlers["connect"]
 
-        def measured(eio_sid: str, data: Any) -> Any:
-            # This works because packets are handled one at a time. Invalid ones may already have been parsed as JSON.
-            self._packet_bytes = len(data if isinstance(data, str | bytes) else Json.dumps(data))
-            return handle(eio_sid, data)
-
-        def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
-            socket = eio.sockets[eio_sid]
-            socket.receive = partial(_receive, socket, socket.receive)
+        def connected(eio_sid: str, environ: WSGIEnvironment) -> Any:
+            Session.adopt(self._sessions[eio_sid], environ, self._limits)
             return connect(eio_sid, environ)
 
-        eio.handlers.update(connect=connected, message=measured)
+        handlers["connect"] = connected
+
+    def beat_forever(self) -> None:
+        beat_forever(self._sessions.values(), self.socketio.sleep)
+
+    def holder_of(self, environ: WSGIEnvironment) -> str:
+        """Return the owner of a request's access token, or "". A polling client has sent it earlier."""
+        if environ.get("PATH_INFO", "").startswith(SOCKETS):
+            eio_sids = parse_qs(environ.get("QUERY_STRING", "")).get("sid", [""])
+            session = self._sessions.get(eio_sids[0])
+            return session.holder if session else ""
+        token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer ")
+        return self._policy.holder(token) if token else ""
 
     # Connect and disconnect
 
     def _connect(self, _auth: object = None) -> None:
         address = request.remote_addr or ""
         language = current_language()
+        sid = _sid()
+        session = self._sessions[self.socketio.server.manager.eio_sid_from_sid(sid, "/")]
         try:
             _check_page_version()
-            self._limits.sockets.acquire(address)
+            self._admit(session, address)
         except Refused as refused:
             self._metrics.refused(refused.code)
             error = msgspec.to_builtins(rejected(refused, language).error)
             raise flask_socketio.ConnectionRefusedError(refused.code, error) from None
-        sid = _sid()
-        server = self.socketio.server
-        eio_sid = server.manager.eio_sid_from_sid(sid, "/")
-        socket = server.eio.sockets.get(eio_sid)
-        post = partial(server._send_eio_packet, eio_sid)
         can_watch = request.args.get("transport") == "websocket" and HAS_LEFT in request.environ
         is_closed = request.environ[HAS_LEFT] if can_watch else lambda: False
-        self.connections[sid] = self._kind(sid, socket, post, language, address, self._shard(), is_closed)
+        self.connections[sid] = self._kind(sid, session, session.send, language, address, self._shard(), is_closed)
+
+    def _admit(self, session: Session, address: str) -> None:
+        """Count a new connection, and its memory. Raises Refused, and then neither counts."""
+        self._limits.sockets.acquire(address)
+        try:
+            session.admit()
+        except Refused:
+            self._limits.sockets.release(address)
+            raise
 
     def _shard(self) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
@@ -195,7 +193,6 @@ class Sockets:
     def _disconnect(self, *_reason: object) -> None:
         if (connection := self.connections.pop(_sid(), None)) is not None:
             self._limits.sockets.release(connection.address)
-            self._limits.forget(connection.sid)
             self.on_disconnect(connection)
 
     def ask_to_reconnect(self, connections: Iterable[Connection]) -> None:
@@ -218,12 +215,12 @@ class Sockets:
     def _reject(self, event: str, sid: str, refused: Refused) -> Rejected:
         self._metrics.refused(refused.code)
         connection = self.connections.get(sid)
-        if connection is not None and self._limits.floods(connection.sid):
+        if connection is not None and connection.socket.floods:
             # The client ignores refusals, and disconnecting it is cheaper than answering.
             self.socketio.server.disconnect(sid)
         answer = rejected(refused, connection.language if connection else ENGLISH)
         if event == MALFORMED:
-            # Invalid packets can't request an acknowledgment, so send the error as an event.
+            # Most invalid packets don't request an acknowledgment, so send the error as an event.
             self.socketio.emit("error", answer.error, to=sid)
         return answer
 
@@ -232,17 +229,18 @@ class Sockets:
         connection = self.connections.get(sid)
         if connection is not None:
             address = None if event in self.replies else connection.address
-            self._limits.count_event(sid, address, self._packet_bytes, self._holder(connection, event, args))
-            if connection.waiting > WAITING_MAX:
-                abort_socket(connection.socket)
-                return Done()
+            holder = self._holder(connection, event, args)
+            connection.socket.count_event(address, holder)
+            # Otherwise, a lecture hall that's waiting to enter its class could leave no memory for loading it.
+            if connection.realm is None and holder:
+                connection.socket.count_for(holder)
         if event == MALFORMED:
             raise Refused("malformed")
         if connection is None or event not in self.requests:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
         group = f"{connection.realm} {connection.role} {event}"
-        sender = Sender(network(connection.address), group, connection.has_left)
+        sender = Sender(network(connection.address), group, connection.has_left, connection.socket.holder)
         if event in self.replies:
             visitor.set(sender)
         else:
@@ -252,29 +250,15 @@ class Sockets:
         handle = self._handlers[type(parsed)]
         if connection.realm is None:
             return handle(connection, parsed)
-        return self._policy.answer(connection, event, parsed, handle)
+        with storage_allowance(f"{connection.realm}/rooms"):
+            return self._policy.answer(connection, event, parsed, handle)
 
     def _holder(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
         """Return whose rate limit an unchecked event counts for. If its request has a ``token``, that decides."""
         takes_token = "token" in self.requests.get(event, SocketRequest).__struct_fields__
         if takes_token and args and isinstance(args[0], dict):
             return self._policy.holder(args[0].get("token"))
-        return connection.holder
-
-
-def _receive(socket: Any, receive: Callable[[object], None], packet: object) -> None:
-    """Pass on a packet, or close a connection that doesn't read the answers."""
-    if socket.queue.qsize() > PACKETS_WAITING_MAX:
-        abort_socket(socket)
-    elif not socket.closed:
-        receive(packet)
-
-
-def abort_socket(socket: Any) -> None:
-    """Close an Engine.IO socket without sending what's in its queue."""
-    socket.close(wait=False, abort=True)
-    if (direct := getattr(socket, "direct", None)) is not None:
-        direct.abort()
+        return connection.socket.holder
 
 
 def _check_page_version() -> None:

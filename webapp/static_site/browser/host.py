@@ -146,7 +146,7 @@ class BrowserHost(RoomRequests[_Viewer]):
 
     def unsaved(self) -> str:
         """Return each ``SavedRoom`` that has changed since the last call, as ``{id, tree, json}``."""
-        self.rooms.save_clocks()
+        self.rooms.save_clocks(self.rooms.loaded)
         rooms = [self._store.saved[room] for room in self._store.changed]
         self._store.changed.clear()
         return _json([{"id": saved.row.id, "tree": saved.row.tree_id, "json": _json(saved)} for saved in rooms])

@@ -1,6 +1,7 @@
 """What a request can cost the server, on both network libraries."""
 
 import json
+import select
 import socket
 import time
 from collections.abc import Iterator
@@ -79,13 +80,17 @@ def test_a_replay_ends_if_its_visitor_leaves(server: Server) -> None:
 
 
 @pytest.mark.slow
-def test_large_uploads_of_one_address_leave_room_for_small_ones(server: Server) -> None:
+def test_stalled_uploads_make_room_for_others_at_their_address(server: Server) -> None:
     with ExitStack() as uploads:
-        for _ in range(30):
-            uploads.enter_context(begin(server, "POST /linearizability/check", 1_000_000))
-        wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 503)
-        assert fetch(server, "classes/mine", b" " * 100_000).status == 400
-    wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 400)
+        stalled = [uploads.enter_context(begin(server, "POST /linearizability/check", 4_000_000)) for _ in range(30)]
+        for upload in stalled:
+            with suppress(OSError):
+                upload.sendall(b" " * 3_000_000)
+        # The server has ended those that can be read.
+        wait_until(lambda: len(select.select(stalled, [], [], 0)[0]) >= 18)
+        assert fetch(server, "classes/mine", b" " * 10_000).status == 400
+        wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 400)
+    wait_until(lambda: metric(server, "memory_reserved_bytes") < 1_000_000)
 
 
 @pytest.mark.slow

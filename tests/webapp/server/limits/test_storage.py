@@ -7,10 +7,13 @@ import pytest
 
 from engine.model.commands import Gossip, Write
 from engine.model.outcomes import Refused
+from tests.support.assignments import EXERCISE, Assigned
+from tests.support.classroom import Person, chapter_of, new_class, post
 from tests.support.rooms import Site
+from tests.support.server import Server
 from webapp.server.limits.rates import Limits
-from webapp.server.limits.resources import StorageLimits
 from webapp.server.limits.scheduling import Sender, visitor
+from webapp.server.limits.storage import StorageLimits
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 
@@ -45,9 +48,49 @@ def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
     site.sharing.store_recording("elsewhere", row, entries)
 
 
+@pytest.mark.server
+def test_a_class_goes_on_when_its_address_can_store_no_more(tmp_path: Path) -> None:
+    limits = {"QUORUMSCOPE_MEGABYTES_STORED": "1/hour", "QUORUMSCOPE_NEW_ROOMS": "60/hour"}
+    with Server(tmp_path, **limits) as server:
+        innocent = Assigned(server, [{"kind": "exercise", "name": "one-node"}])
+        greedy = new_class(server)
+        for count, size in ((10, 20_000), (2, 10_000), (1, 3_000), (1, 1)):
+            chapter = chapter_of(*[{"kind": "question", "title": "Why?", "packed": "x" * size}] * count)
+            while "error" not in (answer := greedy.ask("POST", "chapters", chapter)):
+                pass
+            assert answer["error"]["code"] == "too_much_stored"
+        for number in range(5):
+            greedy.do("rename_class", title=str(number))
+        while (code := post(server, "classes", {"title": "More"})["error"]["code"]) != "too_many_rooms":
+            assert code == "too_much_stored"
+
+        token = innocent.known.join("Mia")
+        assert innocent.hand_in(token, EXERCISE, {"type": "code", "source": "x" * 20_000, "passes": True})["receipt"]
+        innocent.known.go_live()
+        with Person(server, innocent.known.token) as teacher, Person(server, token) as mia:
+            teacher.mode("solo")
+            mia.takes_place()
+            mia.do("write", client="A", key="x", value="x" * 60)
+
+
+def test_the_allowances_of_classes_have_limits_too() -> None:
+    limits = Limits(ServerSettings(megabytes_stored="1/hour"))
+    for _ in range(21):
+        limits.count_stored(HERE, 1_000_000, "greedy")
+    with pytest.raises(Refused, match="too_much_stored"):
+        limits.count_stored(HERE, 1, "greedy")
+    limits.count_stored(HERE, 1, "innocent")
+
+    for _ in range(300):
+        limits.count_new_class(HERE)
+    with pytest.raises(Refused, match="too_much_stored"):
+        limits.count_new_class(HERE)
+    limits.count_new_class(ELSEWHERE)
+
+
 def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
     counted: list[int] = []
-    StorageLimits(site.store.database, lambda _, size: counted.append(size), 0)
+    StorageLimits(site.store.database, lambda _address, size, _allowance: counted.append(size), 0)
     visitor.set(Sender(HERE))
     row = site.rooms.row(site.rooms.open("five-masters", 1))
     site.store.database.erase_deleted()

@@ -1,0 +1,121 @@
+"""Classes count toward the memory of the network that loads them, and large ones make room for the others."""
+
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from pathlib import Path
+
+import pytest
+
+from engine.model.outcomes import Refused
+from tests.support.school import School
+from webapp.classroom.access import Access
+from webapp.classroom.admission import JoinRequest
+from webapp.classroom.chapters import ClassChapter, QuestionItem
+from webapp.classroom.events import ClassNamed, HandedIn
+from webapp.classroom.registry import IN_USE_S
+from webapp.server.memory import REQUEST, Memory, Reservation
+
+MEGABYTE = ClassChapter(1, "Large", (QuestionItem(title="Why?", packed="x" * 20_000),) * 50)
+
+
+@pytest.fixture
+def school(tmp_path: Path) -> Iterator[School]:
+    with closing(School(tmp_path)) as school:
+        yield school
+
+
+def stored(school: School, megabytes: int, students: int = 0) -> str:
+    row, _ = school.classes.create("Quorums", chapters=[MEGABYTE] * megabytes)
+    for number in range(students):
+        school.classes.join(row.id, JoinRequest(f"Student {number}"))
+    return row.id
+
+
+def restart(school: School) -> Memory:
+    """Start a process in which a network's classes can have about 7 MB."""
+    school.restart()
+    school.site.rooms.quotas.memory = memory = Memory(megabytes=68)
+    school.site.rooms.quotas.address = lambda: "here"
+    return memory
+
+
+def enter(school: School, class_id: str, sid: str) -> None:
+    school.classes.preload(class_id)
+    school.classes.arrive(Access(class_id, "viewer"), sid)
+
+
+def test_a_strangers_classes_make_room_for_one_with_students(school: School) -> None:
+    empty = [stored(school, 2) for _ in range(5)]
+    larger = stored(school, 5)
+    taught = stored(school, 3, students=5)
+    memory = restart(school)
+    sent_away: list[str] = []
+    school.classes.on_lost.append(sent_away.extend)
+    for class_id in empty[:3]:
+        enter(school, class_id, "stranger")
+    enter(school, taught, "student")
+    assert sent_away == ["stranger"] * 2
+    for class_id in empty[3:]:
+        with suppress(Refused):
+            enter(school, class_id, "stranger")
+    with pytest.raises(Refused, match="memory_full"):
+        school.classes.preload(larger)
+    assert "student" not in sent_away
+    assert 3_000_000 < memory.held < 7_100_000
+
+
+def test_a_new_class_stays_however_many_events_the_large_ones_have(school: School) -> None:
+    padded = [stored(school, 4) for _ in range(2)]
+    for class_id in padded:
+        school.classes.record(class_id, "teacher", [ClassNamed("Padding")] * 1_000)
+    new = stored(school, 0)
+    restart(school)
+    for class_id in (new, *padded):
+        with suppress(Refused):
+            enter(school, class_id, "teacher")
+    assert len(school.classes.loaded) == 2
+    assert new in school.classes.loaded
+
+
+def test_a_class_that_is_larger_than_a_share_still_opens(school: School) -> None:
+    large = stored(school, 10)
+    memory = restart(school)
+    assert len(school.classes.preload(large).state.own_chapters) == 10
+    school.wait(100)
+    assert memory.held == 0
+
+
+def test_a_small_class_opens_whatever_else_its_network_holds(school: School) -> None:
+    small = stored(school, 1)
+    memory = restart(school)
+    Reservation(memory, REQUEST, "here").record(int(memory.share))
+    school.classes.preload(small)
+
+
+def test_a_large_term_leaves_its_network_room_for_its_pages(school: School) -> None:
+    term = stored(school, 0, students=100)
+    hand_ins = [HandedIn("m1", "", f"lesson-{number}", 0, str(number), "solved") for number in range(1_000)]
+    school.classes.record(term, "m1", hand_ins)
+    memory = restart(school)
+    enter(school, term, "student")
+    assert memory.held > 400_000
+    assert memory.in_use("here") == 0
+
+
+def test_only_classes_that_no_one_uses_are_evicted(school: School) -> None:
+    used, unused = stored(school, 1), stored(school, 1)
+    memory = restart(school)
+    enter(school, used, "student")
+    school.classes.preload(unused)
+    school.classes.use(unused)
+    school.wait(IN_USE_S + 1)
+    Reservation(memory, REQUEST, "here").record(int(memory.share))
+    school.wait()
+    assert list(school.classes.loaded) == [used]
+
+
+def test_a_class_counts_for_more_as_it_grows(school: School) -> None:
+    memory = restart(school)
+    stored(school, 2)
+    school.wait()
+    assert memory.held > 2_000_000

@@ -1,0 +1,129 @@
+"""Each network stays within its share of memory, whatever it asks for."""
+
+import gc
+import random
+import weakref
+from contextlib import suppress
+
+import pytest
+
+from engine.model.outcomes import Refused
+from webapp.server.memory import REQUEST, ROOM, SOCKET, UNREAD_PACKETS, Memory, Purpose, Reservation
+
+MB = 1_000_000
+
+
+def fill(memory: Memory, purpose: Purpose, network: str = "here", holder: str = "") -> list[Reservation]:
+    """Reserve 100 kB at a time until that's refused."""
+    made: list[Reservation] = []
+    with pytest.raises(Refused, match="memory_full"):  # noqa: PT012
+        for _ in range(10_000):
+            reservation = Reservation(memory, purpose, network, holder)
+            reservation.resize(100_000)
+            made.append(reservation)
+    return made
+
+
+def evictable(memory: Memory, size: int, network: str = "here") -> Reservation:
+    reservation = Reservation(memory, REQUEST, network)
+    reservation.resize(size, reservation.release)
+    return reservation
+
+
+def test_rooms_leave_space_for_sockets_and_those_for_requests() -> None:
+    memory = Memory(400)
+    assert all(len(fill(memory, purpose)) > 30 for purpose in (ROOM, SOCKET, REQUEST))
+    assert 45 * MB < memory.held < 60 * MB
+    assert len(fill(memory, ROOM, "elsewhere")) > 400
+
+
+def test_a_holder_has_an_allowance_and_no_more() -> None:
+    memory = Memory(400)
+    fill(memory, REQUEST)
+    assert [len(fill(memory, REQUEST, holder=holder)) for holder in ("Mia", "Mia", "Ben")] == [3, 0, 3]
+
+
+def test_the_oldest_evictable_things_of_the_same_network_make_room() -> None:
+    memory = Memory(400)
+    other = evictable(memory, 20 * MB, "elsewhere")
+    kept, oldest, newer = (evictable(memory, 15 * MB) for _ in range(3))
+    kept.keep()
+    Reservation(memory, ROOM, "here").resize(15 * MB)
+    assert [reservation.size > 0 for reservation in (other, kept, oldest, newer)] == [True, True, False, True]
+
+
+def test_large_things_wait_until_evicted_ones_are_gone() -> None:
+    memory = Memory(400)
+    unread = [Reservation(memory, REQUEST, "here") for _ in range(200)]
+    for reservation in unread:
+        with suppress(Refused):
+            reservation.resize(MB, lambda: None)
+    assert memory.held < 65 * MB
+    evictable(memory, 50_000)
+    for reservation in unread:
+        if reservation.is_evicted:
+            reservation.release()
+    evictable(memory, MB)
+
+
+def test_a_full_server_only_takes_small_things() -> None:
+    memory = Memory(400)
+    idle = [evictable(memory, 10 * MB, f"idle {number}") for number in range(20)]
+    counts = [len(fill(memory, REQUEST, str(network))) for network in range(9)]
+    assert 0 < counts[-1] < counts[0] / 3
+    assert sum(reservation.size for reservation in idle) < 30 * MB
+    with pytest.raises(Refused, match="memory_full"):
+        evictable(memory, MB, "new")
+
+
+def test_any_number_of_holders_cannot_take_more_than_the_server_has() -> None:
+    memory = Memory(400)
+    for holder in range(200):
+        with suppress(Refused):
+            Reservation(memory, ROOM, "here", str(holder)).resize(3 * MB)
+    assert memory.held < 340 * MB
+    assert Reservation(memory, ROOM, "elsewhere", "Mia").fits(3 * MB)
+
+
+def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:
+    memory = Memory(400)
+
+    def garbage() -> None:
+        pass
+
+    vars(garbage)["cycle"] = garbage
+    reference = weakref.ref(garbage)
+    gc.disable()
+    try:
+        del garbage
+        for is_still_there in (True, False):
+            room = Reservation(memory, ROOM, "here")
+            room.resize(40 * MB)
+            room.release()
+            assert (reference() is not None) == is_still_there
+    finally:
+        gc.enable()
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_the_totals_are_those_of_the_reservations(seed: int) -> None:
+    rng = random.Random(seed)
+    memory = Memory(40)
+    made = [Reservation(memory, rng.choice((REQUEST, UNREAD_PACKETS)), "a") for _ in range(40)]
+    for _ in range(1_000):
+        reservation = rng.choice(made)
+        with suppress(Refused):
+            match rng.randrange(5):
+                case 0:
+                    reservation.move(rng.choice("ab"), rng.choice(("", "", "Mia", "Ben")))
+                case 1:
+                    rng.choice((reservation.keep, reservation.release))()
+                case _:
+                    size = rng.choice((100, 90_000, 2 * MB))
+                    reservation.resize(size, rng.choice((None, reservation.release, lambda: None)))
+        counted = [other for other in made if other.is_in_use and not other.uses_allowance]
+        assert memory.in_use("a") == sum(other.size for other in counted if other.network == "a")
+        assert memory.held == sum(other.size for other in made)
+    for reservation in made:
+        reservation.release()
+    assert vars(memory) == vars(Memory(40))

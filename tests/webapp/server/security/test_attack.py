@@ -1,0 +1,31 @@
+"""With the default limits, one address adds at most 100 MB, and another class at that address can still hand in."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.webapp.server.security.attack import Target
+from tools.programs import needs_linux
+
+pytestmark = [needs_linux, pytest.mark.server]
+
+# All attacks together take about an hour.
+PARTS = 4
+SAMPLE = ("WebSocket: Socket.IO 0", "GET /lessons/<slug>", "GET /static/<version>/<path:filename>")
+
+
+@pytest.mark.deploy
+def test_a_sample_of_the_attacks_does_no_harm(tmp_path: Path) -> None:
+    target = Target(tmp_path)
+    for name in SAMPLE:
+        outcome = target.run(name)
+        assert not outcome.problem, (name, outcome)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("async_mode", ["eventlet", "gevent"])
+@pytest.mark.parametrize("part", range(PARTS))
+def test_no_attack_does_harm(tmp_path: Path, async_mode: str, part: int) -> None:
+    target = Target(tmp_path, async_mode=async_mode)
+    outcomes = {name: target.run(name) for name in list(target.attacks)[part::PARTS]}
+    assert {name: outcome for name, outcome in outcomes.items() if outcome.problem} == {}

@@ -1,0 +1,238 @@
+"""What one TCP connection may cost: the memory of its requests and messages, and its turns."""
+
+import math
+import threading
+import time
+from collections import Counter
+from contextlib import suppress
+from socket import SHUT_RDWR
+from typing import IO, Any
+
+from engine.model.outcomes import Refused
+from webapp import system
+from webapp.server.memory import BODY, MESSAGE, REQUEST, TINY_BYTES, Memory, Reservation
+
+# The limit for the request line, a header, and the line before each chunk of a body.
+LINE_BYTES_MAX = 8_192
+# The limit for the lines of one request.
+HEAD_BYTES_MAX = 80_000
+# The limit for the memory of a body or a message once it's parsed.
+PARSED_BYTES_MAX = 25_000_000
+
+# Each chunk of a body takes a few reads, and becomes an object. So after this many reads, others get a turn, and the
+# chunks mustn't have been tiny.
+READS_PER_TURN = 200
+BYTES_PER_TURN_MIN = 2_000
+
+# A connection is *eager* if its next data was already there after this much processor time. Beyond the first few, each
+# eager connection of a network makes the others pause longer. So thousands of them take no more time than a few.
+EAGER_WITHIN_S = 0.005
+EAGER_WITHOUT_PAUSE = 8
+PAUSE_PER_EAGER_S = 0.003
+
+# Measured, and rounded up: a connection with its task and its buffers, a request on it, and each of its headers.
+_CONNECTION_BYTES = 28_000
+_REQUEST_BYTES = 26_000
+_BYTES_PER_HEADER = 200
+# A text is decoded, sliced, and parsed. Each value in it becomes an object.
+_COPIES = 3
+_BYTES_PER_VALUE = 70
+
+
+class TcpConnection:
+    """A client's connection, and its memory. That's evictable whenever the server is waiting for the client.
+
+    The methods that reserve memory raise Refused: memory_full, or too_much_memory if it can never fit.
+
+    Attributes:
+        head_bytes: The memory for its largest headers. Both libraries keep them until the next request is complete.
+        stream_bytes: What the current response holds, apart from the part that's being sent.
+    """
+
+    def __init__(self, socket: Any, memory: Memory, network: str, eager: Counter[str]) -> None:
+        """``eager`` counts the connections of each network that are waiting for their next turn."""
+        self._eager = eager
+        self._turn_began_s = -math.inf
+        self._pause: threading.Event | None = None
+        self.socket = socket
+        self.memory = memory
+        self.head_bytes = 0
+        self.stream_bytes = 0
+        self.is_closed = False
+        self._peer_network = network
+        self._reservation = Reservation(memory, REQUEST, network)
+        self._upload = Reservation(memory, BODY, network)
+        self._text_bytes = 0
+        self._previous_message_bytes = 0
+        self._new_head_bytes = 0
+        self._reads = self._read_bytes = 0
+
+    @property
+    def network(self) -> str:
+        return self._reservation.network
+
+    def move(self, network: str, holder: str) -> None:
+        """Count its memory for the sender of the current request. Behind a proxy, only the headers say who that is."""
+        self._reservation.move(network, holder)
+        self._upload.move(network, holder)
+
+    def yield_control(self) -> None:
+        """Let other tasks run, which neither library does as long as data keeps coming."""
+        if time.process_time() - self._turn_began_s > EAGER_WITHIN_S:
+            time.sleep(0)
+        else:
+            self._wait_for_turn()
+        self._turn_began_s = time.process_time()
+
+    def _wait_for_turn(self) -> None:
+        account = self._reservation.holder or self.network
+        self._eager[account] += 1
+        pause_s = PAUSE_PER_EAGER_S * (self._eager[account] - EAGER_WITHOUT_PAUSE)
+        if pause_s > 0 and not self.is_closed:
+            self._pause = threading.Event()
+            self._pause.wait(pause_s)
+        else:
+            time.sleep(0)
+        self._eager[account] -= 1
+        if self._eager[account] == 0:
+            del self._eager[account]
+
+    def reserve_while_idle(self) -> None:
+        self._upload.release()
+        self._new_head_bytes = 0
+        self._reads = self._read_bytes = 0
+        self.stream_bytes = 0
+        self.move(self._peer_network, "")
+        self._reservation.record(_CONNECTION_BYTES + self.head_bytes, self.close)
+
+    def count_line(self, size: int) -> None:
+        """Count a line of a request's head. Close the connection if that's too much."""
+        self._new_head_bytes += _COPIES * size + _BYTES_PER_HEADER
+        if self._new_head_bytes > _COPIES * HEAD_BYTES_MAX:
+            self.close()
+        elif self._new_head_bytes > self.head_bytes:
+            self.head_bytes = self._new_head_bytes
+            self._reservation.record(_CONNECTION_BYTES + self.head_bytes, self.close)
+
+    def count_read(self, size: int) -> None:
+        """Count a read from a request's body. Close the connection if that comes in tiny chunks."""
+        self._reads += 1
+        self._read_bytes += size
+        if self._reads == READS_PER_TURN:
+            if self._read_bytes < BYTES_PER_TURN_MIN:
+                self.close()
+            self._reads = self._read_bytes = 0
+            self.yield_control()
+
+    def reserve_for_upload(self, size: int) -> None:
+        """Reserve memory for the part of a body or a WebSocket's message that has arrived."""
+        # A growing buffer is copied.
+        size = self._previous_message_bytes + 2 * size
+        # Closing the connection for a few bytes wouldn't be worth it.
+        self._upload.resize(size, self.close if size > TINY_BYTES else None)
+
+    def reserve_for_body(self, size: int) -> None:
+        """Reserve memory for a whole body, and for the copy that a view gets."""
+        self._upload.resize(2 * size)
+
+    def reserve_for_json(self, content: bytes) -> None:
+        """Reserve memory for a body, and for the values in its JSON."""
+        self._reserve_parsed(content, 2 * len(content) + _decoded_bytes(content))
+
+    def reserve_for_message(self, content: bytearray) -> None:
+        """Reserve memory for a client's packets, and for what parsing makes of them."""
+        self._text_bytes = len(content) + _COPIES * _decoded_bytes(content)
+        self._reserve_parsed(content, self._text_bytes)
+
+    def _reserve_parsed(self, content: bytes | bytearray, text_bytes: int) -> None:
+        # An object costs twice as much as other values.
+        values = sum(map(content.count, b",:[{{"))
+        size = text_bytes + _BYTES_PER_VALUE * values
+        if size > PARSED_BYTES_MAX:
+            raise Refused("too_much_memory", megabytes=PARSED_BYTES_MAX // 1_000_000)
+        self._upload.resize(self._previous_message_bytes + size)
+
+    def end_message(self) -> None:
+        """Note that a WebSocket's message has been handled. The libraries keep its text until the next one is whole."""
+        size = self._previous_message_bytes = self._text_bytes
+        self._upload.record(size, self.close if size > TINY_BYTES else None)
+
+    def begin_websocket(self) -> None:
+        """From now on, its session counts the connection itself, and its uploads are messages."""
+        self.release()
+        self._upload = Reservation(self.memory, MESSAGE, self.network, self._reservation.holder)
+
+    def begin_request(self) -> None:
+        self._reservation.resize(self._request_bytes)
+
+    def reserve_for_response(self, size: int) -> None:
+        """Reserve memory for a part of the response that's about to be sent."""
+        self._reservation.resize(self._request_bytes + size, self.close)
+        self._upload.record(self._upload.size, self.close)
+
+    def continue_stream(self) -> None:
+        """Note that the client has read a part of a stream, and is waiting for the next."""
+        self._reservation.resize(self._request_bytes)
+        self._upload.keep()
+
+    @property
+    def _request_bytes(self) -> int:
+        return _CONNECTION_BYTES + _REQUEST_BYTES + self.head_bytes + self.stream_bytes
+
+    def has_left(self) -> bool:
+        """Return True if either side has closed the connection."""
+        with suppress(OSError):
+            return self.is_closed or system.is_closed_by_peer(self.socket)
+        return False
+
+    def close(self) -> None:
+        """Shut down the socket. The connection's handler then sees the end of the stream, and finishes."""
+        self.is_closed = True
+        if self._pause:
+            self._pause.set()
+        with suppress(OSError):
+            self.socket.shutdown(SHUT_RDWR)
+
+    def release(self) -> None:
+        self._reservation.release()
+        self._upload.release()
+
+
+def _decoded_bytes(content: bytes | bytearray) -> int:
+    """Return how much memory a text may take. One emoji makes Python use four bytes for each of its characters."""
+    is_narrow = content.isascii() and b"\\u" not in content
+    return len(content) * (1 if is_narrow else 4)
+
+
+class LimitedReader:
+    """What a server reads a connection's requests from. Some of its lines would have no limit."""
+
+    def __init__(self, file: IO[bytes], connection: TcpConnection) -> None:
+        self._file = file
+        self._connection = connection
+        self._is_line_too_long = False
+
+    def read(self, size: int = -1) -> bytes:
+        self._connection.count_read(size)
+        return b"" if self._connection.is_closed else self._file.read(size)
+
+    def readline(self, size: int = -1) -> bytes:
+        """Return a line. The server can still refuse the start of one that's too long, but it gets no more."""
+        if self._is_line_too_long:
+            self._connection.close()
+        if self._connection.is_closed:
+            return b""
+        try:
+            line = self._file.readline(size if 0 <= size < LINE_BYTES_MAX else LINE_BYTES_MAX)
+        except OSError:
+            # The libraries would print a traceback.
+            self._connection.close()
+            return b""
+        self._is_line_too_long = len(line) == LINE_BYTES_MAX
+        # Only the lines of a head are read with a limit, and only they are kept.
+        if size >= 0:
+            self._connection.count_line(len(line))
+        return line
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._file, name)

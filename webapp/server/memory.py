@@ -1,0 +1,311 @@
+"""Count the bytes that visitors make the server hold, and keep each network within its share.
+
+Everything that a visitor can make large or numerous has a ``Reservation``. It's *in use*, or else *evictable*: an idle
+connection, an unread answer, or a room that its log can bring back. If a network needs room, its oldest evictable
+things go. Only if that isn't enough, something new is refused.
+
+A lecture hall has one address, and needs more than a stranger may have. So each *holder* of an access token has an
+allowance, as with the rate limits. Only what doesn't fit into that counts for the network.
+"""
+
+import gc
+import math
+import time
+from collections import Counter, OrderedDict
+from collections.abc import Callable
+from typing import TypeAlias
+
+from msgspec import Struct, field
+
+from engine.model.outcomes import Refused
+
+# Parts of the server's limit: what all reservations can have, and those of one network. The rest is for garbage, for
+# the work of the moment, and for the allocator's gaps. With those, a network can add up to a quarter of the limit.
+COUNTED = 0.8
+SHARE = 0.14
+
+# Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
+# from. What was evicted or released, but isn't free yet, gets the second.
+EVICTABLE_MIN = 0.08
+NOT_YET_FREE = 0.12
+# What a network can still have while the server is full.
+SHARE_IF_FULL = 0.25
+
+# Anything up to this size belongs to a connection, which has been checked already.
+TINY_BYTES = 16_000
+# Only things above this size can grow faster than evicted connections end.
+SMALL_BYTES = 200_000
+
+# After collecting garbage, wait this many times as long as it took.
+_COLLECTIONS_APART = 5
+
+# An estimate, because no one knows when there will be room.
+RETRY_S = 5
+
+
+class Purpose(Struct, frozen=True, eq=False):
+    """What memory is needed for.
+
+    Attributes:
+        ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
+            share, there's still room for the purposes with a higher ceiling.
+        allowance: How many bytes each holder has for this.
+        leaves_garbage: Whether it may be in a reference cycle. Python's collector counts objects, not bytes.
+        is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
+    """
+
+    ceiling: float
+    allowance: int = 0
+    leaves_garbage: bool = True
+    is_transfer: bool = False
+
+
+ROOM = Purpose(0.74, allowance=3_000_000)
+# The classes of a network that many students work in share one allowance. It's enough for the largest term.
+CLASS = Purpose(0.74, allowance=70_000_000)
+SOCKET = Purpose(0.8, allowance=200_000)
+UNREAD_PACKETS = Purpose(0.8, allowance=200_000, leaves_garbage=False)
+LONG_WORK = Purpose(0.85, leaves_garbage=False)
+BODY = Purpose(0.9, allowance=500_000, is_transfer=True)
+MESSAGE = Purpose(0.9, allowance=200_000, leaves_garbage=False, is_transfer=True)
+REQUEST = Purpose(0.9, allowance=300_000, leaves_garbage=False, is_transfer=True)
+
+# A network, and whether this is about the allowances of its holders.
+_AccountKey: TypeAlias = tuple[str, bool]
+
+
+class _MemoryAccount(Struct):
+    """The bytes of a network. ``held`` also has those that were evicted, until they're released."""
+
+    held: int = 0
+    in_use: int = 0
+    evictable: int = 0
+    oldest_first: "OrderedDict[Reservation, None]" = field(default_factory=OrderedDict)
+
+
+class Memory:
+    """The reservations of a server that may use ``megabytes`` for its visitors. 0 means no limit.
+
+    Attributes:
+        held: The bytes of all reservations.
+    """
+
+    def __init__(self, megabytes: float = 0) -> None:
+        self.held = 0
+        self._held_max = COUNTED * megabytes * 1_000_000 or math.inf
+        self._full_share = SHARE * megabytes * 1_000_000 or math.inf
+        self._accounts: dict[_AccountKey, _MemoryAccount] = {}
+        self._allowances_used: Counter[tuple[str, Purpose]] = Counter()
+        self._in_use = 0
+        self._evictable = 0
+        self._garbage: Counter[str] = Counter()
+        self._all_garbage = 0
+        self._next_collection_s = 0.0
+
+    @property
+    def is_full(self) -> bool:
+        return self._in_use > self._held_max
+
+    @property
+    def share(self) -> float:
+        """How many bytes a network can have now."""
+        return self._full_share * SHARE_IF_FULL if self.is_full else self._full_share
+
+    def in_use(self, network: str) -> int:
+        """Return the bytes that count for a network, and can't be evicted."""
+        return self._account((network, False)).in_use
+
+    def _account(self, key: _AccountKey) -> _MemoryAccount:
+        return self._accounts.get(key) or _MemoryAccount()
+
+    def _fits_allowance(self, reservation: "Reservation", size: int) -> bool:
+        if not reservation.holder:
+            return False
+        if self.is_full and self._account((reservation.network, True)).in_use > self._full_share:
+            return False
+        used = self._allowances_used[reservation.holder, reservation.purpose]
+        used_by_others = used - reservation.size if reservation.uses_allowance else used
+        return used_by_others + size <= reservation.purpose.allowance
+
+    def _book(self, reservation: "Reservation", sign: int) -> None:
+        """Add a reservation to all totals (1), or take it out (-1)."""
+        change = sign * reservation.size
+        if change == 0:
+            return
+        key = reservation.network, reservation.uses_allowance
+        account = self._accounts[key] = self._account(key)
+        account.held += change
+        self.held += change
+        if reservation.is_in_use:
+            account.in_use += change
+            self._in_use += change
+        elif not reservation.is_evicted:
+            account.evictable += change
+            self._evictable += change
+            if sign > 0:
+                account.oldest_first[reservation] = None
+            else:
+                del account.oldest_first[reservation]
+        if account.held == 0:
+            del self._accounts[key]
+        if reservation.uses_allowance:
+            allowance = reservation.holder, reservation.purpose
+            self._allowances_used[allowance] += change
+            if self._allowances_used[allowance] == 0:
+                del self._allowances_used[allowance]
+
+    def _make_room(self, newcomer: "Reservation") -> None:
+        """Evict what no longer fits into the share of the newcomer's network, or into the server."""
+        account = self._account((newcomer.network, False))
+        while account.evictable > max(EVICTABLE_MIN * self._full_share, self.share - account.in_use):
+            if not _evict_oldest(account, newcomer):
+                break
+        while self._evictable > max(EVICTABLE_MIN * self._held_max, self._held_max - self._in_use):
+            largest = max(self._accounts.values(), key=lambda account: account.evictable)
+            if not _evict_oldest(largest, newcomer):
+                break
+
+    def _add_garbage(self, network: str, size: int) -> None:
+        if size > TINY_BYTES and self._held_max < math.inf:
+            self._garbage[network] += size
+            self._all_garbage += size
+
+    def _spare_bytes(self, network: str) -> float:
+        """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
+        account = self._account((network, False))
+        bytes_max = max(self._full_share, account.in_use + account.evictable) + NOT_YET_FREE * self._full_share
+        return bytes_max - account.held - self._garbage[network]
+
+    def _collect_garbage_of(self, network: str) -> None:
+        """Collect garbage if this network's is in the way, or if all of them together have left much."""
+        is_worth_it = self._garbage[network] > NOT_YET_FREE * self._full_share / 2
+        is_needed = (is_worth_it and self._spare_bytes(network) < 0) or self._all_garbage > self._full_share
+        if not is_needed or time.monotonic() < self._next_collection_s:
+            return
+        began_s = time.process_time()
+        gc.collect()
+        took_s = time.process_time() - began_s
+        self._garbage.clear()
+        self._all_garbage = 0
+        self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * took_s
+
+
+def _evict_oldest(account: _MemoryAccount, spared: "Reservation") -> bool:
+    """Evict one of a network's reservations. Return False if there's none."""
+    for reservation in account.oldest_first:
+        if reservation is not spared:
+            reservation.evict()
+            return True
+    return False
+
+
+class Reservation:
+    """The memory of one thing, in bytes. In the end, ``release`` it.
+
+    Attributes:
+        holder: Whose allowance it may use, or "". That's usually the owner of an access token.
+        is_evicted: Whether it has been told to go.
+    """
+
+    __slots__ = ("_memory", "_on_evict", "holder", "is_evicted", "network", "purpose", "size", "uses_allowance")
+
+    def __init__(self, memory: Memory, purpose: Purpose, network: str, holder: str = "") -> None:
+        self._memory = memory
+        self._on_evict: Callable[[], object] | None = None
+        self.purpose = purpose
+        self.network = network
+        self.holder = holder
+        self.size = 0
+        self.is_evicted = False
+        self.uses_allowance = False
+
+    @property
+    def is_in_use(self) -> bool:
+        return self.uses_allowance or self._on_evict is None
+
+    @property
+    def counts_for_network(self) -> bool:
+        """Whether it's in use, and outside of any allowance."""
+        return self.is_in_use and not self.uses_allowance
+
+    def fits(self, size: int, margin: float = 0.0) -> bool:
+        """Return True if this many bytes can be in use, and a ``margin`` of the share is still left for others."""
+        memory = self._memory
+        if size <= TINY_BYTES or memory._fits_allowance(self, size):
+            return True
+        others = memory.in_use(self.network) - (self.size if self.counts_for_network else 0)
+        return others + size <= (self.purpose.ceiling - margin) * memory.share
+
+    def resize(self, size: int, on_evict: Callable[[], object] | None = None) -> None:
+        """Ask for this many bytes. With ``on_evict``, they're evictable, and otherwise in use.
+
+        ``on_evict`` can be called from anywhere, so it must not wait. It has to lead to ``release`` soon.
+
+        Raises:
+            Refused: memory_full. The reservation stays as it was.
+        """
+        memory = self._memory
+        if size > TINY_BYTES and not memory._fits_allowance(self, size):
+            is_large = size > SMALL_BYTES
+            fits = size <= memory.share if on_evict else self.fits(size)
+            if not fits or (is_large and self.purpose.is_transfer and memory.is_full):
+                raise memory_full()
+            memory._collect_garbage_of(self.network)
+            if is_large and size > self.size and memory._spare_bytes(self.network) < 0:
+                raise memory_full()
+        self.record(size, on_evict)
+
+    def record(self, size: int, on_evict: Callable[[], object] | None = None) -> None:
+        """Count bytes that are there already, whether they fit or not. For ``on_evict``, see ``resize``."""
+        memory = self._memory
+        growth = size - self.size
+        if growth < 0 and self.purpose.leaves_garbage:
+            memory._add_garbage(self.network, -growth)
+        self._update(size, on_evict)
+        if growth > 0:
+            memory._make_room(self)
+            memory._collect_garbage_of(self.network)
+
+    def offer(self, size: int) -> None:
+        """Count bytes that no one needs now. Their owner checks ``is_evicted`` at each tick."""
+        self.move(self.network, "")
+        self.record(size, on_evict=lambda: None)
+
+    def keep(self) -> None:
+        """Mark it as in use."""
+        if self._on_evict is not None:
+            self._update(self.size, None)
+
+    def move(self, network: str, holder: str) -> None:
+        """Count it for someone else from now on."""
+        if (network, holder) != (self.network, self.holder):
+            size = self.size
+            self._update(0, self._on_evict)
+            self.network = network
+            self.holder = holder
+            self._update(size, self._on_evict)
+
+    def release(self) -> None:
+        self.record(0)
+
+    def evict(self) -> None:
+        """Tell its owner to give up the memory. It must be evictable."""
+        assert self._on_evict is not None
+        self._memory._book(self, -1)
+        self.is_evicted = True
+        self._memory._book(self, 1)
+        self._on_evict()
+
+    def _update(self, size: int, on_evict: Callable[[], object] | None) -> None:
+        memory = self._memory
+        uses_allowance = memory._fits_allowance(self, size)
+        memory._book(self, -1)
+        self.size = size
+        self._on_evict = on_evict
+        self.uses_allowance = uses_allowance
+        self.is_evicted = self.is_evicted and not self.is_in_use
+        memory._book(self, 1)
+
+
+def memory_full() -> Refused:
+    return Refused("memory_full", retry_s=RETRY_S)
