@@ -210,6 +210,8 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
             if not (piece := environ["wsgi.input"].read(PIECE_BYTES)):
                 break
             body += piece
+            if len(piece) == PIECE_BYTES:
+                connection.yield_control()
         if environ["PATH_INFO"].startswith(SOCKETS):
             connection.reserve_for_message(body)
         else:
