@@ -339,8 +339,8 @@ class Classes:
             if reservation.size == 0 or not reservation.is_in_use:
                 continue
             is_idle = classroom.is_unused and classroom.idle_since_s < wall_s - IN_USE_S
-            # The people at the door aren't in the log.
-            if is_idle and not classroom.waiting.requests:
+            # The people at the door aren't in the log. And on a busy server, each step of a load can wait for long.
+            if is_idle and not classroom.waiting.requests and not self._preloading[classroom.row.id].locked():
                 reservation.offer(classroom.memory_bytes)
             else:
                 self._count_growth(classroom)

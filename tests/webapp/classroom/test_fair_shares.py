@@ -114,6 +114,20 @@ def test_only_classes_that_no_one_uses_are_evicted(school: School) -> None:
     assert list(school.classes.loaded) == [used]
 
 
+def test_a_class_is_not_evicted_between_the_steps_of_a_slow_load(school: School) -> None:
+    class_id = stored(school, 1)
+    school.classes.record(class_id, "teacher", [ClassNamed("Long")] * 300)
+    memory = restart(school)
+
+    def let_others_run() -> None:
+        school.wait(IN_USE_S + 1)
+        Reservation(memory, REQUEST, "here").record(int(memory.share))
+        school.wait()
+
+    school.classes.time_slice = let_others_run
+    assert school.classes.preload(class_id).state.title == "Long"
+
+
 def test_a_class_counts_for_more_as_it_grows(school: School) -> None:
     memory = restart(school)
     stored(school, 2)

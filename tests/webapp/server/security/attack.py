@@ -121,7 +121,8 @@ class Target:
         self._settings = {"PORT": self._site.settings["PORT"], "QUORUMSCOPE_ASYNC": async_mode}
         with self._server() as self.server:
             self._innocent = Assigned(self.server)
-            self._students = cycle([self._innocent.known.join(f"Student {number}") for number in range(10)])
+            # So many that the class isn't loaded in one step.
+            self._students = cycle([self._innocent.known.join(f"Student {number}") for number in range(150)])
             self._packed = pack(structs.replace(ROOM, clock_us=1_000_000), full_log()[:40])
             with Raw(self.server) as raw:
                 self._room = raw.ask("unpack", {"packed": self._packed})["room"]
