@@ -238,7 +238,7 @@ class Target:
 
     def _upgrade_halfway(self, number: int) -> Iterator[bytes]:
         """Use two connections for each session. One stalls in its upgrade, while the other sends pongs."""
-        sid = self._sessions[number // 2 % len(self._sessions)]
+        sid = self._sessions[number // 2 % len(self._sessions)] if self._sessions else "none"
         if number % 2:
             return repeat(head("POST", f"{POLLING}&sid={sid}", {"Content-Length": 1}) + b"3")
         return iter([head("GET", f"{WEBSOCKET}&sid={sid}", UPGRADE), UNTIL_ANSWERED, _HALF_A_MESSAGE])
