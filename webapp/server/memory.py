@@ -25,7 +25,7 @@ COUNTED = 0.8
 SHARE = 0.14
 
 # Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
-# from. What was evicted or released, but isn't free yet, gets the second.
+# from. The second is for memory that was evicted or released, but isn't free yet.
 EVICTABLE_MIN = 0.08
 NOT_YET_FREE = 0.12
 # What a network can still have while the server is full.
@@ -44,7 +44,7 @@ RETRY_S = 5
 
 
 class Purpose(Struct, frozen=True, eq=False):
-    """What memory is needed for.
+    """A reason to need memory.
 
     Attributes:
         ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
@@ -203,7 +203,7 @@ class Reservation:
     """The memory of one thing, in bytes. In the end, ``release`` it.
 
     Attributes:
-        holder: Whose allowance it may use, or "". That's usually the owner of an access token.
+        holder: The name of its allowance, or "". That's usually the owner of an access token.
         is_evicted: Whether it has been told to go.
     """
 

@@ -161,7 +161,7 @@ def large(pieces: Iterator[bytes], mimetype: str) -> Response:
         with site().long_work.turn(can_stop=False):
             return _chunk(pieces)
 
-    # Unlike a list, an iterator lets go of its values at its end.
+    # Unlike a list, an iterator releases its values at its end.
     chunks = chain(iter([first_chunk]), iter(next_chunk, b""))
     if mimetype != "application/json" or request.accept_encodings.quality("gzip") == 0:
         # Otherwise, Flask-Compress may choose Brotli, which holds megabytes for each unread response.
@@ -201,7 +201,7 @@ def stream(lines: Generator[bytes, None, None]) -> Response:
             connection.stream_bytes = _COMPRESSOR_BYTES + 2 * len(line)
         return translated(line, language)
 
-    # Unlike a list, an iterator lets go of its values at its end.
+    # Unlike a list, an iterator releases its values at its end.
     body = map(counted, chain(iter([first(lines)]), lines))
     accepts_gzip = request.accept_encodings.quality("gzip") > 0
     response = Response(_zipped(body) if accepts_gzip else body, mimetype=NDJSON)
