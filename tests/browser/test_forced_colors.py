@@ -17,8 +17,7 @@ def outline_of(element: Locator) -> str:
 def test_a_lesson_shows_its_task_its_step_and_the_next_control(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/five-masters", ready=ready)
     page.emulate_media(forced_colors="active")
-    while not page.locator(".task:visible").count():
-        page.click("#lesson-next")
+    page.click("#lesson-next")
     assert outline_of(page.locator(".task:visible")) == "solid"
     assert outline_of(page.locator(".frame-steps [aria-current]")) == "solid"
     assert outline_of(page.locator(".frame-steps button:not([aria-current])")) == "none"

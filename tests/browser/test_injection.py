@@ -141,7 +141,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
     untouched(page)
     page.fill("#join-name", "Zoë O'Neil")
     page.click("#join-go")
-    expect(page.locator(".frame-title > .chip")).to_have_text("Zoë O'Neil")
+    expect(page.locator(".frame-title > .chip").first).to_have_text("Zoë O'Neil")
 
     picture = {"url": PIXEL, "alt": DATA}
     read = {"type": "read", "client": "B", "key": "x"}

@@ -113,7 +113,7 @@ def test_a_phone_joins_by_the_qr_code_and_votes(laptop: Device, phone: Device, b
         student.goto(scan(teacher))
         assert not student.evaluate("isSecureContext")
         join_as(student, "Mia")
-        expect(student.locator(".frame-title > .chip")).to_have_text("Mia")
+        expect(student.locator(".frame-title > .chip").first).to_have_text("Mia")
         question = {"type": "go_to_item", "chapter": "replication", "place": 0, "step": "guess"}
         teacher.evaluate("command => void quorumscope.classroom.do(command)", question)
         student.locator("#poll .choice").first.click()

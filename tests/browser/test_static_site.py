@@ -271,8 +271,8 @@ def test_a_lesson_shows_the_progress_keeps_a_press_and_the_next_one_reuses_its_s
     status = page.locator(".loading-status p")
     expect(status).to_have_text(re.compile(r"Loading Python… [6-9]\d%"))
     expect(status).to_be_in_viewport(ratio=1)
-    while not page.locator("[data-next-move]").count():
-        page.click("#lesson-next")
+    page.click("#lesson-next")
+    expect(page.locator("[data-next-move]")).to_be_visible()
     stage = page.locator("#stages").bounding_box()
     page.locator("[data-next-move]").first.click()
     expect(page.locator("#lesson-do")).not_to_contain_text("Watch the cluster")

@@ -438,9 +438,7 @@ class Teaching:
         poll = state.live.poll
         if poll is None or poll.phase != "running" or not poll.asked.until_us:
             return []
-        if not self.rooms.is_loaded(state.stage):
-            return []
-        has_passed = self.rooms.current_run(state.stage).now_us >= poll.asked.until_us
+        has_passed = self.rooms.clock_us(state.stage) >= poll.asked.until_us
         return [events.QuestionAdvanced("answered")] if has_passed else []
 
     # Places for students

@@ -25,7 +25,7 @@ from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.replay import CommonPrefix, never_yield, replay, replay_stored
-from webapp.rooms.room import CHANGES_PER_TICK, Audience, Quotas, Room, RunCache, Tenant
+from webapp.rooms.room import CHANGES_PER_TICK, NEW_ROOM_BYTES, Audience, Quotas, Room, RunCache, Tenant
 from webapp.rooms.run import Run, comparison_for
 from webapp.rooms.scenarios import RoomStart, built_in, is_from_other_engine
 from webapp.server.listeners import Listeners
@@ -49,11 +49,8 @@ CHANGES_PER_FRAME = 300
 # Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
 CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 
-# If a network's rooms have no memory left, this many of them can still finish what they do. They get another part of
-# its share for that, unless they're larger than a lesson's.
+# If a network's rooms have no memory left, this many of them can still finish what they do.
 FINISHING_MAX = 3
-FINISHING_MARGIN = 0.12
-FINISHING_BYTES_MAX = 3_000_000
 
 # If a room's pause at a stop couldn't be stored, try again after this long.
 RETRY_PAUSE_S = 1.0
@@ -121,7 +118,7 @@ class Rooms:
         """
         seed = secrets.randbits(53) if seed is None else seed
         row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
-        with self.quotas.making_room(realm):
+        with self.quotas.making_room():
             self.create(row)
         return row.id
 
@@ -129,7 +126,7 @@ class Rooms:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         row, entries = start.log()
         row = msgspec.structs.replace(row, id=new_id(realm or shard), realm=realm)
-        with self.quotas.making_room(realm), self.quotas.turn():
+        with self.quotas.making_room(), self.quotas.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)
         return row.id
@@ -276,7 +273,7 @@ class Rooms:
         Raises:
             Refused: unknown_room, log_outdated, memory_full, busy, or canceled.
         """
-        with self.quotas.making_room(self.row(room_id).realm), self._loading[room_id]:
+        with self.quotas.making_room(), self._loading[room_id]:
             if room_id not in self.owned:
                 self._add(self._claim(room_id))
 
@@ -328,7 +325,9 @@ class Rooms:
             run = self._replay_with_prefix(row, entries)
         else:
             run = replay_stored(row, entries, self.yield_control)
-        self.quotas.check(run.memory_bytes)
+        # It has already waited for this much.
+        if run.memory_bytes > NEW_ROOM_BYTES:
+            self.quotas.check(run.memory_bytes)
         return Room(row, run, self.store, self.clock(), self.quotas.reservation())
 
     def _replay_with_prefix(self, row: RoomRow, entries: list[Entry]) -> Run:
@@ -366,6 +365,7 @@ class Rooms:
         room = self.owned.get(room_id)
         if room is None:
             return None
+        room.reservation.move(room.reservation.network, room.holder)
         room.reservation.keep()
         if room.idle_until_s:
             room.sync_clock(self.clock())
@@ -485,6 +485,11 @@ class Rooms:
         """
         if self.is_read_only(room_id):
             raise Refused("is_recording", "room")
+        # A paused room is evictable, so that makes room.
+        needs_memory = not isinstance(command, Pause)
+        loaded_room = self.owned.get(room_id)
+        if needs_memory and loaded_room and not loaded_room.reservation.is_in_use:
+            self.quotas.wait_for_memory()
         compared_run = comparison = None
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.
@@ -492,8 +497,7 @@ class Rooms:
             with self.quotas.turn():
                 comparison = comparison_for(compared_run, command, self.yield_control)
         with self._locked(room_id) as room:
-            # A paused room is evictable, so that makes room.
-            if not room.has_memory and not isinstance(command, Pause):
+            if needs_memory and not (room.has_memory or room.can_finish):
                 raise memory_full()
             if not room.is_outdated:
                 room.advance(room.due_us(self.clock()))
@@ -563,10 +567,9 @@ class RoomTicker:
         starved = {room for room in due if not room.has_memory and room.is_running}
         going_on: Counter[str] = Counter()
         for room in sorted(starved, key=lambda room: room.reservation.size, reverse=True):
-            reservation = room.reservation
-            has_room = reservation.size < FINISHING_BYTES_MAX and reservation.fits(reservation.size, -FINISHING_MARGIN)
-            if has_room and going_on[reservation.network] < FINISHING_MAX:
-                going_on[reservation.network] += 1
+            network = room.reservation.network
+            if room.can_finish and going_on[network] < FINISHING_MAX:
+                going_on[network] += 1
                 starved.remove(room)
         return starved
 

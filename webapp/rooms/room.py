@@ -38,6 +38,9 @@ REST_AFTER_S = 1.0
 GROWTH_MARGIN = 0.06
 NEW_ROOM_BYTES = 250_000
 MEMORY_WAIT_S = 30
+# Rooms get another part of the share to finish what they do, unless they're larger than a lesson's.
+FINISHING_MARGIN = 0.12
+FINISHING_BYTES_MAX = 3_000_000
 
 CACHED_RUNS_MAX = 20
 
@@ -68,22 +71,26 @@ class Quotas:
         """Return an empty reservation for a room that the current request needs."""
         return Reservation(self.memory, ROOM, self.address(), self.holder())
 
-    @contextmanager
-    def making_room(self, realm: str | None) -> Iterator[None]:
-        """Hold memory for a room that's about to be loaded. If there's none, wait a while for other rooms to rest.
+    def wait_for_memory(self) -> None:
+        """If no other room can run now, wait a while for some to rest. Call this without the lock.
 
-        So a lecture hall that presses a button together takes turns. A realm's rooms have allowances instead.
+        So a lecture hall that presses a button together takes turns.
 
         Raises:
             Refused: memory_full.
         """
-        for _ in range(0 if realm else MEMORY_WAIT_S):
+        for _ in range(MEMORY_WAIT_S):
             if self.reservation().fits(NEW_ROOM_BYTES, GROWTH_MARGIN):
-                break
+                return
             self.sleep(1)
         self.check(NEW_ROOM_BYTES)
+
+    @contextmanager
+    def making_room(self) -> Iterator[None]:
+        """Hold memory for a room that's about to be loaded. This waits and raises like ``wait_for_memory``."""
+        self.wait_for_memory()
         placeholder = Reservation(self.memory, LONG_WORK, self.address())
-        placeholder.record(0 if realm else NEW_ROOM_BYTES)
+        placeholder.record(NEW_ROOM_BYTES)
         try:
             yield
         finally:
@@ -190,9 +197,9 @@ class Room(Loaded):
 
     @property
     def is_evictable(self) -> bool:
-        """Whether no one would notice if it had to be loaded again. A realm needs its rooms under the lock."""
-        is_resting = self.idle_until_s == math.inf and self.row.realm is None
-        return self.is_unused or is_resting
+        """Whether no one would notice if it had to be loaded again. A whole class must never wait for that."""
+        is_lecture = self.row.realm is not None and self.viewers > 1
+        return self.is_unused or (self.idle_until_s == math.inf and not is_lecture)
 
     @property
     def is_running(self) -> bool:
@@ -203,6 +210,12 @@ class Room(Loaded):
     def has_memory(self) -> bool:
         """Whether it may grow. If not, it waits."""
         return self.reservation.fits(self.reservation.size)
+
+    @property
+    def can_finish(self) -> bool:
+        """Whether it's small enough to go on until it rests, even if it has no memory."""
+        size = self.reservation.size
+        return size < FINISHING_BYTES_MAX and self.reservation.fits(size, -FINISHING_MARGIN)
 
     def audience(self) -> Audience:
         return Audience(self.viewers, self._epoch, self._frame_number, self.run.seq, self.now_us, self.reservation)

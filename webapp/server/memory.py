@@ -4,8 +4,9 @@ Everything that a visitor can make large or numerous has a ``Reservation``. It's
 connection, an unread answer, or a room that its log can bring back. If a network needs room, its oldest evictable
 things go. Only if that isn't enough, something new is refused.
 
-A lecture hall has one address, and needs more than a stranger may have. So each *holder* of an access token has an
-allowance, as with the rate limits. Only what doesn't fit into that counts for the network.
+Strangers must not push out a class at the same address. So each *holder* of an access token has an allowance, as with
+the rate limits. Allowances make the network's share smaller, and can go a little beyond it. They can't go further,
+because anyone can create a class and make up its students.
 """
 
 import gc
@@ -23,13 +24,16 @@ from engine.model.outcomes import Refused
 # the work of the moment, and for the allocator's gaps. With those, a network can add up to a quarter of the limit.
 COUNTED = 0.8
 SHARE = 0.14
+SHARE_WITH_ALLOWANCES = 0.18
 
 # Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
 # from. The second is for memory that was evicted or released, but isn't free yet.
 EVICTABLE_MIN = 0.08
 NOT_YET_FREE = 0.12
-# What a network can still have while the server is full.
+# What a network can still have while the server is full, or while allowances have taken its share.
 SHARE_IF_FULL = 0.25
+# How far the reserves of all realms can go above a ceiling.
+FOR_RESERVES = 0.18
 
 # Anything up to this size belongs to a connection, which has been checked already.
 TINY_BYTES = 16_000
@@ -50,25 +54,28 @@ class Purpose(Struct, frozen=True, eq=False):
         ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each holder has for this.
+        reserve: How many bytes each realm can still have in use if others have used up the network's allowances.
         leaves_garbage: Whether it may be in a reference cycle. Python's collector counts objects, not bytes.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
 
     ceiling: float
     allowance: int = 0
+    reserve: int = 0
     leaves_garbage: bool = True
     is_transfer: bool = False
 
 
-ROOM = Purpose(0.74, allowance=3_000_000)
-# The classes of a network that many students work in share one allowance. It's enough for the largest term.
+ROOM = Purpose(0.74, allowance=3_000_000, reserve=500_000)
+# The classes of a network that many students work in share one allowance. It's enough for the largest term, and
+# comes on top of the share. Otherwise, a class could have no lecture once it has many results.
 CLASS = Purpose(0.74, allowance=70_000_000)
 SOCKET = Purpose(0.8, allowance=200_000)
 UNREAD_PACKETS = Purpose(0.8, allowance=200_000, leaves_garbage=False)
 LONG_WORK = Purpose(0.85, leaves_garbage=False)
 BODY = Purpose(0.9, allowance=500_000, is_transfer=True)
 MESSAGE = Purpose(0.9, allowance=200_000, leaves_garbage=False, is_transfer=True)
-REQUEST = Purpose(0.9, allowance=300_000, leaves_garbage=False, is_transfer=True)
+REQUEST = Purpose(0.9, allowance=300_000, reserve=120_000, leaves_garbage=False, is_transfer=True)
 
 # A network, and whether this is about the allowances of its holders.
 _AccountKey: TypeAlias = tuple[str, bool]
@@ -94,7 +101,9 @@ class Memory:
         self.held = 0
         self._held_max = COUNTED * megabytes * 1_000_000 or math.inf
         self._full_share = SHARE * megabytes * 1_000_000 or math.inf
+        self._share_with_allowances = SHARE_WITH_ALLOWANCES * megabytes * 1_000_000 or math.inf
         self._accounts: dict[_AccountKey, _MemoryAccount] = {}
+        # By holder, and by realm.
         self._allowances_used: Counter[tuple[str, Purpose]] = Counter()
         self._in_use = 0
         self._evictable = 0
@@ -106,10 +115,10 @@ class Memory:
     def is_full(self) -> bool:
         return self._in_use > self._held_max
 
-    @property
-    def share(self) -> float:
-        """How many bytes a network can have now."""
-        return self._full_share * SHARE_IF_FULL if self.is_full else self._full_share
+    def share(self, network: str) -> float:
+        """Return how many bytes a network can have now, outside of allowances."""
+        share_min = SHARE_IF_FULL * self._full_share
+        return share_min if self.is_full else max(share_min, self._full_share - self._in_allowances(network))
 
     def in_use(self, network: str) -> int:
         """Return the bytes that count for a network, and can't be evicted."""
@@ -118,14 +127,27 @@ class Memory:
     def _account(self, key: _AccountKey) -> _MemoryAccount:
         return self._accounts.get(key) or _MemoryAccount()
 
-    def _fits_allowance(self, reservation: "Reservation", size: int) -> bool:
+    def _in_allowances(self, network: str) -> int:
+        return self._account((network, True)).in_use - self._allowances_used[network, CLASS]
+
+    def _fits_allowance(self, reservation: "Reservation", size: int, *, is_in_use: bool, margin: float = 0.0) -> bool:
         if not reservation.holder:
             return False
-        if self.is_full and self._account((reservation.network, True)).in_use > self._full_share:
+        network = reservation.network
+        purpose = reservation.purpose
+        growth = size - reservation.size if reservation.uses_allowance else size
+        if self._allowances_used[reservation.holder, purpose] + growth > purpose.allowance:
             return False
-        used = self._allowances_used[reservation.holder, reservation.purpose]
-        used_by_others = used - reservation.size if reservation.uses_allowance else used
-        return used_by_others + size <= reservation.purpose.allowance
+        if self.is_full and self._account((network, True)).in_use > self._full_share:
+            return False
+        if purpose is CLASS:
+            return True
+        ceiling = purpose.ceiling - margin
+        if is_in_use and self._allowances_used[reservation.realm, purpose] + growth <= purpose.reserve:
+            ceiling += FOR_RESERVES
+        in_use = self.in_use(network) + self._in_allowances(network)
+        others = in_use - reservation.size if reservation.is_in_use else in_use
+        return others + size <= ceiling * self._share_with_allowances
 
     def _book(self, reservation: "Reservation", sign: int) -> None:
         """Add a reservation to all totals (1), or take it out (-1)."""
@@ -149,15 +171,17 @@ class Memory:
         if account.held == 0:
             del self._accounts[key]
         if reservation.uses_allowance:
-            allowance = reservation.holder, reservation.purpose
-            self._allowances_used[allowance] += change
-            if self._allowances_used[allowance] == 0:
-                del self._allowances_used[allowance]
+            for name in {reservation.holder, reservation.realm}:
+                allowance = name, reservation.purpose
+                self._allowances_used[allowance] += change
+                if self._allowances_used[allowance] == 0:
+                    del self._allowances_used[allowance]
 
     def _make_room(self, newcomer: "Reservation") -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account((newcomer.network, False))
-        while account.evictable > max(EVICTABLE_MIN * self._full_share, self.share - account.in_use):
+        share = self.share(newcomer.network)
+        while account.evictable > max(EVICTABLE_MIN * self._full_share, share - account.in_use):
             if not _evict_oldest(account, newcomer):
                 break
         while self._evictable > max(EVICTABLE_MIN * self._held_max, self._held_max - self._in_use):
@@ -173,7 +197,7 @@ class Memory:
     def _spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
         account = self._account((network, False))
-        bytes_max = max(self._full_share, account.in_use + account.evictable) + NOT_YET_FREE * self._full_share
+        bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self._full_share
         return bytes_max - account.held - self._garbage[network]
 
     def _collect_garbage_of(self, network: str) -> None:
@@ -203,7 +227,7 @@ class Reservation:
     """The memory of one thing, in bytes. In the end, ``release`` it.
 
     Attributes:
-        holder: The name of its allowance, or "". That's usually the owner of an access token.
+        holder: The name of its allowance, or "". That's usually the owner of an access token: "realm/person".
         is_evicted: Whether it has been told to go.
     """
 
@@ -220,6 +244,10 @@ class Reservation:
         self.uses_allowance = False
 
     @property
+    def realm(self) -> str:
+        return self.holder.partition("/")[0]
+
+    @property
     def is_in_use(self) -> bool:
         return self.uses_allowance or self._on_evict is None
 
@@ -231,10 +259,10 @@ class Reservation:
     def fits(self, size: int, margin: float = 0.0) -> bool:
         """Return True if this many bytes can be in use, and a ``margin`` of the share is still left for others."""
         memory = self._memory
-        if size <= TINY_BYTES or memory._fits_allowance(self, size):
+        if size <= TINY_BYTES or memory._fits_allowance(self, size, is_in_use=True, margin=margin):
             return True
         others = memory.in_use(self.network) - (self.size if self.counts_for_network else 0)
-        return others + size <= (self.purpose.ceiling - margin) * memory.share
+        return others + size <= (self.purpose.ceiling - margin) * memory.share(self.network)
 
     def resize(self, size: int, on_evict: Callable[[], object] | None = None) -> None:
         """Ask for this many bytes. With ``on_evict``, they're evictable, and otherwise in use.
@@ -245,9 +273,9 @@ class Reservation:
             Refused: memory_full. The reservation stays as it was.
         """
         memory = self._memory
-        if size > TINY_BYTES and not memory._fits_allowance(self, size):
+        if size > TINY_BYTES and not memory._fits_allowance(self, size, is_in_use=on_evict is None):
             is_large = size > SMALL_BYTES
-            fits = size <= memory.share if on_evict else self.fits(size)
+            fits = size <= memory.share(self.network) if on_evict else self.fits(size)
             if not fits or (is_large and self.purpose.is_transfer and memory.is_full):
                 raise memory_full()
             memory._collect_garbage_of(self.network)
@@ -298,7 +326,7 @@ class Reservation:
 
     def _update(self, size: int, on_evict: Callable[[], object] | None) -> None:
         memory = self._memory
-        uses_allowance = memory._fits_allowance(self, size)
+        uses_allowance = memory._fits_allowance(self, size, is_in_use=on_evict is None)
         memory._book(self, -1)
         self.size = size
         self._on_evict = on_evict

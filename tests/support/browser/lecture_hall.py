@@ -119,7 +119,7 @@ class LectureHall(ExitStack):
         watch(self.projector)
         self.projector.set_viewport_size(PROJECTOR)
         self.phone = knock(open_page, known, "Mia")
-        expect(self.phone.locator(".frame-title > .chip")).to_have_text("Mia")
+        expect(self.phone.locator(".frame-title > .chip").first).to_have_text("Mia")
         self.pages = self.teacher, self.projector, self.phone
 
     def add(self, name: str) -> Person:

@@ -88,7 +88,7 @@ def test_a_class_that_is_larger_than_a_share_still_opens(school: School) -> None
 def test_a_small_class_opens_whatever_else_its_network_holds(school: School) -> None:
     small = stored(school, 1)
     memory = restart(school)
-    Reservation(memory, REQUEST, "here").record(int(memory.share))
+    Reservation(memory, REQUEST, "here").record(int(memory.share("here")))
     school.classes.preload(small)
 
 
@@ -109,7 +109,7 @@ def test_only_classes_that_no_one_uses_are_evicted(school: School) -> None:
     school.classes.preload(unused)
     school.classes.use(unused)
     school.wait(IN_USE_S + 1)
-    Reservation(memory, REQUEST, "here").record(int(memory.share))
+    Reservation(memory, REQUEST, "here").record(int(memory.share("here")))
     school.wait()
     assert list(school.classes.loaded) == [used]
 
@@ -121,7 +121,7 @@ def test_a_class_is_not_evicted_between_the_steps_of_a_slow_load(school: School)
 
     def let_others_run() -> None:
         school.wait(IN_USE_S + 1)
-        Reservation(memory, REQUEST, "here").record(int(memory.share))
+        Reservation(memory, REQUEST, "here").record(int(memory.share("here")))
         school.wait()
 
     school.classes.time_slice = let_others_run

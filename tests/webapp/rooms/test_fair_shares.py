@@ -16,8 +16,8 @@ from webapp.rooms.registry import CHANGES_PER_TENANT
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import entries_of, text_of
 from webapp.server.memory import SOCKET, Memory, Reservation
-from webapp.store.log_store import RoomRow
-from webapp.store.sql_store import SqlLogStore
+from webapp.store.log_store import ClassRow, RoomRow
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 STRATEGIES = ("coordinator", "leader", "cassandra")
 
@@ -30,6 +30,12 @@ def busy_rooms(site: Site, address: str, count: int) -> list[str]:
         site.rooms.submit(room, "t", SetSpeed(1.0))
         site.rooms.submit(room, "t", Workload(20_000))
     return rooms
+
+
+@pytest.fixture
+def realm(site: Site) -> str:
+    SqlClassStore(site.store).create_class(ClassRow("class", "ABCDEF"))
+    return "class"
 
 
 def work(site: Site, rooms: list[str]) -> list[int]:
@@ -45,7 +51,7 @@ def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
 
 
 def test_only_the_address_with_too_much_memory_waits(site: Site) -> None:
-    site.rooms.quotas.memory = Memory(megabytes=19)
+    site.rooms.quotas.memory = Memory(megabytes=40)
     unwatched, *many = busy_rooms(site, "greedy", 10)
     site.rooms.leave(unwatched)
     site.pass_time(0.5)
@@ -82,10 +88,40 @@ def test_rooms_that_run_out_of_memory_together_finish_one_after_another(site: Si
         site.rooms.join(room, lambda _frame: None)
         site.rooms.submit(room, "t", Write("A", "x", "plum"))
     sockets = Reservation(memory, SOCKET, "")
-    sockets.resize(int(SOCKET.ceiling * memory.share) - memory.held - 1)
+    sockets.resize(int(SOCKET.ceiling * memory.share("")) - memory.held - 1)
     site.pass_time(100, tick_s=5)
     sockets.release()
     assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
+
+
+@pytest.mark.parametrize("is_class", [False, True])
+def test_a_hall_with_more_rooms_than_memory_takes_turns(site: Site, realm: str, is_class: bool) -> None:
+    quotas = site.rooms.quotas
+    quotas.memory = memory = Memory(megabytes=14)
+    quotas.sleep = lambda seconds: site.pass_time(seconds, tick_s=1)
+    quotas.holder = lambda: "class/student" if is_class else ""
+    rooms = []
+    for seed in range(40):
+        rooms.append(room := site.rooms.open("five-nodes", seed, realm if is_class else None))
+        site.rooms.join(room, lambda _frame: None)
+        site.pass_time(3, tick_s=1)
+    # The latest ones are still loaded.
+    for room in reversed(rooms):
+        site.rooms.submit(room, "t", Write("A", "x", "plum"))
+        assert memory.held < 14_000_000 / 4
+    site.pass_time(30, tick_s=5)
+    assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
+
+
+def test_a_cluster_that_a_class_watches_is_never_evicted(site: Site, realm: str) -> None:
+    site.rooms.quotas.memory = memory = Memory(megabytes=7)
+    lecture, solo = (site.rooms.open("five-nodes", 1, realm) for _ in range(2))
+    for room in (lecture, lecture, solo):
+        site.rooms.join(room, lambda _frame: None)
+    site.pass_time(3, tick_s=1)
+    Reservation(memory, SOCKET, "").offer(7_000_000)
+    site.pass_time(0.05)
+    assert (site.rooms.is_loaded(lecture), site.rooms.is_loaded(solo)) == (True, False)
 
 
 def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -> None:
@@ -98,7 +134,7 @@ def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -
         site.pass_time(30, tick_s=5)
     first, second, *_, last = rooms
     assert [site.rooms.is_loaded(room) for room in (first, second, last)] == [False, False, True]
-    assert memory.held <= memory.share
+    assert memory.held <= memory.share("")
     assert site.rooms.is_private(first)
 
     site.rooms.submit(first, "t", Read("B", "x"))

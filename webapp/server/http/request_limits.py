@@ -15,7 +15,7 @@ from webapp.server.endpoints import Cost
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
 from webapp.server.limits.scheduling import Entrance, Sender, visitor
-from webapp.server.site import Site, bearer_token
+from webapp.server.site import Site
 
 
 def limit_requests(app: Flask, site: Site) -> WSGIApplication:
@@ -36,8 +36,7 @@ def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
         if path in MONITORING:
             return inner(environ, start_response)
         is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
-        token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer ")
-        limit = site.limits.holders_requests if token and site.policy.holder(token) else site.limits.requests
+        limit = site.limits.holders_requests if site.sockets.holder_of(environ) else site.limits.requests
         try:
             if is_polling and "sid" not in parse_qs(environ.get("QUERY_STRING", "")):
                 site.limits.count_polling(address)
@@ -68,8 +67,7 @@ def _apply_costs(app: Flask, site: Site) -> None:
         # Each size class is eight times as large as the one before.
         size_class = (request.content_length or 0).bit_length() // 3
         group = f"{request.path} {size_class}"
-        token = bearer_token()
-        holder = site.policy.holder(token) if token else ""
+        holder = site.sockets.holder_of(request.environ)
         entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False), holder))
         if Cost.OWN_LIMIT not in cost():
             site.limits.count_request(address, holder)

@@ -221,19 +221,26 @@ class FairLock:
 
 
 class Entrance:
-    """Lets similar requests begin one by one. Otherwise, a hundred short ones would run like a single long one."""
+    """Lets the requests of an address begin one by one. Otherwise, a hundred short ones would run like a long one.
+
+    Its groups take turns, so a request doesn't wait for the whole burst of another kind.
+    """
 
     def __init__(self, sleep: Callable[[float], object], burst_pause_s: float = BURST_PAUSE_S) -> None:
         self._sleep = sleep
         self._burst_pause_s = burst_pause_s
         self._group_locks = LocksByKey()
+        self._address_locks = LocksByKey()
 
     def enter(self, sender: Sender) -> None:
         """Let all other tasks run, and then make this sender the current ``visitor``."""
         lock = self._group_locks[sender.address, sender.group]
-        pause_s = self._burst_pause_s if lock.locked() else 0
+        is_burst = lock.locked()
         with lock:
-            self._sleep(pause_s)
+            if is_burst:
+                self._sleep(self._burst_pause_s)
+            with self._address_locks[sender.address]:
+                self._sleep(0)
         visitor.set(sender)
 
 

@@ -29,6 +29,9 @@ BYTES_PER_TURN_MIN = 2_000
 EAGER_WITHIN_S = 0.005
 EAGER_WITHOUT_PAUSE = 8
 PAUSE_PER_EAGER_S = 0.003
+# With this many, the network's other connections pause, too. Otherwise, each new one would be served first, and all
+# networks would wait behind those in the kernel's queue.
+EAGER_IN_A_FLOOD = 100
 
 # Measured, and rounded up: a connection with its task and its buffers, a request on it, and each of its headers.
 _CONNECTION_BYTES = 28_000
@@ -47,6 +50,7 @@ class TcpConnection:
     Attributes:
         head_bytes: The memory for its largest headers. Both libraries keep them until the next request is complete.
         stream_bytes: What the current response holds, apart from the part that's being sent.
+        was_heard: Set whenever a part of a request or a message has arrived.
     """
 
     def __init__(self, socket: Any, memory: Memory, network: str, eager: Counter[str]) -> None:
@@ -58,6 +62,7 @@ class TcpConnection:
         self.memory = memory
         self.head_bytes = 0
         self.stream_bytes = 0
+        self.was_heard = False
         self.is_closed = False
         self._peer_network = network
         self._reservation = Reservation(memory, REQUEST, network)
@@ -78,14 +83,16 @@ class TcpConnection:
 
     def yield_control(self) -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""
-        if time.process_time() - self._turn_began_s > EAGER_WITHIN_S:
-            time.sleep(0)
+        self.was_heard = True
+        account = self._reservation.holder or self.network
+        is_eager = time.process_time() - self._turn_began_s <= EAGER_WITHIN_S
+        if is_eager or self._eager[account] > EAGER_IN_A_FLOOD:
+            self._wait_for_turn(account)
         else:
-            self._wait_for_turn()
+            time.sleep(0)
         self._turn_began_s = time.process_time()
 
-    def _wait_for_turn(self) -> None:
-        account = self._reservation.holder or self.network
+    def _wait_for_turn(self, account: str) -> None:
         self._eager[account] += 1
         pause_s = PAUSE_PER_EAGER_S * (self._eager[account] - EAGER_WITHOUT_PAUSE)
         if pause_s > 0 and not self.is_closed:

@@ -25,6 +25,8 @@ from webapp import system  # noqa: E402
 # How many connections to handle before checking the timers. Otherwise, hundreds of new connections would delay the
 # stream.
 EVENTS_PER_POLL = 16
+# An evicted connection needs an event to end. If new ones came in as fast, the evicted ones would pile up.
+ACCEPTS_PER_POLL = EVENTS_PER_POLL // 2
 
 
 class _Hub(epolls.Hub):
@@ -138,7 +140,7 @@ class _Listener:
     def accept(self) -> Any:
         # Let the stream continue, but not each time: the last of a burst would wait until the others are answered.
         self._accepted += 1
-        if self._accepted % EVENTS_PER_POLL == 0:
+        if self._accepted % ACCEPTS_PER_POLL == 0:
             eventlet.sleep(0)
         while True:
             try:

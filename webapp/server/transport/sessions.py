@@ -242,7 +242,11 @@ class Session(engineio.socket.Socket):
     def tick(self, now_s: float, late_s: float) -> None:
         """Send a ping if it's time, or close a silent session."""
         self._note_wait(late_s)
-        if late_s < LATE_S and not self._requests_in_progress:
+        if self._websocket and self._websocket.was_heard:
+            # A pong can't overtake a long message.
+            self._websocket.was_heard = False
+            self._silent_s = 0
+        elif late_s < LATE_S and not self._requests_in_progress:
             self._silent_s += 1
         if self._silent_s > PING_EVERY_S + PONG_WITHIN_S:
             self.abort()

@@ -30,6 +30,15 @@ for answer in (without_waiting, with_database):
     for task in [spawn(answer, group) for group in ["export"] * 100 + ["hand-in"]]:
         finish(task)
     assert answered.index("hand-in") <= 3, (answer, answered.index("hand-in"))
+
+def from_address(address, group):
+    entrance.enter(Sender(address, group))
+    answered.append(address)
+
+answered = []
+for task in [spawn(from_address, address, str(group)) for group, address in enumerate(["campus"] * 100 + ["home"])]:
+    finish(task)
+assert answered.index("home") <= 3, answered.index("home")
 """
 
 BACKENDS = {

@@ -8,7 +8,7 @@ from contextlib import suppress
 import pytest
 
 from engine.model.outcomes import Refused
-from webapp.server.memory import REQUEST, ROOM, SOCKET, UNREAD_PACKETS, Memory, Purpose, Reservation
+from webapp.server.memory import CLASS, REQUEST, ROOM, SOCKET, UNREAD_PACKETS, Memory, Purpose, Reservation
 
 MB = 1_000_000
 
@@ -76,13 +76,37 @@ def test_a_full_server_only_takes_small_things() -> None:
         evictable(memory, MB, "new")
 
 
-def test_any_number_of_holders_cannot_take_more_than_the_server_has() -> None:
+@pytest.mark.parametrize("classes", [1, 20, 1_000])
+def test_made_up_students_cannot_take_more_than_a_quarter_of_the_server(classes: int) -> None:
     memory = Memory(400)
-    for holder in range(200):
-        with suppress(Refused):
-            Reservation(memory, ROOM, "here", str(holder)).resize(3 * MB)
-    assert memory.held < 340 * MB
-    assert Reservation(memory, ROOM, "elsewhere", "Mia").fits(3 * MB)
+    for purpose in (ROOM, SOCKET, REQUEST):
+        for student in range(1_000):
+            fill(memory, purpose, holder=f"{student % classes}/{student}")
+    assert 60 * MB < memory.held < 85 * MB
+    assert Reservation(memory, ROOM, "elsewhere", "real/Mia").fits(3 * MB)
+
+
+def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
+    memory = Memory(400)
+    idle = evictable(memory, 40 * MB)
+    Reservation(memory, CLASS, "here", "here").resize(65 * MB)
+    assert idle.size > 0
+    for student in range(10):
+        Reservation(memory, ROOM, "here", f"class/{student}").resize(3 * MB)
+    assert idle.size == 0
+
+
+def test_a_class_can_hand_in_and_run_its_cluster_when_others_have_used_up_the_allowances() -> None:
+    memory = Memory(400)
+    for student in range(1_000):
+        fill(memory, SOCKET, holder=f"made up/{student}")
+    assert Reservation(memory, ROOM, "here", "real/teacher").fits(400_000)
+    for student in range(1_000):
+        fill(memory, REQUEST, holder=f"made up/{student}")
+        # It costs nothing to keep a request waiting, so that gets no reserve.
+        stalled = Reservation(memory, REQUEST, "here", f"{student}/teacher")
+        stalled.resize(100_000, stalled.release)
+    assert [len(fill(memory, REQUEST, holder=holder)) for holder in ("real/Mia", "real/Ben")] == [1, 0]
 
 
 def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:
@@ -115,7 +139,7 @@ def test_the_totals_are_those_of_the_reservations(seed: int) -> None:
         with suppress(Refused):
             match rng.randrange(5):
                 case 0:
-                    reservation.move(rng.choice("ab"), rng.choice(("", "", "Mia", "Ben")))
+                    reservation.move(rng.choice("ab"), rng.choice(("", "", "class/Mia", "class/Ben")))
                 case 1:
                     rng.choice((reservation.keep, reservation.release))()
                 case _:

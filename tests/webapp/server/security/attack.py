@@ -4,7 +4,8 @@
 
 The attacks are generated from the protocols' types of frames and packets, and from the site's own events and routes.
 Each gets a new server with the default limits, and comes from a few connections, and then from over a thousand. In the
-meantime, a student of another class at the same address hands in. The last attack has all the others on one server.
+meantime, a student of another class at the same address hands in, and someone at another address loads a page. One
+attack has all the others on one server.
 """
 
 import argparse
@@ -14,12 +15,15 @@ import random
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from functools import lru_cache, partial
+from http.client import HTTPConnection
 from itertools import chain, cycle, repeat
 from pathlib import Path
 from typing import NamedTuple
+from urllib.parse import urlsplit
 
 import psutil
 from msgspec import structs
@@ -44,6 +48,7 @@ from tests.support.routes import FullClass, FullSite, class_commands
 from tests.support.server import UNLIMITED, Server
 from tools.socket_events import REQUESTS
 from webapp.rooms.replay import pack
+from webapp.server.memory import BODY, MESSAGE
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 
 ADDED_MB_MAX = 100
@@ -54,7 +59,11 @@ MOST = 3_500
 # An attack lasts until the server's memory has stopped growing for this much of its processor time, or it's idle.
 STEADY_S = 1.0
 PROCESSOR_S_MAX = 30
+PATIENCE_S = 120
 COPIES = 16
+# Anyone can create classes, and make up their students.
+MADE_UP_CLASSES = 20
+MADE_UP_PER_CLASS = 50
 
 _SIZE = PACKET_BYTES_MAX - 100
 # JSON that's the largest in its own way: in bytes, as a text in Python, and as objects. Smaller ones pass more limits.
@@ -68,6 +77,8 @@ LARGEST = [
 ]
 LONG_HEADERS = {f"X-{number}": "x" * 7_800 for number in range(8)}
 CONNECT = b"40"
+PONG = b"3"
+STUDENTS = "made-up students"
 TOGETHER = "everything together"
 
 
@@ -76,6 +87,7 @@ class Outcome(NamedTuple):
     connections: int
     sent_mb: float
     hand_in_s: float
+    visit_s: float
     problem: str
 
 
@@ -133,7 +145,12 @@ class Target:
             answers = [call(self.server, "POST", "classes", copy) for _ in range(COPIES)]
             self._copies = [json.loads(answer.content) for answer in answers if answer.status == 200]
             assert len(self._copies) > COPIES // 2, answers[-1].text
-        self.attacks = dict(chain(self._http(), self._frames(), self._packets(), self._routes()))
+            self._made_up = [
+                (known.id, known.join(f"Student {number}"))
+                for known in [Assigned(self.server).known for _ in range(MADE_UP_CLASSES)]
+                for number in range(MADE_UP_PER_CLASS)
+            ]
+        self.attacks = dict(chain(self._http(), self._frames(), self._packets(), self._routes(), self._with_tokens()))
         # What's deleted can't be attacked afterward.
         deleting = {name: self.attacks.pop(name) for name in sorted(self.attacks, reverse=True) if "DELETE" in name}
         self.attacks |= {TOGETHER: mixed(list(self.attacks.values()))} | deleting
@@ -207,9 +224,7 @@ class Target:
             invalid = [[CONNECT, b'421["%b",{"%b":%b}]' % (name.encode(), field.encode(), data)] for data in LARGEST]
             yield f"event {name}", 3 * valid + invalid
 
-        commands = [{"type": "set_speed", "speed": 1}, {"type": "workload", "rate": 20_000, "keys": 100}]
-        busy = [event("command", command=command) for command in commands]
-        yield "busy rooms", [[CONNECT, event("open"), *busy, b"3"]]
+        yield "busy rooms", [[CONNECT, *_BUSY_ROOM, PONG]]
         enter = event("enter", token=self._large.known.token)
         keeping = {kind: fields for kind, fields in class_commands().items() if "link" not in kind}
         in_class = [event("class", command={"type": kind, **fields}) for kind, fields in keeping.items()]
@@ -267,6 +282,14 @@ class Target:
                     scripts.append(repeated(*filter(None, parts)))
             yield route, mixed(scripts)
 
+    def _with_tokens(self) -> Iterator[tuple[str, Script]]:
+        """Yield the attacks of made-up students. Each sends as much as fits into their own allowances."""
+        by_student = [_scripts_of_student(*student) for student in self._made_up]
+        attacks = {name: mixed([scripts[name] for scripts in by_student]) for name in by_student[0]}
+        attacks["all of that"] = mixed(list(attacks.values()))
+        for name, script in attacks.items():
+            yield f"{STUDENTS}: {name}", script
+
     # Run
 
     def run(self, name: str) -> Outcome:
@@ -275,33 +298,47 @@ class Target:
             before_mb = peak_megabytes(self.server)
             floods = []
             problem = ""
-            for width in (FEW, MOST if name.startswith(("HTTP", TOGETHER)) else MANY):
+            for width in (FEW, MOST if name.startswith(("HTTP", STUDENTS, TOGETHER)) else MANY):
                 self._sessions = self._open_sessions(width) if name.startswith(("polling", TOGETHER)) else []
-                with Flood(self.server, self.attacks[name], width) as flood, ThreadPoolExecutor(1) as student:
+                with Flood(self.server, self.attacks[name], width) as flood, ThreadPoolExecutor(2) as people:
                     floods.append(flood)
-                    steady_s = PROCESSOR_S_MAX if name == TOGETHER and width > FEW else STEADY_S
+                    grows_slowly = name.endswith((TOGETHER, "busy rooms"))
+                    steady_s = PROCESSOR_S_MAX if grows_slowly and width > FEW else STEADY_S
                     flood.run_until(_Watch(self.server, before_mb, steady_s).is_over)
-                    began_s = time.monotonic()
-                    handed_in = student.submit(self._hand_in, needs_job=name == TOGETHER)
-                    flood.run_until(lambda done=handed_in.done: done() or _is_far_over(self.server, before_mb))
-                    hand_in_s = time.monotonic() - began_s
+                    hand_in = people.submit(_timed, partial(self._hand_in, needs_job=name == TOGETHER))
+                    visit = people.submit(_timed, self._visit)
+                    for done in (hand_in.done, visit.done):
+                        flood.run_until(lambda done=done: done() or _is_far_over(self.server, before_mb))
                     added_mb = peak_megabytes(self.server) - before_mb
                     if added_mb > ADDED_MB_MAX:
                         problem = "too much memory"
                         self.server.kill()
-                    problem = problem or handed_in.result()
+                    hand_in_s, problem_of_student = hand_in.result()
+                    visit_s, problem_of_visitor = visit.result()
+                    problem = problem or problem_of_student or problem_of_visitor
                 if problem:
                     break
             self.server.kill()
         if "Traceback" in self.server.errors and not problem:
             problem = self.server.errors[self.server.errors.index("Traceback") :][:3_000]
         sent_mb = sum(flood.sent_bytes for flood in floods) / 1e6
-        return Outcome(added_mb, sum(flood.opened for flood in floods), sent_mb, hand_in_s, problem)
+        return Outcome(added_mb, sum(flood.opened for flood in floods), sent_mb, hand_in_s, visit_s, problem)
 
     def _open_sessions(self, count: int) -> list[str]:
         """Return the IDs of new polling sessions. That takes reading, so it comes before the attack."""
         answers = [call(self.server, "GET", POLLING) for _ in range(min(count, 1_000))]
         return [json.loads(answer.content[1:])["sid"] for answer in answers if answer.status == 200]
+
+    def _visit(self) -> str:
+        """Load a page from another address, and return what went wrong."""
+        host = urlsplit(self.server.address).netloc
+        with closing(HTTPConnection(host, timeout=PATIENCE_S, source_address=("127.0.0.2", 0))) as connection:
+            try:
+                connection.request("GET", "/sandbox")
+                status = connection.getresponse().status
+            except OSError as error:
+                return f"no page: {error!r}"
+        return "" if status == 200 else f"no page: {status}"
 
     def _hand_in(self, *, needs_job: bool) -> str:
         """Hand in something new, and return what went wrong."""
@@ -309,7 +346,8 @@ class Target:
         key, proof = (ATTACK, BEST_ATTACK) if needs_job else (EXERCISE, code)
         try:
             path = f"/classes/{self._innocent.known.id}/assignments/{CHAPTER}/{key}"
-            answer = self._site.send("POST", path, next(self._students), json={"proof": proof}, timeout=120).json()
+            student = next(self._students)
+            answer = self._site.send("POST", path, student, json={"proof": proof}, timeout=PATIENCE_S).json()
         except OSError as error:
             return f"no hand-in: {error!r}"
         return "" if answer.get("receipt") else f"no hand-in: {answer}"
@@ -323,6 +361,39 @@ _LARGEST_FILES = {
 }
 # A chapter is the only body that can have any JSON in it.
 _LARGE_BODIES = [b'{"items":[{"kind":"challenge","custom":{"a":%b}}]}' % data for data in LARGEST]
+
+
+_BUSY_ROOM = [
+    event("open"),
+    event("command", command={"type": "set_speed", "speed": 1}),
+    event("command", command={"type": "workload", "rate": 20_000, "keys": 100}),
+]
+_HALF_A_BODY = b"x" * (BODY.allowance * 2 // 5)
+_HALF_A_SMALL_MESSAGE = frame(b"x" * (MESSAGE.allowance * 2 // 5), 0x01)
+
+
+def _scripts_of_student(class_id: str, token: str) -> dict[str, Script]:
+    signed = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+    enter = [head("GET", WEBSOCKET, UPGRADE), UNTIL_ANSWERED, frame(CONNECT), frame(event("enter", token=token))]
+    # This names the student, but is refused. So the connection stays outside of the class, and can open any room.
+    outside = [*enter[:-1], frame(event("enter", token=token, unknown=0))]
+    path = f"/classes/{class_id}/assignments/{CHAPTER}/{ATTACK}"
+    proof = json.dumps({"proof": BEST_ATTACK}).encode()
+    return {
+        "idle": stalled(*enter),
+        "half a message": stalled(*enter, _HALF_A_SMALL_MESSAGE),
+        "unread packets": stalled(*enter, *50 * enter[-1:]),
+        "busy rooms": stalled(*outside, *map(_framed, _BUSY_ROOM)),
+        "half a body": stalled(head("POST", path, signed | {"Content-Length": len(_HALF_A_BODY) + 1}), _HALF_A_BODY),
+        "unread pages": repeated(head("GET", "/sandbox", signed)),
+        "hand-ins": repeated(head("POST", path, signed | {"Content-Length": len(proof)}), proof),
+    }
+
+
+def _timed(attempt: Callable[[], str]) -> tuple[float, str]:
+    began_s = time.monotonic()
+    problem = attempt()
+    return time.monotonic() - began_s, problem
 
 
 def _is_far_over(server: Server, before_mb: float) -> bool:
@@ -367,8 +438,8 @@ def main() -> None:
             if any(word in name for word in options.words):
                 outcomes.append(outcome := target.run(name))
                 sent = f"{outcome.connections:6} connections sent {outcome.sent_mb:5.0f} MB"
-                hand_in = f"hand-in {outcome.hand_in_s:4.1f} s"
-                print(f"{outcome.added_mb:+5.0f} MB  {sent}  {hand_in}  {name}  {outcome.problem}", flush=True)
+                waits = f"hand-in {outcome.hand_in_s:4.1f} s  visit {outcome.visit_s:4.1f} s"
+                print(f"{outcome.added_mb:+5.0f} MB  {sent}  {waits}  {name}  {outcome.problem}", flush=True)
     failures = sum(bool(outcome.problem) for outcome in outcomes)
     print(f"{failures} of {len(outcomes)} attacks did harm. The worst added {max(outcomes).added_mb:.0f} MB.")
     sys.exit(failures > 0)

@@ -11,7 +11,12 @@ pytestmark = [needs_linux, pytest.mark.server]
 
 # All attacks together take about an hour.
 PARTS = 4
-SAMPLE = ("WebSocket: Socket.IO 0", "GET /lessons/<slug>", "GET /static/<version>/<path:filename>")
+SAMPLE = (
+    "WebSocket: Socket.IO 0",
+    "GET /lessons/<slug>",
+    "GET /static/<version>/<path:filename>",
+    "made-up students: idle",
+)
 
 
 @pytest.mark.deploy

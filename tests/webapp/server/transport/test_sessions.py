@@ -17,6 +17,7 @@ from engineio.packet import MESSAGE, NOOP, PING, PONG, UPGRADE, Packet
 
 from tests.support.classroom import new_class
 from tests.support.clients import Client, Raw
+from tests.support.floods import frame
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.server import CONNECTION
@@ -87,6 +88,17 @@ def test_a_flood_of_any_packet_ends_the_session(session: Session, kind: int) -> 
     assert 60 < sum(accepts(session, kind) for _ in range(1_000)) < 200
 
 
+def test_new_connections_pause_while_their_network_floods(memory: Memory) -> None:
+    with socket.socket() as unconnected, ThreadPoolExecutor() as threads:
+        eager = Counter({"campus": 10_000})
+        neighbor, visitor = (TcpConnection(unconnected, memory, network, eager) for network in ("campus", "home"))
+        paused = threads.submit(neighbor.yield_control)
+        wait_until(lambda: eager["campus"] > 10_000 or paused.done())
+        visitor.yield_control()
+        assert not paused.done()
+        neighbor.close()
+
+
 def test_packets_count_until_they_are_read(session: Session, memory: Memory) -> None:
     before = memory.held
     for _ in range(10):
@@ -109,6 +121,7 @@ def test_requests_that_wait_for_long_get_their_answers(tmp_path: Path, async_mod
         Client(server) as by_websocket,
         Client(server, "polling") as by_polling,
         Raw(server) as silent,
+        Raw(server) as uploader,
         ThreadPoolExecutor() as threads,
     ):
         known = new_class(server)
@@ -121,7 +134,13 @@ def test_requests_that_wait_for_long_get_their_answers(tmp_path: Path, async_mod
                 child.suspend()
                 frozen.callback(child.resume)
             answers = [threads.submit(teacher.ask, "class", challenge) for teacher in (by_websocket, by_polling)]
-            time.sleep(WAIT_S)
+            # On a slow network, one message can take as long.
+            upload = frame(b'4299["open",{}%b]' % (b" " * 100))
+            uploader.socket.sock.sendall(upload[:-WAIT_S])
+            for byte in upload[-WAIT_S:]:
+                time.sleep(1)
+                uploader.socket.sock.sendall(bytes([byte]))
+            assert uploader.ask("digest", {})["accepted"]
             assert [answer.result() for answer in answers if answer.done()] == []
         assert True in [answer.result()["accepted"] for answer in answers]
         # Read without answering, until the server has closed it.
