@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import press, sign_out
-from tests.support.browser.pages import DESKTOP, PHONE, address_of, live, watch
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, live, watch
 from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, create_link_token, new_account_id
 from webapp.i18n.text_validation import lookalike_key
@@ -166,12 +166,13 @@ def test_an_accounts_classes_close_with_its_session(
     expect(hall.locator("#class-problem")).to_contain_text("can’t open")
 
 
-def test_a_later_page_finishes_an_offline_sign_out(
-    site: Server, browser: Browser, contexts: list[BrowserContext]
-) -> None:
-    have_account(site, "Leslie")
-    page = device(browser, contexts)
-    sign_in(page, site, "Leslie")
+def new_teacher(open_page: Open, site: Server, name: str) -> Page:
+    have_account(site, name)
+    return open_page("about:blank", ready=lambda page: sign_in(page, site, name))
+
+
+def test_a_later_page_finishes_an_offline_sign_out(site: Server, open_page: Open) -> None:
+    page = new_teacher(open_page, site, "Leslie")
     page.wait_for_selector("#teach-sign-out")
     page.click("#more > summary")
     page.click("#sign-out-place")
@@ -185,12 +186,8 @@ def test_a_later_page_finishes_an_offline_sign_out(
     expect(page.locator("h1")).to_have_text("Sign in")
 
 
-def test_an_accounts_token_is_not_stored_and_can_be_replaced(
-    site: Server, browser: Browser, contexts: list[BrowserContext]
-) -> None:
-    have_account(site, "Nancy")
-    page = device(browser, contexts)
-    sign_in(page, site, "Nancy")
+def test_an_accounts_token_is_not_stored_and_can_be_replaced(site: Server, open_page: Open) -> None:
+    page = new_teacher(open_page, site, "Nancy")
     press(page, "Create class")
     page.wait_for_selector(".class-grid")
     [made] = page.request.get(f"{site.address}account/classes").json()["classes"]

@@ -288,6 +288,7 @@ def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) ->
     page.goto(f"{server.address}sign-out")
     expect(page.locator("#sign-out label:has(:checked)")).to_have_text(["Ann in “Quorums”"])
     expect(page.locator("#sign-out")).not_to_contain_text("Cam")
+    expect(page.get_by_role("button", name="Remember me")).to_have_count(1)
     press(page, "Sign out")
     expect(page.locator(".notice")).to_contain_text("Signed out: Ann")
     assert len(page.context.cookies()) == 1
@@ -299,12 +300,16 @@ def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) ->
 
 def test_a_cookie_alone_asks_first_and_loses_no_work(server: Server, open_page: Open) -> None:
     week = Assigned(server)
-    page = open_page("about:blank", ready=bool)
+    page = open_page("about:blank", {"width": 1366, "height": 650}, ready=bool)
     token = week.known.join("Dan")
     page.context.add_cookies([{"name": "quorumscope_class.x.student", "value": token, "url": server.address}])
     page.goto(f"{server.address}challenges/slow_mail")
     solve_slow_mail(page)
-    expect(page.locator(".toast")).to_contain_text("Not handed in yet")
+    page.wait_for_function("""() => {
+      const [toast, link] = [".toast", ".assignment-link"].map((selector) => document.querySelector(selector));
+      return toast?.textContent.includes("Not handed in yet")
+        && toast.getBoundingClientRect().right <= link.getBoundingClientRect().left;
+    }""")
     page.get_by_role("link", name="Continue as Dan").click()
     expect(dialog(page)).to_be_visible()
     assert week.results()["Dan"] == {}
@@ -323,3 +328,35 @@ def test_a_token_for_the_session_is_not_stored_while_its_cookie_fails(server: Se
     assert known.token not in everything_in(page)
     page.context.set_offline(False)
     expect(page.locator(".class-grid")).to_be_visible()
+
+
+def without_storage(open_page: Open, known: Class) -> Page:
+    """Sign Fay in to a browser that only has cookies."""
+    page = open_page("about:blank", ready=bool)
+    page.add_init_script("""for (const name of ["localStorage", "sessionStorage"])
+      Object.defineProperty(window, name, { get() { throw new DOMException("", "SecurityError"); } })""")
+    page.goto(f"{home(known)}#student={known.join('Fay')}")
+    press(page, "Continue as Fay")
+    works_as(page, "Fay")
+    return page
+
+
+@pytest.mark.parametrize("answers", [[True], [False, True], [False, False]], ids=["yes", "later", "no"])
+def test_without_storage_a_lesson_asks_who_hands_in(server: Server, open_page: Open, answers: list[bool]) -> None:
+    week = Assigned(server)
+    page = without_storage(open_page, week.known)
+    remaining = iter(answers)
+    page.on("dialog", lambda question: question.accept() if next(remaining) else question.dismiss())
+    page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
+    solve_the_puzzle(page)
+    expect(page.locator("#toasts")).to_contain_text("Solved" if any(answers) else "Not handed in yet")
+    assert bool(week.results()["Fay"]) == any(answers)
+    expect(page.locator(".assignment-link")).to_contain_text("Solved" if any(answers) else "Continue as Fay")
+
+
+def test_without_storage_the_assigned_questions_open(server: Server, open_page: Open) -> None:
+    page = without_storage(open_page, Assigned(server).known)
+    page.on("dialog", lambda question: question.accept())
+    with page.expect_response(re.compile("/question-")) as question:
+        page.click("a[href*='/questions/']")
+    assert question.value.ok

@@ -1,7 +1,6 @@
 /**
  * Hand in work, on whichever page it was done. A proof waits in this browser until the server has answered, so a
- * restart or a
- * reload loses none. Each is sent on its own, so one that fails never holds up another.
+ * restart or a reload loses none. Each is sent on its own, so one that fails never holds up another.
  *
  * @import { AssignmentSheet, HandInReceipt, ItemResult, Error as Refusal } from "../wire.js"
  * @import { SavedSolution } from "../classroom/stored_work.js"
@@ -10,11 +9,20 @@
  */
 
 import { ClassRequests, mayRetry, whoCanReturn } from "../classroom/requests.js";
-import { expectStudent, keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
+import { expectStudent, isSameName, keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
 import { useAssignment } from "../lib/assignment.js";
 import { createElement, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
-import { classesAs, ending, hasToken, loadSignIns, signIns, tokenFor } from "../lib/sign_ins.js";
+import {
+  classesAs,
+  ending,
+  hasToken,
+  isListStored,
+  loadSignIns,
+  signIns,
+  tokenFor,
+  updateSignIn,
+} from "../lib/sign_ins.js";
 import { readList, readStored, writeStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
@@ -128,9 +136,25 @@ export function returnLink({ id, name }, style = "wraps") {
   return link;
 }
 
+/**
+ * Load the sign-ins for a page that hands in. Without storage, no page knows who has confirmed on another, so each asks.
+ * That's rare, and the browser's own dialog saves all lessons from loading ours.
+ * @param {string} [id] the class, if the page belongs to one
+ */
+export async function loadStudent(id = namedItem()?.id) {
+  await loadSignIns();
+  if (isListStored() || classesAs("student").length) return;
+  const student = await whoCanReturn("student", id);
+  if (!student || !confirm(t("hand_in.no_storage", { name: student.name }))) return;
+  for (const signIn of signIns())
+    if (isSameName(signIn.name, student.name) && !tokenFor(signIn.id, "student"))
+      updateSignIn(signIn, { isCurrent: true });
+}
+
 /** Hand in what's solved on this page. If it's assigned, link to the other items from the header. */
 export async function openAssignment() {
   if (engine) return;
+  await loadStudent();
   const classes = await joinedClasses();
   const expected = classes.length ? undefined : await whoCanReturn("student");
   if (expected) expectStudent(expected.name);
@@ -164,7 +188,8 @@ class PageAssignment {
   }
 
   show() {
-    if (this.expected) {
+    document.querySelector(".assignment-link")?.remove();
+    if (this.expected && !this.classes.length) {
       document.querySelector(".bar-items")?.prepend(returnLink(this.expected, "assignment-link"));
       document.body.dataset.assignment = "";
       return;
@@ -174,7 +199,7 @@ class PageAssignment {
     const id = named?.id ?? item?.joined.id;
     if (!id) return;
     this.link.href = urlOf(`class/${id}`);
-    this.link.append(t("hand_in.back"), this.status);
+    this.link.replaceChildren(t("hand_in.back"), this.status);
     document.querySelector(".bar-items")?.prepend(this.link);
     document.body.dataset.assignment = named ? "named" : "";
     this.showResult(item?.result);
@@ -194,9 +219,12 @@ class PageAssignment {
   /** @param {Record<string, unknown>} proof */
   async handIn(proof) {
     // Someone may have joined in another tab.
-    await loadSignIns();
+    await loadStudent();
     const tokens = classesAs("student").map(({ token }) => token);
-    if (tokens.join() !== this.classes.map(({ token }) => token).join()) this.classes = await joinedClasses();
+    if (tokens.join() !== this.classes.map(({ token }) => token).join()) {
+      this.classes = await joinedClasses();
+      this.show();
+    }
     if (this.expected && !this.classes.length) toast(t("hand_in.confirm_first", { name: this.expected.name }));
 
     const [, kind, name] = currentPath().match(SITE_ITEM) ?? [];

@@ -6,14 +6,13 @@
 import { reasonOf } from "../classroom/requests.js";
 import { lessonOfChoice, startQuestions } from "../course/questions.js";
 import { toast } from "../lib/dom.js";
-import { loadSignIns } from "../lib/sign_ins.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { handIn, studentRequests } from "./hand_in.js";
+import { handIn, loadStudent, studentRequests } from "./hand_in.js";
 
 const { class_id: id, chapter, reviews } = startReadingPage();
-await loadSignIns();
+await loadStudent(id);
 const requests = studentRequests(id);
 /** @type {{ assignments?: AssignedChapter[] }} */
 const { assignments } = await requests.ask("assignments");

@@ -171,7 +171,8 @@ export const signOutLink = () =>
 /** Offer to remember someone who'd be signed out with the browser's session. @param {string} token @param {() => unknown} redraw */
 export function rememberButton(token, redraw) {
   const signIn = signIns().find((other) => other.token === token);
-  if (signIn?.lasts !== "session") return nothing;
+  // An earlier student may have left, and no one else should decide this for them.
+  if (signIn?.lasts !== "session" || !signIn.isCurrent) return nothing;
   const remember = async () => {
     updateSignIn(signIn, { token, lasts: "remembered" });
     await syncCookies();

@@ -218,6 +218,9 @@ async function exchangeCookies(keep) {
   }
 }
 
+/** Return false if the next page won't know what this one changes in the list. */
+export const isListStored = () => !unstored;
+
 /** Even a browser that's in no class has a list, once it has been here. */
 const isLost = () => !unstored && !Array.isArray(readJson(CLASSES));
 
