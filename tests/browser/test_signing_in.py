@@ -102,6 +102,7 @@ def test_a_classmates_link_asks_first(server: Server, open_page: Open, subtests:
     works_as(page, "Fay")
     page.goto(link)
     expect(dialog(page)).to_contain_text("You’re working as Fay")
+    expect(page.get_by_role("button", name="Stay Fay")).to_be_focused()
     check_pages(subtests, "link", page)
     press(page, "Stay Fay")
     page.goto(f"{server.address}challenges/slow_mail")
@@ -360,3 +361,29 @@ def test_without_storage_the_assigned_questions_open(server: Server, open_page: 
     with page.expect_response(re.compile("/question-")) as question:
         page.click("a[href*='/questions/']")
     assert question.value.ok
+
+
+def test_a_link_with_the_wrong_role_signs_no_one_in(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    page = open_page("about:blank", ready=bool)
+    page.goto(f"{home(known)}#student={known.token}")
+    expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
+    assert page.context.cookies() == []
+
+
+def test_signing_out_a_guest_keeps_the_owners_work(server: Server, open_page: Open) -> None:
+    known = Assigned(server).known
+    page = open_assignments(open_page, known, known.join("Fay"))
+    page.route(re.compile("/solutions/"), lambda route: route.abort())
+    page.goto(f"{server.address}challenges/slow_mail")
+    solve_slow_mail(page)
+    expect(page.locator(".assignment-link span")).to_have_text("Sending…")
+    visit(page, f"{home(known)}#student={known.join('Dev')}")
+    works_as(page, "Dev")
+    page.goto(f"{server.address}sign-out")
+    press(page, "Sign out")
+    expect(page.locator(".notice")).to_contain_text("Signed out: Dev")
+    stored = page.evaluate("({ ...localStorage })")
+    assert "quorumscope.challenge.slow_mail" in stored
+    assert "slow_mail" in stored["quorumscope.hand-ins"]
+    assert "slow_mail" in stored["quorumscope.solutions"]

@@ -127,3 +127,11 @@ inBrowser("a stranger's links for projectors don't push out a student's cookie",
     await page.addSignIn({ ...student(teacher, "session"), id: `class-${count}`, role: "viewer" });
   assert.equal(await studentNow(), fay);
 });
+
+inBrowser("a teacher's projector is signed out with them, but a student isn't", async () => {
+  const page = await newPage();
+  await page.addSignIn(student(fay));
+  for (const role of ["teacher", "viewer"]) await page.addSignIn({ ...student(teacher), role });
+  await page.removeSignIns(({ role }) => role === "teacher");
+  assert.deepEqual(page.signIns(), [student(fay)]);
+});
