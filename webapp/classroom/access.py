@@ -50,7 +50,7 @@ class Access(Struct, frozen=True):
     @property
     def holder(self) -> str:
         """An ID for counting the requests of this access. A revoked token can't use up those of its successor."""
-        return f"{self.class_id}/{self.actor}/{self.next_id or self.token_id}"
+        return f"{self.class_id} {self.role}/{self.actor}/{self.next_id or self.token_id}"
 
 
 class Tokens:

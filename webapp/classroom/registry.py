@@ -310,7 +310,7 @@ class Classes:
             return
         reservation.record(classroom.memory_bytes)
         memory = self.rooms.quotas.memory
-        bytes_min = SHARE_MIN * memory.share(reservation.network)
+        bytes_min = SHARE_MIN * memory.full_share
         while not reservation.fits(reservation.size):
             neighbors = [other for other in self._in_memory() if other.reservation.network == reservation.network]
             in_use = [other for other in neighbors if other.reservation.counts_for_network]

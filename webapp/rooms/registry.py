@@ -118,7 +118,7 @@ class Rooms:
         """
         seed = secrets.randbits(53) if seed is None else seed
         row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
-        with self.quotas.making_room():
+        with self.quotas.making_room(realm, is_new=True):
             self.create(row)
         return row.id
 
@@ -126,7 +126,7 @@ class Rooms:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         row, entries = start.log()
         row = msgspec.structs.replace(row, id=new_id(realm or shard), realm=realm)
-        with self.quotas.making_room(), self.quotas.turn():
+        with self.quotas.making_room(realm, is_new=True), self.quotas.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)
         return row.id
@@ -141,13 +141,13 @@ class Rooms:
         # A branch is listed before its log is complete, but no one must load it yet.
         with self._loading[row.id]:
             with self.lock:
-                self.quotas.check(run.memory_bytes if run else 0)
+                self.quotas.check(run.memory_bytes if run else 0, row.realm)
                 if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                     raise Refused("too_many_branches", max=BRANCHES_MAX)
                 self.store.create(row, log[:ENTRIES_PER_WRITE], claim=run is not None)
             self._store_rest(row.id, log[ENTRIES_PER_WRITE:])
             if run is not None:
-                self._add(Room(row, run, self.store, self.clock(), self.quotas.reservation()))
+                self._add(Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm)))
 
     def _store_rest(self, room_id: str, entries: list[Entry]) -> None:
         """Complete the log of a new room. If that fails, delete the room."""
@@ -273,9 +273,10 @@ class Rooms:
         Raises:
             Refused: unknown_room, log_outdated, memory_full, busy, or canceled.
         """
-        with self.quotas.making_room(), self._loading[room_id]:
+        with self._loading[room_id]:
             if room_id not in self.owned:
-                self._add(self._claim(room_id))
+                with self.quotas.making_room(self.row(room_id).realm, is_new=False):
+                    self._add(self._claim(room_id))
 
     def _add(self, room: Room) -> None:
         with self.lock:
@@ -327,8 +328,8 @@ class Rooms:
             run = replay_stored(row, entries, self.yield_control)
         # It has already waited for this much.
         if run.memory_bytes > NEW_ROOM_BYTES:
-            self.quotas.check(run.memory_bytes)
-        return Room(row, run, self.store, self.clock(), self.quotas.reservation())
+            self.quotas.check(run.memory_bytes, row.realm)
+        return Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm))
 
     def _replay_with_prefix(self, row: RoomRow, entries: list[Entry]) -> Run:
         key = row.realm, row.scenario, row.seed
@@ -489,7 +490,7 @@ class Rooms:
         needs_memory = not isinstance(command, Pause)
         loaded_room = self.owned.get(room_id)
         if needs_memory and loaded_room and not loaded_room.reservation.is_in_use:
-            self.quotas.wait_for_memory()
+            self.quotas.wait_for_memory(loaded_room.row.realm)
         compared_run = comparison = None
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.

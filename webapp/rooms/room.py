@@ -15,7 +15,7 @@ from webapp.rooms.commands import Pace, PaceCommand, Pause, RoomCommand, SetStop
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.ownership import Loaded
 from webapp.rooms.run import Comparison, Run
-from webapp.server.memory import LONG_WORK, ROOM, Memory, Reservation, memory_full
+from webapp.server.memory import CLASS_ROOM, LONG_WORK, ROOM, Memory, Reservation, memory_full
 from webapp.store.log_store import LogStore, RoomRow
 
 # The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
@@ -36,6 +36,8 @@ REST_AFTER_S = 1.0
 
 # New rooms leave this part of a network's share of memory to those that are running.
 GROWTH_MARGIN = 0.06
+# A realm's resting rooms leave this part.
+RESTING_MARGIN = 0.25
 NEW_ROOM_BYTES = 250_000
 MEMORY_WAIT_S = 30
 # Rooms get another part of the share to finish what they do, unless they're larger than a lesson's.
@@ -67,11 +69,12 @@ class Quotas:
     memory: Memory = field(default_factory=Memory)
     sleep: Callable[[float], object] = lambda _seconds: None
 
-    def reservation(self) -> Reservation:
+    def reservation(self, realm: str | None) -> Reservation:
         """Return an empty reservation for a room that the current request needs."""
-        return Reservation(self.memory, ROOM, self.address(), self.holder())
+        holder = self.holder()
+        return Reservation(self.memory, CLASS_ROOM if realm and holder else ROOM, self.address(), holder)
 
-    def wait_for_memory(self) -> None:
+    def wait_for_memory(self, realm: str | None) -> None:
         """If no other room can run now, wait a while for some to rest. Call this without the lock.
 
         So a lecture hall that presses a button together takes turns.
@@ -80,25 +83,29 @@ class Quotas:
             Refused: memory_full.
         """
         for _ in range(MEMORY_WAIT_S):
-            if self.reservation().fits(NEW_ROOM_BYTES, GROWTH_MARGIN):
+            if self.reservation(realm).fits(NEW_ROOM_BYTES, GROWTH_MARGIN):
                 return
             self.sleep(1)
-        self.check(NEW_ROOM_BYTES)
+        self.check(NEW_ROOM_BYTES, realm)
 
     @contextmanager
-    def making_room(self) -> Iterator[None]:
+    def making_room(self, realm: str | None, *, is_new: bool) -> Iterator[None]:
         """Hold memory for a room that's about to be loaded. This waits and raises like ``wait_for_memory``."""
-        self.wait_for_memory()
-        placeholder = Reservation(self.memory, LONG_WORK, self.address())
+        if realm and is_new:
+            # A class creates its rooms one by one, so all would wait. Its pages try again instead.
+            self.check(NEW_ROOM_BYTES, realm)
+        else:
+            self.wait_for_memory(realm)
+        placeholder = self.reservation(realm) if realm else Reservation(self.memory, LONG_WORK, self.address())
         placeholder.record(NEW_ROOM_BYTES)
         try:
             yield
         finally:
             placeholder.release()
 
-    def check(self, size: int) -> None:
+    def check(self, size: int, realm: str | None) -> None:
         """Raise Refused("memory_full") if the current request can't have another room of this size."""
-        if not self.reservation().fits(size):
+        if not self.reservation(realm).fits(size):
             raise memory_full()
 
 
@@ -197,9 +204,14 @@ class Room(Loaded):
 
     @property
     def is_evictable(self) -> bool:
-        """Whether no one would notice if it had to be loaded again. A whole class must never wait for that."""
-        is_lecture = self.row.realm is not None and self.viewers > 1
-        return self.is_unused or (self.idle_until_s == math.inf and not is_lecture)
+        """Whether no one would notice if it had to be loaded again."""
+        if self.is_unused:
+            return True
+        is_resting = self.idle_until_s == math.inf
+        if self.row.realm is None:
+            return is_resting
+        # A whole class never waits for its cluster, and a student only if memory is short.
+        return is_resting and self.viewers == 1 and not self.reservation.fits(self.reservation.size, RESTING_MARGIN)
 
     @property
     def is_running(self) -> bool:

@@ -144,8 +144,7 @@ class Sharing:
     def open_checkpoint(self, checkpoint: Checkpoint) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
         # A fork is much cheaper than another replay of the log.
-        with self._rooms.quotas.making_room():
-            run = fork(checkpoint.run, self._rooms.yield_control)
+        run = fork(checkpoint.run, self._rooms.yield_control)
         return self._create(checkpoint.row, checkpoint.entries, run)
 
     def unpack(self, packed: str, actor: str, realm: str | None = None, *, shard: str = "") -> str:

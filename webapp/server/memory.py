@@ -6,7 +6,8 @@ things go. Only if that isn't enough, something new is refused.
 
 Strangers must not push out a class at the same address. So each *holder* of an access token has an allowance, as with
 the rate limits. Allowances make the network's share smaller, and can go a little beyond it. They can't go further,
-because anyone can create a class and make up its students.
+because anyone can create a class and make up its students. Only the work of classes comes on top, with its own limits:
+a real lecture hall needs more for that than the whole share.
 """
 
 import gc
@@ -32,7 +33,7 @@ EVICTABLE_MIN = 0.08
 NOT_YET_FREE = 0.12
 # What a network can still have while the server is full, or while allowances have taken its share.
 SHARE_IF_FULL = 0.25
-# How far the reserves of all realms can go above a ceiling.
+# How far the reserves of all groups can go above a ceiling.
 FOR_RESERVES = 0.18
 
 # Anything up to this size belongs to a connection, which has been checked already.
@@ -54,7 +55,8 @@ class Purpose(Struct, frozen=True, eq=False):
         ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each holder has for this.
-        reserve: How many bytes each realm can still have in use if others have used up the network's allowances.
+        reserve: How many bytes each group of holders can have in use, even if others have taken the allowances.
+        on_top: The part of the server's limit that a network has for these allowances. With 0, they use its share.
         leaves_garbage: Whether it may be in a reference cycle. Python's collector counts objects, not bytes.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
@@ -62,18 +64,19 @@ class Purpose(Struct, frozen=True, eq=False):
     ceiling: float
     allowance: int = 0
     reserve: int = 0
+    on_top: float = 0.0
     leaves_garbage: bool = True
     is_transfer: bool = False
 
 
-ROOM = Purpose(0.74, allowance=3_000_000, reserve=500_000)
-# The classes of a network that many students work in share one allowance. It's enough for the largest term, and
-# comes on top of the share. Otherwise, a class could have no lecture once it has many results.
-CLASS = Purpose(0.74, allowance=70_000_000)
+ROOM = Purpose(0.74)
+CLASS_ROOM = Purpose(0.6, allowance=3_000_000, reserve=3_000_000, on_top=0.22)
+# The classes of a network that many students work in share one allowance. It's enough for the largest term.
+CLASS = Purpose(0.74, allowance=70_000_000, on_top=math.inf)
 SOCKET = Purpose(0.8, allowance=200_000)
-UNREAD_PACKETS = Purpose(0.8, allowance=200_000, leaves_garbage=False)
+UNREAD_PACKETS = Purpose(0.9, allowance=200_000, leaves_garbage=False)
 LONG_WORK = Purpose(0.85, leaves_garbage=False)
-BODY = Purpose(0.9, allowance=500_000, is_transfer=True)
+BODY = Purpose(0.9, allowance=500_000, reserve=200_000, is_transfer=True)
 MESSAGE = Purpose(0.9, allowance=200_000, leaves_garbage=False, is_transfer=True)
 REQUEST = Purpose(0.9, allowance=300_000, reserve=120_000, leaves_garbage=False, is_transfer=True)
 
@@ -95,15 +98,16 @@ class Memory:
 
     Attributes:
         held: The bytes of all reservations.
+        full_share: How many bytes a network can have at most, outside of allowances.
     """
 
     def __init__(self, megabytes: float = 0) -> None:
         self.held = 0
-        self._held_max = COUNTED * megabytes * 1_000_000 or math.inf
-        self._full_share = SHARE * megabytes * 1_000_000 or math.inf
-        self._share_with_allowances = SHARE_WITH_ALLOWANCES * megabytes * 1_000_000 or math.inf
+        self._limit = megabytes * 1_000_000 or math.inf
+        self._held_max = COUNTED * self._limit
+        self.full_share = SHARE * self._limit
         self._accounts: dict[_AccountKey, _MemoryAccount] = {}
-        # By holder, and by realm.
+        # By holder, by group, and by network.
         self._allowances_used: Counter[tuple[str, Purpose]] = Counter()
         self._in_use = 0
         self._evictable = 0
@@ -117,8 +121,8 @@ class Memory:
 
     def share(self, network: str) -> float:
         """Return how many bytes a network can have now, outside of allowances."""
-        share_min = SHARE_IF_FULL * self._full_share
-        return share_min if self.is_full else max(share_min, self._full_share - self._in_allowances(network))
+        share_min = SHARE_IF_FULL * self.full_share
+        return share_min if self.is_full else max(share_min, self.full_share - self._in_allowances(network))
 
     def in_use(self, network: str) -> int:
         """Return the bytes that count for a network, and can't be evicted."""
@@ -128,26 +132,26 @@ class Memory:
         return self._accounts.get(key) or _MemoryAccount()
 
     def _in_allowances(self, network: str) -> int:
-        return self._account((network, True)).in_use - self._allowances_used[network, CLASS]
+        on_top = self._allowances_used[network, CLASS] + self._allowances_used[network, CLASS_ROOM]
+        return self._account((network, True)).in_use - on_top
 
     def _fits_allowance(self, reservation: "Reservation", size: int, *, is_in_use: bool, margin: float = 0.0) -> bool:
-        if not reservation.holder:
+        if not reservation.holder or not reservation.purpose.allowance:
             return False
         network = reservation.network
         purpose = reservation.purpose
         growth = size - reservation.size if reservation.uses_allowance else size
         if self._allowances_used[reservation.holder, purpose] + growth > purpose.allowance:
             return False
-        if self.is_full and self._account((network, True)).in_use > self._full_share:
+        if self.is_full and self._account((network, True)).in_use > self.full_share:
             return False
-        if purpose is CLASS:
-            return True
-        ceiling = purpose.ceiling - margin
-        if is_in_use and self._allowances_used[reservation.realm, purpose] + growth <= purpose.reserve:
-            ceiling += FOR_RESERVES
+        if is_in_use and self._allowances_used[reservation.group, purpose] + growth <= purpose.reserve:
+            margin -= FOR_RESERVES
+        if purpose.on_top:
+            return self._allowances_used[network, purpose] + growth <= (1 - margin) * purpose.on_top * self._limit
         in_use = self.in_use(network) + self._in_allowances(network)
         others = in_use - reservation.size if reservation.is_in_use else in_use
-        return others + size <= ceiling * self._share_with_allowances
+        return others + size <= (purpose.ceiling - margin) * SHARE_WITH_ALLOWANCES * self._limit
 
     def _book(self, reservation: "Reservation", sign: int) -> None:
         """Add a reservation to all totals (1), or take it out (-1)."""
@@ -171,7 +175,7 @@ class Memory:
         if account.held == 0:
             del self._accounts[key]
         if reservation.uses_allowance:
-            for name in {reservation.holder, reservation.realm}:
+            for name in {reservation.holder, reservation.group, reservation.network}:
                 allowance = name, reservation.purpose
                 self._allowances_used[allowance] += change
                 if self._allowances_used[allowance] == 0:
@@ -181,7 +185,7 @@ class Memory:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account((newcomer.network, False))
         share = self.share(newcomer.network)
-        while account.evictable > max(EVICTABLE_MIN * self._full_share, share - account.in_use):
+        while account.evictable > max(EVICTABLE_MIN * self.full_share, share - account.in_use):
             if not _evict_oldest(account, newcomer):
                 break
         while self._evictable > max(EVICTABLE_MIN * self._held_max, self._held_max - self._in_use):
@@ -197,13 +201,13 @@ class Memory:
     def _spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
         account = self._account((network, False))
-        bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self._full_share
+        bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self.full_share
         return bytes_max - account.held - self._garbage[network]
 
     def _collect_garbage_of(self, network: str) -> None:
         """Collect garbage if this network's is in the way, or if all of them together have left much."""
-        is_worth_it = self._garbage[network] > NOT_YET_FREE * self._full_share / 2
-        is_needed = (is_worth_it and self._spare_bytes(network) < 0) or self._all_garbage > self._full_share
+        is_worth_it = self._garbage[network] > NOT_YET_FREE * self.full_share / 2
+        is_needed = (is_worth_it and self._spare_bytes(network) < 0) or self._all_garbage > self.full_share
         if not is_needed or time.monotonic() < self._next_collection_s:
             return
         began_s = time.process_time()
@@ -227,7 +231,7 @@ class Reservation:
     """The memory of one thing, in bytes. In the end, ``release`` it.
 
     Attributes:
-        holder: The name of its allowance, or "". That's usually the owner of an access token: "realm/person".
+        holder: The name of its allowance, or "". That's usually the owner of an access token: "group/person".
         is_evicted: Whether it has been told to go.
     """
 
@@ -244,7 +248,8 @@ class Reservation:
         self.uses_allowance = False
 
     @property
-    def realm(self) -> str:
+    def group(self) -> str:
+        """The holders with whom it shares a reserve, such as the students of a class."""
         return self.holder.partition("/")[0]
 
     @property

@@ -22,9 +22,9 @@ from webapp.store.sql_store import SqlClassStore, SqlLogStore
 STRATEGIES = ("coordinator", "leader", "cassandra")
 
 
-def busy_rooms(site: Site, address: str, count: int) -> list[str]:
+def busy_rooms(site: Site, address: str, count: int, realm: str | None = None) -> list[str]:
     site.rooms.quotas.address = lambda: address
-    rooms = [site.rooms.open("five-masters", 1) for _ in range(count)]
+    rooms = [site.rooms.open("five-masters", 1, realm) for _ in range(count)]
     for room in rooms:
         site.rooms.join(room, lambda _frame: None)
         site.rooms.submit(room, "t", SetSpeed(1.0))
@@ -50,8 +50,8 @@ def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
     assert work(site, modest)[0] > 5_000
 
 
-def test_only_the_address_with_too_much_memory_waits(site: Site) -> None:
-    site.rooms.quotas.memory = Memory(megabytes=40)
+def test_only_the_address_with_too_much_memory_waits(site: Site, realm: str) -> None:
+    site.rooms.quotas.memory = Memory(megabytes=19)
     unwatched, *many = busy_rooms(site, "greedy", 10)
     site.rooms.leave(unwatched)
     site.pass_time(0.5)
@@ -71,7 +71,7 @@ def test_only_the_address_with_too_much_memory_waits(site: Site) -> None:
             request()
 
     site.rooms.quotas.holder = lambda: "student"
-    in_class = busy_rooms(site, "greedy", 1)
+    in_class = busy_rooms(site, "greedy", 1, realm)
     site.pass_time(0.1)
     assert work(site, in_class)[0] > 1_500, "a class at the same address goes on"
 
@@ -101,14 +101,14 @@ def test_a_hall_with_more_rooms_than_memory_takes_turns(site: Site, realm: str, 
     quotas.sleep = lambda seconds: site.pass_time(seconds, tick_s=1)
     quotas.holder = lambda: "class/student" if is_class else ""
     rooms = []
-    for seed in range(40):
+    for seed in range(80):
         rooms.append(room := site.rooms.open("five-nodes", seed, realm if is_class else None))
         site.rooms.join(room, lambda _frame: None)
         site.pass_time(3, tick_s=1)
     # The latest ones are still loaded.
     for room in reversed(rooms):
         site.rooms.submit(room, "t", Write("A", "x", "plum"))
-        assert memory.held < 14_000_000 / 4
+        assert memory.held < 14_000_000 * (0.45 if is_class else 0.25)
     site.pass_time(30, tick_s=5)
     assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
 
@@ -118,6 +118,7 @@ def test_a_cluster_that_a_class_watches_is_never_evicted(site: Site, realm: str)
     lecture, solo = (site.rooms.open("five-nodes", 1, realm) for _ in range(2))
     for room in (lecture, lecture, solo):
         site.rooms.join(room, lambda _frame: None)
+    Reservation(memory, SOCKET, "").record(400_000)
     site.pass_time(3, tick_s=1)
     Reservation(memory, SOCKET, "").offer(7_000_000)
     site.pass_time(0.05)

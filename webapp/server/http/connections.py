@@ -155,7 +155,6 @@ class RequestTracker:
         is_counted = not path.startswith(SOCKETS)
         connection: TcpConnection = environ[CONNECTION]
         connection.move(network(self._address(environ)), self._holder_of(environ))
-        connection.yield_control()
         environ[HAS_LEFT] = connection.has_left
 
         def done() -> None:
@@ -174,6 +173,9 @@ class RequestTracker:
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
         connection: TcpConnection = environ[CONNECTION]
+        # A stranger is evictable while waiting for the turn. A holder is admitted first, and waits afterward.
+        if not connection.holder:
+            connection.yield_control()
         try:
             # The connection stays idle while the client sends the body.
             _read_body(environ, connection)
@@ -188,6 +190,8 @@ class RequestTracker:
             start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
             return []
         self._connections.busy(peer)
+        if connection.holder:
+            connection.yield_control()
         response = self._app(environ, start_response)
         return ClosingIterator(_counted(response, environ, start_response), getattr(response, "close", None))
 

@@ -8,7 +8,18 @@ from contextlib import suppress
 import pytest
 
 from engine.model.outcomes import Refused
-from webapp.server.memory import CLASS, REQUEST, ROOM, SOCKET, UNREAD_PACKETS, Memory, Purpose, Reservation
+from webapp.server.memory import (
+    BODY,
+    CLASS,
+    CLASS_ROOM,
+    REQUEST,
+    ROOM,
+    SOCKET,
+    UNREAD_PACKETS,
+    Memory,
+    Purpose,
+    Reservation,
+)
 
 MB = 1_000_000
 
@@ -83,7 +94,21 @@ def test_made_up_students_cannot_take_more_than_a_quarter_of_the_server(classes:
         for student in range(1_000):
             fill(memory, purpose, holder=f"{student % classes}/{student}")
     assert 60 * MB < memory.held < 85 * MB
-    assert Reservation(memory, ROOM, "elsewhere", "real/Mia").fits(3 * MB)
+    assert Reservation(memory, ROOM, "elsewhere").fits(3 * MB)
+
+
+def test_the_rooms_of_a_hall_have_a_limit_and_leave_enough_for_its_teacher_and_its_pages() -> None:
+    memory = Memory(400)
+    for student in range(490):
+        Reservation(memory, SOCKET, "here", f"students/{student}").resize(70_000)
+        Reservation(memory, CLASS_ROOM, "here", f"students/{student}").resize(170_000)
+    for student in range(490):
+        fill(memory, CLASS_ROOM, holder=f"students/{student}")
+    assert memory.held < 140 * MB
+    assert Reservation(memory, CLASS_ROOM, "here", "teachers/teacher").fits(3 * MB)
+    assert len(fill(memory, SOCKET)) > 30
+    for student in range(490):
+        Reservation(memory, UNREAD_PACKETS, "here", f"students/{student}").resize(30_000, pytest.fail)
 
 
 def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
@@ -91,22 +116,20 @@ def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
     idle = evictable(memory, 40 * MB)
     Reservation(memory, CLASS, "here", "here").resize(65 * MB)
     assert idle.size > 0
-    for student in range(10):
-        Reservation(memory, ROOM, "here", f"class/{student}").resize(3 * MB)
+    for student in range(300):
+        Reservation(memory, SOCKET, "here", f"class/{student}").resize(100_000)
     assert idle.size == 0
 
 
-def test_a_class_can_hand_in_and_run_its_cluster_when_others_have_used_up_the_allowances() -> None:
+def test_a_class_can_hand_in_when_others_have_taken_the_allowances() -> None:
     memory = Memory(400)
-    for student in range(1_000):
-        fill(memory, SOCKET, holder=f"made up/{student}")
-    assert Reservation(memory, ROOM, "here", "real/teacher").fits(400_000)
     for student in range(1_000):
         fill(memory, REQUEST, holder=f"made up/{student}")
         # It costs nothing to keep a request waiting, so that gets no reserve.
         stalled = Reservation(memory, REQUEST, "here", f"{student}/teacher")
         stalled.resize(100_000, stalled.release)
     assert [len(fill(memory, REQUEST, holder=holder)) for holder in ("real/Mia", "real/Ben")] == [1, 0]
+    assert Reservation(memory, BODY, "here", "real/Mia").fits(150_000)
 
 
 def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:

@@ -47,6 +47,7 @@ from tests.support.floods import (
 from tests.support.routes import FullClass, FullSite, class_commands
 from tests.support.server import UNLIMITED, Server
 from tools.socket_events import REQUESTS
+from webapp.assignments.hand_ins import CODE_MAX
 from webapp.rooms.replay import pack
 from webapp.server.memory import BODY, MESSAGE
 from webapp.server.transport.codec import PACKET_BYTES_MAX
@@ -342,7 +343,7 @@ class Target:
 
     def _hand_in(self, *, needs_job: bool) -> str:
         """Hand in something new, and return what went wrong."""
-        code = {"type": "code", "source": f"# {time.time()}", "passes": True}
+        code = {"type": "code", "source": f"# {time.time()}".ljust(CODE_MAX), "passes": True}
         key, proof = (ATTACK, BEST_ATTACK) if needs_job else (EXERCISE, code)
         try:
             path = f"/classes/{self._innocent.known.id}/assignments/{CHAPTER}/{key}"
