@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Dialog, Page, expect
 
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
@@ -52,6 +52,7 @@ def device(browser: Browser, contexts: list[BrowserContext], **options) -> Page:
 
 def fill(page: Page, **fields: str) -> None:
     """Fill in and submit the form that has these fields, with the keyboard."""
+    page.wait_for_load_state()
     for name, text in fields.items():
         page.locator(f"[name={name}]").first.focus()
         page.keyboard.insert_text(text)
@@ -214,6 +215,33 @@ def test_a_planted_session_does_not_replace_an_account(
     expect(victim.locator("#class-problem")).to_contain_text("can’t open")
     sign_in(victim, site, "Mallory")
     expect(victim.locator("#teach-classes")).to_contain_text("In your account")
+
+
+@pytest.mark.parametrize("is_theirs", [False, True])
+def test_a_session_that_came_without_a_form_is_only_used_after_asking(
+    site: Server, browser: Browser, contexts: list[BrowserContext], is_theirs: bool
+) -> None:
+    page, other = device(browser, contexts), device(browser, contexts)
+    name = f"Eve {is_theirs}"
+    have_account(site, name)
+    sign_in(other, site, name)
+    page.context.add_cookies(other.context.cookies())  # type: ignore[arg-type]
+    questions: list[str] = []
+
+    def answer(dialog: Dialog) -> None:
+        questions.append(dialog.message)
+        dialog.accept() if is_theirs else dialog.dismiss()
+
+    page.on("dialog", answer)
+    page.goto(site.sandbox)
+    live(page)
+    page.wait_for_url("**/r/*")
+    page.keyboard.press("q")
+    page.get_by_role("button", name="Teach live").click()
+    page.wait_for_url("**/live" if is_theirs else "**/account?then=*")
+    page.goto(f"{site.address}account")
+    expect(page.locator("h1")).to_have_text("Account" if is_theirs else "Sign in")
+    assert [name in question for question in questions] == [True]
 
 
 def test_the_pages_fit_and_are_accessible(

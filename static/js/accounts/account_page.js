@@ -3,10 +3,10 @@
  */
 
 import { ClassRequests } from "../classroom/requests.js";
-import { keepAccountClasses, syncAccount } from "../classroom/teacher_access.js";
+import { keepAccountClasses, SIGNING_IN, syncAccount } from "../classroom/teacher_access.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
 import { fromAccount } from "../lib/sign_ins.js";
-import { EXPECTED_ACCOUNT, writeStored } from "../lib/storage.js";
+import { writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 
@@ -15,9 +15,13 @@ addEventListener("hashchange", fillInCode);
 fillInCode();
 const isForSigningIn = document.querySelector("form[data-forgets]") === null;
 // Signing out leads here, and then this removes the account's classes.
-void syncAccount(!isForSigningIn).then(() => {
-  if (isForSigningIn) writeStored(EXPECTED_ACCOUNT, null);
-});
+void syncAccount(!isForSigningIn);
+if (isForSigningIn) {
+  const expectAnyAccount = () => writeStored(SIGNING_IN, "yes", true);
+  addEventListener("submit", expectAnyAccount);
+  for (const link of document.querySelectorAll("a[href*='/account/oidc']"))
+    link.addEventListener("click", expectAnyAccount);
+}
 
 for (const form of document.querySelectorAll("form")) {
   // A class of the account may have come by its link, and has to go with the others.

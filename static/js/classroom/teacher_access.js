@@ -14,9 +14,16 @@ import {
 } from "../lib/sign_ins.js";
 import { AFTER_SIGN_IN, EXPECTED_ACCOUNT, readStored, writeStored } from "../lib/storage.js";
 import { urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
 
 /** Followed by a class's ID, it stores the ending of the token whose link the teacher has saved. */
 export const SAVED_LINK = "quorumscope.saved-link.";
+
+/** Set in a tab from the moment that someone signs in there, until their account is known. */
+export const SIGNING_IN = "quorumscope.signing-in";
+
+/** The ID of the account that this page has accepted, in case the storage is blocked. */
+let acceptedAccount = "";
 
 /** Return true if the teacher can get back into a class without this browser. @param {{ id: string, token: string }} link */
 export function isLinkSaved({ id, token }) {
@@ -36,7 +43,8 @@ export function noteLinkSaved({ id, token }) {
  */
 export async function createClass(title, copy_of) {
   const answer = await send("classes", { title, copy_of });
-  if (answer.error?.code === "sign_in_first") {
+  const hasWrongAccount = answer.error === undefined && answer.account && !(await syncAccount(true));
+  if (hasWrongAccount || answer.error?.code === "sign_in_first") {
     writeStored(AFTER_SIGN_IN, title, true);
     location.assign(urlOf(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
     return null;
@@ -68,6 +76,8 @@ export async function syncAccount(hasAccount = false) {
   const { account, classes = [], error } = await fetchAccount();
   if (!account && error?.code !== "sign_in_first") return false;
   writeStored(EXPECTED_ACCOUNT, account?.id ?? null);
+  if (account) writeStored(SIGNING_IN, null, true);
+  acceptedAccount = account?.id ?? "";
 
   for (const { token } of classes) noteToken(token);
   const lost = fromAccount().filter(({ id }) => !classes.some((kept) => kept.id === id));
@@ -82,18 +92,29 @@ export async function syncAccount(hasAccount = false) {
 }
 
 /**
- * If the account has changed without a form, another port or subdomain has planted its cookie. Then sign it out.
+ * Fetch the account, and sign it out unless it's wanted here.
  * @returns {Promise<import("../lib/http.js").Fetched<"GET account/classes">>}
  */
 async function fetchAccount() {
   const request = () => fetchAnswer("account/classes", { headers: { Accept: "application/json" } });
   const answer = await request();
-  const expected = readStored(EXPECTED_ACCOUNT);
-  if (!answer.account || !expected || answer.account.id === expected) return answer;
+  if (!answer.account || isWanted(answer.account, answer.classes)) return answer;
   await fetchAnswer("account/session", { method: "DELETE" });
   const again = await request();
   // We can't replace a cookie of a whole domain.
   return again.account ? { error: null } : again;
+}
+
+/**
+ * If an account has come without a form, another port or subdomain may have planted its cookie. Then ask.
+ * @param {{ id: string, name: string }} account @param {readonly { id: string }[]} classes
+ */
+function isWanted(account, classes) {
+  const expected = readStored(EXPECTED_ACCOUNT) ?? acceptedAccount;
+  // Up to version 3.0, a browser only stored the account's classes.
+  const hasKnownClass = fromAccount().some((known) => classes.some(({ id }) => id === known.id));
+  if (account.id === expected || hasKnownClass || readStored(SIGNING_IN, true)) return true;
+  return confirm(t("account.unexpected", account));
 }
 
 /** Keep the account's classes in this browser, because the account will be deleted. Return whether that worked. */

@@ -8,7 +8,7 @@
 export const AFTER_SIGN_IN = "quorumscope.after_sign_in";
 /** The classes that this browser is signed in to (sign_ins.js). */
 export const CLASSES = "quorumscope.classes";
-/** Stores the ID of the account that's signed in, until someone opens a form for signing in. */
+/** Stores the ID of the account that's signed in. */
 export const EXPECTED_ACCOUNT = "quorumscope.expected-account";
 
 /** @param {string} name @param {boolean} [session] @returns {string | null} */
