@@ -207,15 +207,19 @@ class RequestTracker:
 def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
     """Read a request's body. Raises Refused if there's no room for it, and OSError if the connection ends first."""
     if environ["REQUEST_METHOD"] == "POST":
-        body = bytearray()
+        # Hundreds of buffers that grow in turn would leave large gaps in memory.
+        pieces = []
+        size = 0
         # No endpoint accepts more than this.
-        while not connection.is_closed and len(body) <= PACKET_BYTES_MAX:
-            connection.reserve_for_upload(len(body))
+        while not connection.is_closed and size <= PACKET_BYTES_MAX:
+            connection.reserve_for_upload(size)
             if not (piece := environ["wsgi.input"].read(PIECE_BYTES)):
                 break
-            body += piece
+            pieces.append(piece)
+            size += len(piece)
             if len(piece) == PIECE_BYTES:
                 connection.yield_control()
+        body = b"" if connection.is_closed else b"".join(pieces)
         if environ["PATH_INFO"].startswith(SOCKETS):
             connection.reserve_for_message(body)
         else:

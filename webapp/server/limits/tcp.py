@@ -138,7 +138,7 @@ class TcpConnection:
 
     def reserve_for_upload(self, size: int) -> None:
         """Reserve memory for the part of a body or a WebSocket's message that has arrived."""
-        # A growing buffer is copied.
+        # In the end, its pieces are copied.
         size = self._previous_message_bytes + 2 * size
         # Closing the connection for a few bytes wouldn't be worth it.
         self._upload.resize(size, self.close if size > TINY_BYTES else None)
@@ -151,7 +151,7 @@ class TcpConnection:
         """Reserve memory for a body, and for the values in its JSON."""
         self._reserve_parsed(content, 2 * len(content) + _decoded_bytes(content))
 
-    def reserve_for_message(self, content: bytearray) -> None:
+    def reserve_for_message(self, content: bytes | bytearray) -> None:
         """Reserve memory for a client's packets, and for what parsing makes of them."""
         self._text_bytes = len(content) + _COPIES * _decoded_bytes(content)
         self._reserve_parsed(content, self._text_bytes)
