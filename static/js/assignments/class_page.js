@@ -160,7 +160,7 @@ class ClassPage {
     const hasNote = students.length === 0 || listed.length < students.length;
     const note = students.length
       ? button(t("results.show_all", {}, students.length), showAll, "quiet")
-      : t("results.no_students");
+      : html`<div class="no-students">${t("results.no_students")}</div>`;
     return html`${repeat(listed, ({ id }) => id, studentRow)}
       ${hasNote ? html`<tr><td class="soft" colspan=${summary.chapters.length + 1}>${note}</td></tr>` : nothing}`;
   }
