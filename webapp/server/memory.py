@@ -26,6 +26,7 @@ from engine.model.outcomes import Refused
 COUNTED = 0.8
 SHARE = 0.14
 SHARE_WITH_ALLOWANCES = 0.18
+FOR_CLASS_ROOMS = 0.22
 
 # Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
 # from. The second is for memory that was evicted or released, but isn't free yet.
@@ -56,7 +57,6 @@ class Purpose(Struct, frozen=True, eq=False):
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each holder has for this.
         reserve: How many bytes each group of holders can have in use, even if others have taken the allowances.
-        on_top: The part of the server's limit that a network has for these allowances. With 0, they use its share.
         leaves_garbage: Whether it may be in a reference cycle. Python's collector counts objects, not bytes.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
@@ -64,15 +64,15 @@ class Purpose(Struct, frozen=True, eq=False):
     ceiling: float
     allowance: int = 0
     reserve: int = 0
-    on_top: float = 0.0
     leaves_garbage: bool = True
     is_transfer: bool = False
 
 
 ROOM = Purpose(0.74)
-CLASS_ROOM = Purpose(0.6, allowance=3_000_000, reserve=3_000_000, on_top=0.22)
+# These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a holder's allowance.
+CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000)
 # The classes of a network that many students work in share one allowance. It's enough for the largest term.
-CLASS = Purpose(0.74, allowance=70_000_000, on_top=math.inf)
+CLASS = Purpose(0.74, allowance=70_000_000)
 SOCKET = Purpose(0.8, allowance=200_000)
 UNREAD_PACKETS = Purpose(0.9, allowance=200_000, leaves_garbage=False)
 LONG_WORK = Purpose(0.85, leaves_garbage=False)
@@ -141,14 +141,17 @@ class Memory:
         network = reservation.network
         purpose = reservation.purpose
         growth = size - reservation.size if reservation.uses_allowance else size
-        if self._allowances_used[reservation.holder, purpose] + growth > purpose.allowance:
-            return False
+        is_within_own = self._allowances_used[reservation.holder, purpose] + growth <= purpose.allowance
         if self.is_full and self._account((network, True)).in_use > self.full_share:
             return False
         if is_in_use and self._allowances_used[reservation.group, purpose] + growth <= purpose.reserve:
             margin -= FOR_RESERVES
-        if purpose.on_top:
-            return self._allowances_used[network, purpose] + growth <= (1 - margin) * purpose.on_top * self._limit
+        if purpose is CLASS_ROOM:
+            ceiling = 1 if is_within_own else purpose.ceiling
+            all_rooms = self._allowances_used[network, purpose] + growth
+            return all_rooms <= (ceiling - margin) * FOR_CLASS_ROOMS * self._limit
+        if purpose is CLASS or not is_within_own:
+            return is_within_own
         in_use = self.in_use(network) + self._in_allowances(network)
         others = in_use - reservation.size if reservation.is_in_use else in_use
         return others + size <= (purpose.ceiling - margin) * SHARE_WITH_ALLOWANCES * self._limit
@@ -261,11 +264,18 @@ class Reservation:
         """Whether it's in use, and outside of any allowance."""
         return self.is_in_use and not self.uses_allowance
 
+    @property
+    def _needs_allowance(self) -> bool:
+        """Whether it can't move to the share. Rooms grow unasked, and each that left would let the others grow on."""
+        return self.purpose is CLASS_ROOM and bool(self.holder)
+
     def fits(self, size: int, margin: float = 0.0) -> bool:
         """Return True if this many bytes can be in use, and a ``margin`` of the share is still left for others."""
         memory = self._memory
         if size <= TINY_BYTES or memory._fits_allowance(self, size, is_in_use=True, margin=margin):
             return True
+        if self._needs_allowance:
+            return False
         others = memory.in_use(self.network) - (self.size if self.counts_for_network else 0)
         return others + size <= (self.purpose.ceiling - margin) * memory.share(self.network)
 
@@ -331,7 +341,7 @@ class Reservation:
 
     def _update(self, size: int, on_evict: Callable[[], object] | None) -> None:
         memory = self._memory
-        uses_allowance = memory._fits_allowance(self, size, is_in_use=on_evict is None)
+        uses_allowance = self._needs_allowance or memory._fits_allowance(self, size, is_in_use=on_evict is None)
         memory._book(self, -1)
         self.size = size
         self._on_evict = on_evict

@@ -1,6 +1,7 @@
 """The rooms of one address can't take the processor or the memory from others."""
 
 import gc
+import itertools
 import tracemalloc
 
 import pytest
@@ -15,7 +16,7 @@ from webapp.rooms.commands import Pause, SetSpeed
 from webapp.rooms.registry import CHANGES_PER_TENANT
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import entries_of, text_of
-from webapp.server.memory import SOCKET, Memory, Reservation
+from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -97,18 +98,19 @@ def test_rooms_that_run_out_of_memory_together_finish_one_after_another(site: Si
 @pytest.mark.parametrize("is_class", [False, True])
 def test_a_hall_with_more_rooms_than_memory_takes_turns(site: Site, realm: str, is_class: bool) -> None:
     quotas = site.rooms.quotas
-    quotas.memory = memory = Memory(megabytes=14)
+    quotas.memory = memory = Memory(megabytes=20)
     quotas.sleep = lambda seconds: site.pass_time(seconds, tick_s=1)
-    quotas.holder = lambda: "class/student" if is_class else ""
+    students = itertools.count()
+    quotas.holder = lambda: f"students/{next(students)}" if is_class else ""
     rooms = []
-    for seed in range(80):
+    for seed in range(100):
         rooms.append(room := site.rooms.open("five-nodes", seed, realm if is_class else None))
         site.rooms.join(room, lambda _frame: None)
         site.pass_time(3, tick_s=1)
     # The latest ones are still loaded.
     for room in reversed(rooms):
         site.rooms.submit(room, "t", Write("A", "x", "plum"))
-        assert memory.held < 14_000_000 * (0.45 if is_class else 0.25)
+        assert memory.held < 20_000_000 * (0.45 if is_class else 0.25)
     site.pass_time(30, tick_s=5)
     assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
 
@@ -123,6 +125,33 @@ def test_a_cluster_that_a_class_watches_is_never_evicted(site: Site, realm: str)
     Reservation(memory, SOCKET, "").offer(7_000_000)
     site.pass_time(0.05)
     assert (site.rooms.is_loaded(lecture), site.rooms.is_loaded(solo)) == (True, False)
+
+
+def test_the_rooms_of_a_class_only_compete_with_each_other(site: Site, realm: str) -> None:
+    quotas = site.rooms.quotas
+    quotas.memory = memory = Memory(megabytes=40)
+    quotas.holder = lambda: "students/Mia"
+    Reservation(memory, SOCKET, "").record(int(memory.full_share))
+    with pytest.raises(Refused, match="memory_full"):
+        site.rooms.open("five-nodes", 1)
+
+    room = site.rooms.open("five-nodes", 1, realm)
+    site.rooms.join(room, lambda _frame: None)
+    reservation = site.rooms.owned[room].reservation
+    site.pass_time(3, tick_s=1)
+    assert reservation.is_in_use
+
+    for classmate in range(3):
+        Reservation(memory, CLASS_ROOM, "", f"students/{classmate}").resize(2_500_000)
+    for _ in range(2):
+        site.rooms.submit(room, "t", Write("A", "x", "plum"))
+        site.pass_time(30, tick_s=5)
+        assert not reservation.is_in_use
+
+    Reservation(memory, CLASS_ROOM, "", "students/Ben").resize(1_200_000)
+    quotas.sleep = lambda _seconds: pytest.fail("All other students would wait for this one.")
+    with pytest.raises(Refused, match="memory_full"):
+        site.rooms.open("five-nodes", 1, realm)
 
 
 def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -> None:

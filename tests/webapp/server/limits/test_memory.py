@@ -111,6 +111,20 @@ def test_the_rooms_of_a_hall_have_a_limit_and_leave_enough_for_its_teacher_and_i
         Reservation(memory, UNREAD_PACKETS, "here", f"students/{student}").resize(30_000, pytest.fail)
 
 
+@pytest.mark.parametrize("count", [1, 20, 60, 490])
+def test_rooms_of_a_class_that_keep_growing_stop_at_their_limit(count: int) -> None:
+    memory = Memory(400)
+    rooms = [Reservation(memory, CLASS_ROOM, "here", f"students/{student}") for student in range(count)]
+    for room in rooms:
+        room.record(100_000)
+    while any(room.fits(room.size) for room in rooms):
+        for room in rooms:
+            if room.fits(room.size):
+                room.record(room.size + 200_000)
+    assert 40 * MB < memory.held < 90 * MB
+    assert memory.in_use("here") == 0
+
+
 def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
     memory = Memory(400)
     idle = evictable(memory, 40 * MB)
