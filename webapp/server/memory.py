@@ -101,7 +101,8 @@ class Memory:
         full_share: How many bytes a network can have at most, outside of allowances.
     """
 
-    def __init__(self, megabytes: float = 0) -> None:
+    def __init__(self, megabytes: float = 0, trim_heap: Callable[[], None] = lambda: None) -> None:
+        self._trim_heap = trim_heap
         self.held = 0
         self._limit = megabytes * 1_000_000 or math.inf
         self._held_max = COUNTED * self._limit
@@ -215,6 +216,8 @@ class Memory:
             return
         began_s = time.process_time()
         gc.collect()
+        # Large things don't fit into the gaps that small ones have left, so they would come on top of those.
+        self._trim_heap()
         took_s = time.process_time() - began_s
         self._garbage.clear()
         self._all_garbage = 0

@@ -10,6 +10,7 @@ from flask import Flask, current_app, request
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
+from webapp import system
 from webapp.server import CONNECTION
 from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.jobs.pool import RESERVED_WAITING_MAX, JobLimits, Pool
@@ -81,7 +82,7 @@ class Site(Parts):
         self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
-        self.memory = Memory(settings.memory_mb)
+        self.memory = Memory(settings.memory_mb, system.trim_heap)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(app, async_mode, self.policy, connection, self.limits, self.metrics, settings.worker)
         self.socketio = self.sockets.socketio

@@ -181,6 +181,14 @@ def _set_limit(kind: int, most: int, *, is_hard: bool = False) -> bool:
     return True
 
 
+def trim_heap() -> None:
+    """Give the gaps in the heap back to the system. Only glibc keeps them until it's asked (malloc_trim(3))."""
+    import ctypes
+
+    with suppress(AttributeError, OSError):
+        ctypes.CDLL(None).malloc_trim(0)
+
+
 def become_worker(lifeline: int, niceness: int) -> None:
     """Prepare a process from ``start_worker``. A ``niceness`` above 0 lowers its priority."""
     _end_with_parent(lifeline)

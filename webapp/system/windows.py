@@ -249,6 +249,10 @@ def limit_processor_time(seconds: int) -> bool:
     return job.enable(_LIMIT_PROCESS_TIME)
 
 
+def trim_heap() -> None:
+    """Do nothing. Windows has no glibc."""
+
+
 def become_worker(lifeline: int, niceness: int) -> None:
     for number in (signal.SIGINT, signal.SIGBREAK):
         signal.signal(number, signal.SIG_IGN)

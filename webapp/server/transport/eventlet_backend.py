@@ -247,6 +247,10 @@ class _SocketWithShortReads:
     def recv(self, size: int) -> bytes:
         return b"" if self._connection.is_closed else self._socket.recv(min(size, READ_BYTES))
 
+    def sendall(self, frame: bytes) -> None:
+        # The library would copy the rest after each part.
+        self._socket.sendall(memoryview(frame))
+
     def __getattr__(self, name: str) -> Any:
         return getattr(self._socket, name)
 

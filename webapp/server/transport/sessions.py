@@ -37,7 +37,7 @@ WAITING_MAX = 16_000_000
 _SESSION_BYTES = 18_000
 _WEBSOCKET_BYTES = 46_000
 _BYTES_PER_PACKET = 300
-# On its way to the socket, a text is encoded, framed, and sliced.
+# On its way to the socket, a text is copied, encoded, and framed.
 _COPIES_WHILE_SENDING = 3
 
 
