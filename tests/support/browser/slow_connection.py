@@ -21,6 +21,13 @@ _LAST_READ = """() => {
   const [[, read]] = timeline.operationsBy(Infinity, 1);
   return [read.client, read.outcome, timeline.inFlight(timeline.until_us).map(([, { source }]) => source)];
 }"""
+# In one script, because the lesson can move on between a check and a click.
+_PRESS_UNTIL_STEP = """step => {
+  const visible = (selector) => [...document.querySelectorAll(selector)].find((element) => element.offsetParent);
+  if (visible(`[data-step=${step}]`)) return true;
+  visible("#lesson-do[aria-disabled=false], #lesson-next.primary")?.click();
+  return false;
+}"""
 
 
 def check_stops_before_the_answer(page: Page) -> None:
@@ -31,13 +38,10 @@ def check_stops_before_the_answer(page: Page) -> None:
 
 def predict_slowly(page: Page) -> None:
     """Take the lesson alone, from its start to the prediction's result."""
-    button = page.locator("#lesson-do[aria-disabled=false]:visible, #lesson-next.primary:visible").first
-    while not page.locator("[data-step=dies]").is_visible():
-        button.click()
+    page.wait_for_function(_PRESS_UNTIL_STEP, arg="dies", polling=100, timeout=120_000)
     page.evaluate(DELAY_AFTER_READ)
     room = page.evaluate("quorumscope.run.room")
-    while not page.locator("[data-step=guess]").is_visible():
-        button.click()
+    page.wait_for_function(_PRESS_UNTIL_STEP, arg="guess", polling=100, timeout=120_000)
     assert page.evaluate("window.isSlow")
     check_stops_before_the_answer(page)
     assert page.evaluate("quorumscope.run.room") == room
