@@ -159,7 +159,7 @@ class Room(Loaded):
     The speed never changes what happens, only when you see it. An outdated room stops, and accepts no commands.
 
     Attributes:
-        holder: Whose allowance it uses while it's watched.
+        holder: The allowance that it uses while it's watched.
         saved_us: The time that this process has last saved in the store.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.

@@ -255,7 +255,7 @@ class Reservation:
 
     @property
     def group(self) -> str:
-        """The holders with whom it shares a reserve, such as the students of a class."""
+        """The name of its reserve. For example, the students of a class share one."""
         return self.holder.partition("/")[0]
 
     @property
@@ -269,7 +269,7 @@ class Reservation:
 
     @property
     def _needs_allowance(self) -> bool:
-        """Whether it can't move to the share. Rooms grow unasked, and each that left would let the others grow on."""
+        """Whether it can't move to the share. Otherwise, each room that moved would let the others keep growing."""
         return self.purpose is CLASS_ROOM and bool(self.holder)
 
     def fits(self, size: int, margin: float = 0.0) -> bool:

@@ -19,8 +19,7 @@ void syncAccount(!isForSigningIn);
 if (isForSigningIn) {
   const expectAnyAccount = () => writeStored(SIGNING_IN, "yes", true);
   addEventListener("submit", expectAnyAccount);
-  for (const link of document.querySelectorAll("a[href*='/account/oidc']"))
-    link.addEventListener("click", expectAnyAccount);
+  for (const link of document.querySelectorAll("a[data-signs-in]")) link.addEventListener("click", expectAnyAccount);
 }
 
 for (const form of document.querySelectorAll("form")) {

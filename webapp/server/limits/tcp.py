@@ -19,7 +19,7 @@ HEAD_BYTES_MAX = 80_000
 # The limit for the memory of a body or a message once it's parsed.
 PARSED_BYTES_MAX = 25_000_000
 
-# Each chunk of a body takes a few reads, and becomes an object. So after this many reads, others get a turn, and the
+# Each chunk of a body takes a few reads, and becomes an object. So after this many reads, other tasks run, and the
 # chunks mustn't have been tiny.
 READS_PER_TURN = 200
 BYTES_PER_TURN_MIN = 2_000

@@ -120,7 +120,7 @@ class Session(engineio.socket.Socket):
         finally:
             self._websocket = self.direct = None
             self.upgrading = False
-            # After a failed upgrade, polling goes on.
+            # After a failed upgrade, polling continues.
             if self.upgraded or not self.connected or self.closed:
                 connection.close()
                 self.close(abort=True)
