@@ -15,7 +15,7 @@ from webapp.rooms.commands import Pace, PaceCommand, Pause, RoomCommand, SetStop
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.ownership import Loaded
 from webapp.rooms.run import Comparison, Run
-from webapp.server.memory import CLASS_ROOM, LONG_WORK, ROOM, Memory, Reservation, memory_full
+from webapp.server.memory import CLASS_ROOM, ROOM, Memory, Reservation, memory_full
 from webapp.store.log_store import LogStore, RoomRow
 
 # The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
@@ -96,12 +96,12 @@ class Quotas:
             self.check(NEW_ROOM_BYTES, realm)
         else:
             self.wait_for_memory(realm)
-        placeholder = self.reservation(realm) if realm else Reservation(self.memory, LONG_WORK, self.address())
+        placeholder = self.reservation(realm)
         placeholder.record(NEW_ROOM_BYTES)
         try:
             yield
         finally:
-            placeholder.release()
+            placeholder.cancel()
 
     def check(self, size: int, realm: str | None) -> None:
         """Raise Refused("memory_full") if the current request can't have another room of this size."""

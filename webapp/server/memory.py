@@ -334,6 +334,10 @@ class Reservation:
     def release(self) -> None:
         self.record(0)
 
+    def cancel(self) -> None:
+        """Release memory that was never used, and so leaves no garbage."""
+        self._update(0, None)
+
     def evict(self) -> None:
         """Tell its owner to give up the memory. It must be evictable."""
         assert self._on_evict is not None

@@ -224,8 +224,10 @@ class Session(engineio.socket.Socket):
     def _count_unread(self) -> None:
         if self.closed or self._is_aborted:
             return
+        # A class that returns together leaves much garbage. That's no reason to drop one of its students.
+        count = self._unread.record if self.holder else self._unread.resize
         try:
-            self._unread.resize(self._queued_bytes + self._sending_bytes + self._direct_bytes, self.abort)
+            count(self._queued_bytes + self._sending_bytes + self._direct_bytes, self.abort)
         except Refused:
             self.abort()
         if self._queued_bytes > WAITING_MAX:

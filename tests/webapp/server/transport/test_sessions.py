@@ -23,7 +23,7 @@ from tests.support.server import Server
 from webapp.server import CONNECTION
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.tcp import TcpConnection
-from webapp.server.memory import Memory
+from webapp.server.memory import ROOM, Memory, Reservation
 from webapp.server.transport.sessions import Session
 from webapp.settings import ServerSettings
 
@@ -97,6 +97,14 @@ def test_new_connections_pause_while_their_network_floods(memory: Memory) -> Non
         visitor.yield_control()
         assert not paused.done()
         neighbor.close()
+
+
+def test_a_student_gets_a_large_frame_before_evicted_rooms_are_gone(session: Session, memory: Memory) -> None:
+    session.count_for("students/Mia")
+    for _ in range(20):
+        Reservation(memory, ROOM, "here").offer(650_000)
+    session.send(Packet(MESSAGE, "x" * 500_000))
+    assert len(session.poll()) == 1
 
 
 def test_packets_count_until_they_are_read(session: Session, memory: Memory) -> None:
