@@ -1,4 +1,4 @@
-"""Who a browser is: links, sessions, planted cookies, signing out, and undoing a leak."""
+"""Signing in: links, sessions, planted cookies, signing out, and undoing a leak."""
 
 import json
 import re

@@ -326,7 +326,7 @@ class Rooms:
             run = self._replay_with_prefix(row, entries)
         else:
             run = replay_stored(row, entries, self.yield_control)
-        # It has already waited for this much.
+        # ``making_room`` has already reserved enough for a small room.
         if run.memory_bytes > NEW_ROOM_BYTES:
             self.quotas.check(run.memory_bytes, row.realm)
         return Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm))
@@ -562,7 +562,7 @@ class RoomTicker:
     def _starved(self) -> set[Room]:
         """Return the rooms that have to wait for memory.
 
-        A room only gives up its memory once it rests. So a few of each network go on: those that have come furthest.
+        A room only gives up its memory once it rests. So a few of each network continue: the largest ones.
         """
         due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
         starved = {room for room in due if not room.has_memory and room.is_running}

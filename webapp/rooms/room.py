@@ -36,7 +36,7 @@ REST_AFTER_S = 1.0
 
 # New rooms leave this part of a network's share of memory to those that are running.
 GROWTH_MARGIN = 0.06
-# A realm's resting rooms leave this part.
+# A realm's resting rooms become evictable once less than this part of their limit is free.
 RESTING_MARGIN = 0.25
 NEW_ROOM_BYTES = 250_000
 MEMORY_WAIT_S = 30
@@ -225,7 +225,7 @@ class Room(Loaded):
 
     @property
     def can_finish(self) -> bool:
-        """Whether it's small enough to go on until it rests, even if it has no memory."""
+        """Whether it's small enough to continue until it rests, even if it has no memory."""
         size = self.reservation.size
         return size < FINISHING_BYTES_MAX and self.reservation.fits(size, -FINISHING_MARGIN)
 

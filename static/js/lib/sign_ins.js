@@ -1,5 +1,5 @@
 /**
- * Who this browser is in each class. Nothing else stores an access token.
+ * This browser's sign-ins, by class. Nothing else stores an access token.
  *
  * The list in `localStorage` decides, because only this site can write there. Cookies keep the tokens
  * (webapp/classroom/cookies.py), but another port or subdomain can plant one. So they only add to the list if the

@@ -360,7 +360,7 @@ _LARGEST_FILES = {
     "/static/<version>/<path:filename>": "/static/old/essay/figures.json",
     "/docs/<path:path>": "/docs/search.json",
 }
-# A chapter is the only body that can have any JSON in it.
+# A chapter is the only body that can contain any JSON.
 _LARGE_BODIES = [b'{"items":[{"kind":"challenge","custom":{"a":%b}}]}' % data for data in LARGEST]
 
 
