@@ -8,7 +8,7 @@ const WIDTHS = [304, 360, 390, 439, 440, 504, 683, 820, 910, 1400];
 const HEIGHTS = [130, 160, 207, 208, 246, 255, 256, 280, 294, 342, 389, 390, 452, 540, 800];
 const PLANS = [
   {},
-  { arches: "never" },
+  { arches: "never", hasSkews: true },
   { arches: "often", hasTallNodes: true },
   { foot: "plain" },
   { foot: "plain", hasTallNodes: true, namesLevels: true },
@@ -64,15 +64,40 @@ test("the nodes stay in place when buttons come and go", () => {
 test("a smaller box leaves things out", () => {
   const summary = (width, height, nodes = 5) => {
     const layout = layOut(width, height, names(nodes, "n"), ["A", "B"], { actionCount: 2 });
-    const parts = { status: layout.statusHeight, buttons: layout.buttonRows, sentence: layout.reasonHeight };
+    const parts = { status: layout.statusHeight, buttons: layout.buttonRows };
     return [layout.density, layout.detail, ...Object.keys(parts).filter((part) => parts[part])].join(" ");
   };
-  assert.equal(summary(910, 452), "roomy full status buttons sentence");
+  assert.equal(summary(910, 452), "roomy full status buttons");
   assert.equal(summary(360, 294), "tight compact status buttons");
   assert.equal(summary(556, 262), "tight full status buttons");
   assert.equal(summary(320, 294), "tight compact status buttons");
   assert.equal(summary(360, 294, 9), "tight slim status buttons");
   assert.equal(summary(360, 160), "least compact");
+});
+
+test("the lane gets a third of the height, however much the nodes gossip", () => {
+  for (const [width, height] of [[940, 461], [375, 319], [1170, 540]])
+    for (const arches of ["rarely", "often"]) {
+      const { top, bottom, cards } = layOut(width, height, names(5, "n"), ["A", "B"], { actionCount: 3, arches });
+      assert.ok(cards[0].y - bottom >= 0.32 * height, `${width} ${arches}`);
+      assert.ok(top >= 40 && top < 50, `${width} ${arches}`);
+    }
+});
+
+test("feet and data centers have higher arches", () => {
+  for (const plan of [{ foot: "plain" }, { ceiling: 29, arches: "often" }]) {
+    const { top, ceiling } = layOut(940, 461, names(5, "n"), ["A", "B"], plan);
+    assert.ok(top - ceiling > 60, JSON.stringify(plan));
+  }
+});
+
+test("a card's head only wraps if it's too narrow, and that moves no node", () => {
+  const onPhone = (clients, plan) => layOut(360, 319, names(5, "n"), names(clients, "c"), plan);
+  assert.equal(onPhone(2).wrapHeight, 0);
+  for (const layout of [onPhone(3), onPhone(2, { hasSkews: true })]) {
+    assert.ok(layout.wrapHeight > 0);
+    assert.deepEqual(layout.nodes, onPhone(2).nodes);
+  }
 });
 
 test("three clients on a phone keep their three buttons, in two rows", () => {

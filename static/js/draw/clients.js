@@ -1,8 +1,9 @@
 /**
  * The clients' cards: what each one sees, in large type. A card has a socket for each node, where its answer lands.
  *
- * From the top, a card has a title (who does what), the result (its values), the reason (a sentence), and its buttons.
- * The verdict is a pill with the outcome, such as OK. Wordings are alternative texts: the first one that fits is drawn.
+ * A card has a head, and its buttons below that. The head is one line: the title (who does what), the result (its values),
+ * and the verdict, which is a pill with the outcome, such as OK. The caption says why. Screen readers can't glance at
+ * that, so they also get a reason with each card. Wordings are alternative texts: the first one that fits is drawn.
  *
  * @import { ClientCard, Operation, Reply } from "../model/picture_types.js"
  * @import { Box, Point } from "./geometry.js"
@@ -24,7 +25,6 @@ import {
   fitted,
   ICONS,
   label,
-  paragraph,
   pill,
   plate,
   replyBox,
@@ -33,27 +33,29 @@ import {
   valueBox,
   widthOf,
 } from "./labels.js";
-import { BUTTON, buttonsHeightOf, socketStep, socketX } from "./layout.js";
+import { BUTTON, socketStep, socketX, TARGET_MIN } from "./layout.js";
 import { nodeName, skewText } from "./nodes.js";
 import { classes } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
 /**
- * The sizes in a card: its padding and radius, the middle of its title and of its result, the font sizes of those and of
- * the verdict, and the heights of the result and the verdict. At the least density, everything is on one line.
+ * The sizes in a card: its padding and radius, the middle of its head, the font sizes of the title, the result, and the
+ * verdict, and the heights of the result and the verdict.
  */
 const SIZES = {
-  wide: { padding: 14, radius: 18, titleY: 31, resultY: 64, title: 15, result: 23, verdict: 19, chip: 34, pill: 33 },
-  narrow: { padding: 12, radius: 18, titleY: 31, resultY: 64, title: 15, result: 20, verdict: 15, chip: 31, pill: 24 },
-  tight: { padding: 6, radius: 14, titleY: 21, resultY: 43, title: 13, result: 15, verdict: 12.5, chip: 22, pill: 18 },
-  least: { padding: 6, radius: 11, titleY: 22, resultY: 22, title: 13, result: 13, verdict: 11, chip: 19, pill: 19 },
+  wide: { padding: 14, radius: 18, headY: 33, title: 15, result: 21, verdict: 18, chip: 31, pill: 30 },
+  narrow: { padding: 12, radius: 18, headY: 32, title: 14, result: 18, verdict: 14, chip: 27, pill: 24 },
+  tight: { padding: 6, radius: 14, headY: 25, title: 12.5, result: 15, verdict: 12.5, chip: 22, pill: 18 },
+  least: { padding: 6, radius: 11, headY: 22, title: 13, result: 13, verdict: 11, chip: 19, pill: 19 },
 };
+/** A roomy card has the largest sizes from this width. */
+const LARGE_CARD = 340;
 
 /** @param {Layout} layout */
-function sizesOf({ density, card, cards }) {
+function sizesOf({ density, cards: [{ width }] }) {
   if (density !== "roomy") return SIZES[density];
-  if (card === "wide") return SIZES.wide;
-  return cards[0].width >= 160 ? SIZES.narrow : { ...SIZES.narrow, padding: 6, title: 13, verdict: 12.5 };
+  if (width >= LARGE_CARD) return SIZES.wide;
+  return width >= 160 ? SIZES.narrow : { ...SIZES.narrow, padding: 6, title: 13, verdict: 12.5 };
 }
 
 /** @type {Record<string, string>} */
@@ -77,21 +79,20 @@ export function buttonsBox(layout, { x, y, width, height }) {
   return { x: x + padding, y: bottom - innerHeight, width: width - 2 * padding, height: innerHeight };
 }
 
-/** Return true if the verdict follows the result. Otherwise, it ends the title's line. @param {Layout} layout */
-const isVerdictLast = ({ density, card }) => density === "least" || (density === "roomy" && card === "wide");
-
 /**
- * Return where a card's “Why?” button is, which ends the line that has no verdict; null: there's no room.
+ * Return the place and the text of a card's “Why?” button, which ends its head; null: there's no room.
  * @param {Pick<Drawing, "layout" | "picture">} drawing @param {Place} place
  */
 export function whyBox({ layout, picture }, { x, y, width }) {
   if (layout.card === "tiny" || layout.density === "least") return null;
-  // In a workload, it's about an earlier read, and only the reason says so.
-  if (picture.isRushing && !layout.reasonHeight) return null;
-  const { padding, titleY, resultY, title } = sizesOf(layout);
-  const buttonWidth = widthOf(t("card.why"), 600) * (title - 1) + 2 * padding;
-  const at = { x: x + width - padding - buttonWidth / 2, y: y + (isVerdictLast(layout) ? titleY : resultY) };
-  return around(at, buttonWidth, 24);
+  // In a workload, it's about an earlier read, and has to say so.
+  if (picture.isRushing && layout.card !== "wide") return null;
+  const { padding, headY, title } = sizesOf(layout);
+  const name = t(picture.isRushing ? "card.why_earlier" : "card.why");
+  const text = layout.card === "wide" || layout.wrapHeight ? name : "?";
+  const buttonWidth = Math.max(TARGET_MIN, widthOf(text, 600) * title + 3 * GAP);
+  const at = { x: x + width - padding - buttonWidth / 2, y: y + headY + layout.wrapHeight };
+  return { ...around(at, buttonWidth, TARGET_MIN), name, text };
 }
 
 /** @type {Mark} */
@@ -135,7 +136,7 @@ function drawClient(client, words, drawing) {
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? "img" : "button"}
     tabindex=${isSmall ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
     ${plate(place, sizesOf(layout).radius, 4)}
-    ${layout.card === "tiny" ? tinyCard(client, words, place, layout) : fullCard(client, words, place, drawing)}</g>
+    ${layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing)}</g>
     <g class="sockets" aria-hidden="true">${guard([layout, socketOperation], drawSockets)}</g>`;
 }
 
@@ -184,7 +185,7 @@ function verdictOf({ state, outcome, have, needed }) {
   return needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
 }
 
-/** Return the text below a card's result. @param {ClientCard} client @param {Operation} operation @param {boolean} isRushing */
+/** Return a card's reason. @param {ClientCard} client @param {Operation} operation @param {boolean} isRushing */
 function reasonLine({ earlier, staleRead }, operation, isRushing) {
   let reason = "";
   // In a workload, sentences would change faster than anyone can read.
@@ -249,69 +250,47 @@ function whyOk({ state, values, counted, by }) {
 }
 
 /**
- * A title, the value, the verdict, and a sentence.
- * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
- */
-function fullCard(client, words, place, drawing) {
-  const { picture, layout, actions } = drawing;
-  const { id, operation, earlier } = client;
-  const { padding, title: letter } = sizesOf(layout);
-  const top = head(client, words, place, drawing);
-  // A card that has no buttons, while others do, uses their room.
-  const freeHeight = actions.get(id)?.length ? 0 : buttonsHeightOf(layout.buttonRows);
-  const height = layout.reasonHeight || Math.max(0, freeHeight - padding);
-  if (!height) return [top, nothing];
-
-  const y = place.y + layout.headHeight - (layout.density === "roomy" ? 8 : 1);
-  const box = { x: place.x + padding + 1, y, width: place.width - 2 * padding - 2, height };
-  const isPending = operation?.outcome === "pending";
-  const showsRounds = isPending && operation.rounds && !operation.state.via && !earlier && !picture.isRushing;
-  const fontSize = layout.card === "wide" ? letter - 1 : 12;
-  const reason = showsRounds ? drawRounds(operation, box) : paragraph(words.reason, box, fontSize);
-  return [top, svg`<g class="reason">${reason}</g>`];
-}
-
-/**
- * Draw who does what, the values, and the verdict. The verdict ends one of the two lines, and the clock's skew and
- * “Why?” the other.
+ * Draw who does what, the values, the clock's skew, and the verdict. If the head wraps, the title and the verdict stay
+ * on the first line.
  * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
  */
 function head({ operation, staleRead }, words, place, drawing) {
   const { layout, canExplain } = drawing;
   const sizes = sizesOf(layout);
-  const isOneLine = sizes.titleY === sizes.resultY;
-  const isLast = isVerdictLast(layout);
+  const wraps = layout.wrapHeight > 0;
   const left = place.x + sizes.padding;
   const right = place.x + place.width - sizes.padding;
-  const titleY = place.y + sizes.titleY;
-  const resultY = place.y + sizes.resultY;
+  const titleY = place.y + sizes.headY - (wraps ? GAP : 0);
+  const resultY = place.y + sizes.headY + layout.wrapHeight;
 
-  const verdict = verdictPill(words.verdict, operation, (right - left) * (isLast ? 0.5 : 0.7), sizes);
-  const verdictLeft = words.verdict ? right - verdict.width - GAP : right;
+  // From the right.
   const why = staleRead && canExplain ? whyBox(drawing, place) : null;
-  const skewRight = why ? why.x - GAP : right;
-  const skew = skewPill(isOneLine ? "" : words.skew, (skewRight - left) * 0.5, sizes);
-  const skewLeft = skewRight - skew.width;
+  const whyLeft = why ? why.x - GAP : right;
+  const verdictRight = wraps ? right : whyLeft;
+  const verdict = verdictPill(words.verdict, operation, (verdictRight - left) * (wraps ? 0.7 : 0.45), sizes);
+  const verdictLeft = words.verdict ? verdictRight - verdict.width - GAP : verdictRight;
+  const skewRight = wraps ? whyLeft : verdictLeft;
+  const skew = skewPill(layout.density === "least" ? "" : words.skew, (skewRight - left) * (wraps ? 0.5 : 0.35), sizes);
+  const resultRight = skew.width ? skewRight - skew.width - GAP : skewRight;
 
-  const titleRight = isLast && !isOneLine ? skewLeft : verdictLeft;
-  // On one line, the values matter more than the verb.
-  const titleWords = isOneLine && layout.card !== "wide" ? { ...words, verb: "" } : words;
-  const heading = title(titleWords, { x: left + 1, y: titleY }, titleRight, sizes.title, layout.density === "roomy");
-  const values = valuesAfter(titleWords.verb, operation).map((value) =>
-    isOneLine ? { ...value, version: "" } : value,
-  );
+  // From the left. The result matters more than the verb, but it gets smaller to make room for that.
+  const resultEms = words.blank ? widthOf(words.blank) : sum(valuesAfter(words.verb, operation).map(chipWidth));
+  const resultWidthMin = resultEms * Math.max(SMALLEST, sizes.result * 0.75);
+  const room = wraps ? { right: verdictLeft, kept: 0 } : { right: resultRight, kept: resultWidthMin };
+  const heading = title(words, { x: left + 1, y: titleY }, room, sizes.title, layout.density === "roomy");
+  const values = valuesAfter(heading.verb, operation);
 
-  const x = isOneLine ? heading.end + 1 : left;
-  const width = (isLast ? verdictLeft : skewLeft) - x;
-  const lettering = /** @type {const} */ ({ size: sizes.result * 0.95, width, anchor: "start" });
+  const x = wraps ? left : heading.end;
+  const width = resultRight - x;
+  const lettering = /** @type {const} */ ({ size: sizes.title, width, anchor: "start" });
   const result = words.blank
     ? label("blank", [words.blank, ""], { x: x + 1, y: resultY }, lettering)
     : chips(values, { x, y: resultY - sizes.chip / 2, width, height: sizes.chip }, sizes.result);
   return [
     heading.template,
     result,
-    words.verdict ? verdict.draw({ x: right - verdict.width / 2, y: isLast ? resultY : titleY }) : nothing,
-    skew.draw({ x: skewRight - skew.width / 2, y: isLast ? titleY : resultY }),
+    words.verdict ? verdict.draw({ x: verdictRight - verdict.width / 2, y: titleY }) : nothing,
+    skew.draw({ x: skewRight - skew.width / 2, y: resultY }),
   ];
 }
 
@@ -340,29 +319,14 @@ function skewPill(skew, width, sizes) {
 /** @param {string} verb @param {string} [key] */
 const withKey = (verb, key) => (key ? t("card.of_key", { verb, key }) : verb);
 
-/** Name both rounds of an operation, and mark the current one. @param {Operation} operation @param {Box} box */
-function drawRounds({ rounds, round }, box) {
-  const isStacked = box.height >= 30;
-  const size = isStacked ? 11.5 : 13.5;
-  const width = box.width / (isStacked ? 1 : 2) - 2 * size;
-  let { x } = box;
-  return rounds?.map((name, i) => {
-    const text = t(`card.round.${name}`);
-    const lettering = /** @type {const} */ ({ size, width, weight: i === round ? 700 : 400, anchor: "start" });
-    const at = { x: x + size * 0.65, y: box.y + (isStacked ? 15 * i + 8 : 10) };
-    if (!isStacked) x += fitted(text, lettering).width + 3 * size;
-    return svg`<g class=${i === round ? "round current" : "round"}><circle cx=${at.x} cy=${at.y} r=${size * 0.6}></circle>
-      ${label("number", String(i + 1), at, { size: SMALLEST, weight: 700 })}
-      ${label("", text, { ...at, x: at.x + size }, lettering)}</g>`;
-  });
-}
-
 /**
- * Draw who it is and what it does, as far as there's room, and return where that ends.
- * @param {Words} words @param {Point} start @param {number} right @param {number} size
+ * Draw who it is and what it does, as far as there's room, and return where that ends, and the verb that fit.
+ * @param {Words} words @param {Point} start
+ * @param {{ right: number, kept: number }} room kept: the width at its end that only the name may use
+ * @param {number} size
  * @param {boolean} mayHaveAvatar whether the client's letter comes before its name, if there's room for both
  */
-function title({ key, letter, name, verb }, start, right, size, mayHaveAvatar) {
+function title({ key, letter, name, verb }, start, { right, kept }, size, mayHaveAvatar) {
   // Each of these draws at x, and then moves it on.
   let { x } = start;
   const drawAvatar = () => {
@@ -371,22 +335,21 @@ function title({ key, letter, name, verb }, start, right, size, mayHaveAvatar) {
     return svg`<g class="letter"><circle cx=${at.x} cy=${at.y} r=${size * 0.72}></circle>
       ${label("", letter, at, { size: size * 0.8, weight: 700 })}</g>`;
   };
-  /** @param {string} className @param {string[]} wordings @param {number} weight */
-  const drawText = (className, wordings, weight) => {
-    const lettering = /** @type {const} */ ({ size, weight, width: right - x, anchor: "start" });
+  /** @param {string} className @param {string[]} wordings @param {number} weight @param {number} end */
+  const drawText = (className, wordings, weight, end) => {
+    const lettering = /** @type {const} */ ({ size, weight, width: Math.max(0, end - x), anchor: "start" });
     const template = label(className, wordings, { x, y: start.y }, lettering);
-    x += fitted(wordings, lettering).width + size * 0.3;
-    return template;
+    const { text, width } = fitted(wordings, lettering);
+    if (text) x += width + size * 0.3;
+    return { template, text };
   };
 
-  const verbs = [verb, verb.split(" ")[0] ?? ""];
-  const hasAvatar = !name || (mayHaveAvatar && right - x >= size * 8);
-  const template = [
-    hasAvatar ? drawAvatar() : nothing,
-    name ? drawText("name", [name, name.split(" ").at(-1) ?? ""], 700) : nothing,
-    verb ? drawText("verb", [...verbs.map((wording) => withKey(wording, key)), ...verbs, ""], 400) : nothing,
-  ];
-  return { template, end: x };
+  const verbs = verb ? [verb, verb.split(" ")[0] ?? ""] : [];
+  const hasAvatar = !name || (mayHaveAvatar && right - kept - x >= size * 8);
+  const avatar = hasAvatar ? drawAvatar() : nothing;
+  const who = drawText("name", [name, name.split(" ").at(-1) ?? ""], 700, Math.max(right - kept, (x + right) / 2));
+  const what = drawText("verb", [...verbs.map((wording) => withKey(wording, key)), ...verbs, ""], 400, right - kept);
+  return { template: [avatar, who.template, what.template], end: x, verb: what.text };
 }
 
 /** Draw values side by side. If they don't fit, each shows less. @param {Operation["values"]} values @param {Box} box @param {number} size */

@@ -199,6 +199,6 @@ function whyButton({ id, name, staleRead }, drawing, handlers) {
   if (!box) return nothing;
   return html`<button class="button fitted danger stale-tag" type="button" data-why=${staleRead}
     data-owner=${id} .style=${placed(box)}
-    aria-description=${t("stage.why", { client: name })}
-    @click=${() => handlers.onWhy?.(staleRead)}>${t("card.why")}</button>`;
+    aria-label=${box.name} aria-description=${t("stage.why", { client: name })}
+    @click=${() => handlers.onWhy?.(staleRead)}>${box.text}</button>`;
 }

@@ -134,15 +134,6 @@ export function wrap(text, ems, linesMax = Infinity) {
   return lines;
 }
 
-/** Draw a sentence on as many lines as fit into a box. @param {string} text @param {Box} box @param {number} largest */
-export function paragraph(text, box, largest) {
-  const linesMax = Math.max(1, Math.floor(box.height / (largest * LINE)));
-  const size = Math.max(SMALLEST, largest * 0.85, Math.min(largest, (box.width * linesMax * 0.88) / widthOf(text)));
-  const lines = wrap(text, box.width / size, linesMax);
-  const lettering = /** @type {const} */ ({ size, width: box.width, anchor: "start" });
-  return lines.map((line, i) => label("", line, { x: box.x, y: box.y + (i + 0.6) * largest * LINE }, lettering));
-}
-
 /** @param {string} name its CSS class @param {Box} box @param {number} radius */
 export function rect(name, { x, y, width, height }, radius) {
   return svg`<rect class=${name} x=${px(x)} y=${px(y)} width=${px(width)} height=${px(height)}

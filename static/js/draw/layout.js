@@ -20,6 +20,7 @@
  * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
  * @property {"never" | "rarely" | "often"} [arches] how much nodes send to each other, apart from that
  * @property {boolean} [hasTallNodes] whether a node may store several values
+ * @property {boolean} [hasSkews] whether a card says how far its client's clock is off
  * @property {Plan} [neighbor] that of the stage next to this one. Their nodes are at the same height
  * @property {number} [ceiling] the height to keep free at the top
  * @property {Spacing} [node]
@@ -42,8 +43,8 @@
  * @property {number} statusHeight the last line of a node; 0: none
  * @property {number} footHeight what takes the place of that line if a node counts replies; 0: none does
  * @property {"wide" | "narrow" | "tiny"} card how much fits into a card's width
- * @property {number} headHeight a card without its sentence and buttons
- * @property {number} reasonHeight the space for a card's sentence; 0: none
+ * @property {number} headHeight a card without its buttons
+ * @property {number} wrapHeight the part of that for a second line, if a card is too narrow for one; 0: none
  * @property {number} buttonRows on each card; 0: there are no buttons, or they don't fit
  * @property {number} socketHeight
  * @property {number[][]} [socketShares] for each card, how much room each node's socket gets. On average, it's 1
@@ -52,11 +53,11 @@ import { center, clamp, sum } from "./geometry.js";
 
 /**
  * The sizes of each density. `node` is a node without its status, `tall` what it gets for several values, `card` a card
- * without its sentence and buttons, and `end` the margin below it. `arches` is the least height of that band.
+ * without its buttons, and `end` the margin below it. `arches` is the least height of that band.
  */
 const BANDS = {
-  roomy: { margin: 24, gap: 14, arches: 44, node: 96, tall: 28, status: 23, foot: 54, socket: 26, card: 94, end: 14 },
-  tight: { margin: 8, gap: 6, arches: 22, node: 64, tall: 18, status: 18, foot: 38, socket: 20, card: 58, end: 6 },
+  roomy: { margin: 24, gap: 14, arches: 44, node: 96, tall: 28, status: 23, foot: 54, socket: 26, card: 58, end: 10 },
+  tight: { margin: 8, gap: 6, arches: 22, node: 64, tall: 18, status: 18, foot: 38, socket: 20, card: 40, end: 6 },
   least: { margin: 8, gap: 6, arches: 4, node: 44, tall: 16, status: 0, foot: 16, socket: 18, card: 36, end: 5 },
 };
 /** A roomy foot of Paxos also lists the phases. */
@@ -79,11 +80,19 @@ const BUTTON_WIDTH = { usual: 52, least: 48 };
 const NODE_MAX = { width: 156, widthIfFew: 250, pitch: 320, growth: 72 };
 /** A card gets no wider than usual, unless its sockets need that. */
 const CARD_WIDTH = { usual: 520, perSocket: 50 };
-/** The height of a card's sentence. On a narrow card, it has two lines. */
-const REASON = { wide: 22, narrow: 34, tiny: 0 };
+/** The width that a card's head needs for one line, that with a clock's skew, and the height of a second line. */
+const WRAP = {
+  roomy: { width: 200, widthWithSkew: 360, height: 28 },
+  tight: { width: 160, widthWithSkew: 260, height: 18 },
+  least: { width: 0, widthWithSkew: 0, height: 0 },
+};
+/** The lane gets this before the rest is shared out. A head's second line comes out of it, so it moves no node. */
+const LANE_RESERVE = { roomy: 40, tight: 18, least: 0 };
 /** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
 const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
-/** Paths need this height. Only the rest goes to sentences and larger nodes. For readable buttons, `low` will do. */
+/** The height of two arches with their labels. Only feet, data centers, and a stage without clients get more. */
+const TWO_ARCHES = { roomy: 49, tight: 40, least: 40 };
+/** Paths need this height. Only the rest goes to larger nodes. For readable buttons, `low` will do. */
 const PATHS = { usual: 124, counting: 150, low: 76 };
 /** The lane keeps this height above the sockets, even if nothing is left for the arches. */
 const LANE_MIN = 16;
@@ -132,21 +141,25 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
   const statusHeight = detail === "bar" ? 0 : bands.status;
   const footHeight = plan.foot ? bands.foot : 0;
   const belowNode = Math.max(statusHeight, rowPlan.foot ? bands.foot : 0);
-  const cardsHeight = clientIds.length ? bands.card : 0;
+  const cardsHeight = clientIds.length ? bands.card + LANE_RESERVE[density] : 0;
   const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
 
   const laneMin = clientIds.length ? LANE_MIN + bands.socket / 2 : 0;
-  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, cardSize, rowPlan);
+  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, rowPlan);
   const buttonRows = mayHaveButtons ? extras.buttonRows : 0;
   const pathsHeight = spareHeight - extras.height;
   const archShare = clientIds.length ? Math.max(archShareOf(plan), archShareOf(plan.neighbor ?? plan)) : 0.8;
-  const archesHeight = Math.min(Math.max(bands.arches, pathsHeight * archShare), pathsHeight - laneMin);
+  const archesMax = rowPlan.foot || ceiling || !clientIds.length ? Infinity : TWO_ARCHES[density];
+  const archesHeight = Math.min(clamp(pathsHeight * archShare, bands.arches, archesMax), pathsHeight - laneMin);
   const top = ceiling + Math.round(Math.max(1, archesHeight));
 
   const nodeHeight = bands.node + extras.node + statusHeight;
   const nodeShape = { y: top, width: node.width, height: nodeHeight, isClient: false };
   const nodes = centeredRow(nodeIds, nodeShape, node.width + node.gap, width);
-  const cardHeight = bands.card + extras.reason + buttonsHeightOf(buttonRows);
+  const wrap = WRAP[density];
+  const wrapHeight = card.width < (plan.hasSkews ? wrap.widthWithSkew : wrap.width) ? wrap.height : 0;
+  const headHeight = bands.card + wrapHeight;
+  const cardHeight = headHeight + buttonsHeightOf(buttonRows);
   const cardShape = { y: height - bands.end - cardHeight, width: card.width, height: cardHeight, isClient: true };
   const cards = centeredRow(clientIds, cardShape, card.width + card.gap, width);
   return {
@@ -166,8 +179,8 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     statusHeight,
     footHeight,
     card: cardSize,
-    headHeight: bands.card,
-    reasonHeight: extras.reason,
+    headHeight,
+    wrapHeight,
     buttonRows,
     socketHeight: cardSize === "tiny" ? 10 : bands.socket,
   };
@@ -187,7 +200,7 @@ export function footBox({ statusHeight, footHeight }, { x, y, width, height }) {
 }
 
 /** Return how much height rows of buttons add to a card. @param {number} rows */
-export const buttonsHeightOf = (rows) => (rows ? BUTTON.band + (rows - 1) * (BUTTON.height + BUTTON.gap) : 0);
+const buttonsHeightOf = (rows) => (rows ? BUTTON.band + (rows - 1) * (BUTTON.height + BUTTON.gap) : 0);
 
 /** Return the density of a stage that isn't low. @param {number} width @param {number} height @returns {Density} */
 const densityFor = (width, height) => (width >= ROOMY.width && height >= ROOMY.height ? "roomy" : "tight");
@@ -202,11 +215,11 @@ function bandsFor(density, detail, height, { foot }) {
 
 /**
  * Give the height that the paths can spare to what's most important: a second row of buttons, several values in a node,
- * the cards' sentences, and then larger nodes. Return what each gets, and their sum as `height`.
+ * and then larger nodes. Return what each gets, and their sum as `height`.
  * @param {number} spareHeight @param {typeof BANDS.roomy & { laneMin: number }} bands @param {number} cardWidth
- * @param {Layout["card"]} cardSize @param {Plan} plan
+ * @param {Plan} plan
  */
-function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, namesLevels, foot, hasTallNodes }) {
+function shareOut(spareHeight, bands, cardWidth, { actionCount = 0, namesLevels, foot, hasTallNodes }) {
   let rest = spareHeight;
   /** Take a height if that leaves enough. @param {number} wanted @param {number} kept */
   const take = (wanted, kept) => {
@@ -226,9 +239,8 @@ function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, na
   const buttonRows = buttonsFit ? 1 + Number(isStacked) : 0;
 
   const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : leastPathsHeight) : 0;
-  const reason = take(REASON[cardSize], pathsHeight);
-  const growth = take(Math.round(clamp((rest - pathsHeight) * 0.3, 0, NODE_MAX.growth)), 0);
-  return { node: tall + growth, reason, buttonRows, height: spareHeight - rest };
+  const growth = take(Math.round(clamp((rest - pathsHeight) * 0.18, 0, NODE_MAX.growth)), 0);
+  return { node: tall + growth, buttonRows, height: spareHeight - rest };
 }
 
 /** @param {number} stageWidth @param {number} count @param {Density} density @param {Plan} plan @returns {Spacing} */

@@ -251,6 +251,7 @@ function planFor(picture, actionsByClient, shown) {
     neighbor: neighbor && planFor(pictureOf(neighbor), [], neighbor),
     actionCount: Math.max(0, ...actionsByClient.map((actions) => actions.length)),
     namesLevels: actionsByClient.flat().some(({ level }) => level),
+    hasSkews: picture.clients.some(({ skew_us }) => skew_us),
     foot: footKindOf(picture),
     arches: archesOf(picture, shown),
     hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
