@@ -219,6 +219,11 @@ class Role:
     def start(self) -> None:
         """Start with the node's process, for the first time or after a crash."""
 
+    def after_restart(self) -> None:
+        """Catch up after a crash, once all roles have started."""
+        if self.host.settings.gossip_every_us:
+            self.gossip()
+
     def stop(self) -> None:
         """Stop with the node's process. Forget everything that isn't on its disk."""
 

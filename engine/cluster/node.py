@@ -185,13 +185,13 @@ class Node(Actor[S]):
         self.storage.clear()
 
     def restart(self) -> None:
-        """Start a new process with what is on the disk. If gossip is automatic, catch up right away."""
+        """Start a new process with what is on the disk."""
         self.up = True
         self.listens = True
         self.out.note("node_up", node=self.id, records=len(self.storage.records))
         self.start()
-        if self.settings.gossip_every_us:
-            self.gossip()
+        for role in self.roles:
+            role.after_restart()
 
     def freeze(self) -> None:
         """Pause the process, as a long garbage collection would. Unlike in a crash, no one gets a refusal."""

@@ -183,7 +183,7 @@ def _fault_targets(scenario: Scenario) -> dict[FaultKind, tuple[str, ...]]:
     has_coordinator = protocol_of(settings).has_coordinator
 
     # Clients reach both sides of a partition, so it only matters if nodes send messages to each other.
-    nodes_talk = has_coordinator or settings.sloppy or settings.gossip_every_us
+    nodes_talk = has_coordinator or settings.sloppy or settings.gossip_every_us or settings.catch_up_on_restart
     # A data center that is cut off is one fault, however many nodes it has.
     remote = [datacenter.nodes for datacenter in settings.datacenters[1:]]
     whole_datacenters = tuple(" ".join(members) for members in remote if len(members) > 1)

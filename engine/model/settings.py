@@ -160,6 +160,7 @@ class Settings(Struct, frozen=True, kw_only=True):
         bool, setting("deletes", "Nodes purge as soon as they may, and not only by hand.", needs="tombstone_gc")
     ] = True
     gossip_every_us: Annotated[Period, setting("gossip", "How often each node gossips. 0: only by hand.")] = 0
+    catch_up_on_restart: Annotated[bool, setting("gossip", "A node that restarts pulls from all others.")] = False
     gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("expert", "Which way records move.")] = "pull"
     gossip_fanout: Annotated[Count, setting("expert", "The number of peers in each round.")] = 1
     gossip_digest: Annotated[

@@ -728,6 +728,7 @@ export interface ClusterState {
   readonly gc_grace_us: number;
   readonly auto_compaction: boolean;
   readonly gossip_every_us: number;
+  readonly catch_up_on_restart: boolean;
   readonly gossip_mode: "pull" | "push" | "push_pull";
   readonly gossip_fanout: number;
   readonly gossip_digest: "merkle" | "versions";
@@ -863,6 +864,7 @@ export interface ConfigureCommand {
   readonly gc_grace_us?: number | null;
   readonly auto_compaction?: boolean | null;
   readonly gossip_every_us?: number | null;
+  readonly catch_up_on_restart?: boolean | null;
   readonly gossip_mode?: "pull" | "push" | "push_pull" | null;
   readonly gossip_fanout?: number | null;
   readonly gossip_digest?: "merkle" | "versions" | null;

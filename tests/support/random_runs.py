@@ -43,6 +43,7 @@ SETTINGS: dict[str, Sequence[Any]] = {
     "suspect_after_us": (3 * MS, 20 * MS),
     "handoff_every_us": (5 * MS, 20 * MS),
     "gossip_every_us": (0, 0, 20 * MS, 100 * MS),
+    "catch_up_on_restart": (False, False, True),
     "gossip_mode": ("pull", "push", "push_pull"),
     "gossip_fanout": (1, 2),
     "gossip_digest": ("versions", "merkle"),

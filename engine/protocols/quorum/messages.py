@@ -1,7 +1,14 @@
 """The messages of leaderless replication. Unless they name another leg, they take as long as a write."""
 
+from typing import TypeAlias
+
+from msgspec import UNSET, UnsetType
+
 from engine.cluster import Message
 from engine.model.values import Siblings, Version
+
+Flag: TypeAlias = bool | UnsetType
+"""True or unset. An unset field adds nothing to a message's size, which is part of a run's digest."""
 
 
 class RoundMessage(Message, frozen=True, gc=False, kw_only=True):
@@ -55,7 +62,8 @@ class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
 
     With ``pull``, the reply has the records that the sender lacks. With ``push``, it names the records that the
     recipient lacks. ``buckets`` limits the exchange to the keys in these leaves of the Merkle tree. If a change of
-    replicas caused the request, ``change`` is its number, otherwise 0. The reply repeats it.
+    replicas caused the request, ``change`` is its number, otherwise 0. The reply repeats it. With
+    ``is_catch_up``, the sender has restarted, and the exchange belongs to no round.
     """
 
     leg = "R"
@@ -65,6 +73,7 @@ class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
     push: bool
     buckets: tuple[int, ...] | None = None
     change: int = 0
+    is_catch_up: Flag = UNSET
 
 
 class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
@@ -104,6 +113,7 @@ class MerkleHashes(Message, frozen=True, gc=False, kw_only=True):
     counted = "hashes"
     level: int
     hashes: dict[int, int]
+    is_catch_up: Flag = UNSET
 
 
 class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
@@ -113,6 +123,7 @@ class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
     counted = "nodes"
     level: int
     nodes: tuple[int, ...]
+    is_catch_up: Flag = UNSET
 
 
 class Handoff(Message, frozen=True, gc=False, kw_only=True):

@@ -17,6 +17,7 @@ from tests.support.state_machine import ClusterMachine, places
 short_timeouts = st.sampled_from([5_000, 200_000])
 gossips = {
     "gossip_every_us": st.sampled_from([0, 7_000]),
+    "catch_up_on_restart": st.booleans(),
     "gossip_mode": st.sampled_from(["pull", "push", "push_pull"]),
     "gossip_fanout": st.integers(1, 3),
     "gossip_digest": st.sampled_from(["versions", "merkle"]),
