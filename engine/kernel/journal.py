@@ -146,6 +146,14 @@ def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> obje
     return change.at_us, {name: value for name, value in values.items() if value != _DEFAULTS[name]}
 
 
+def _without_keys(change: Change) -> Change:
+    """Return a change of a message as the digest sees it. Its keys follow from the records, which the digest has."""
+    message: Any = change.fields
+    if message.count is None:
+        return change
+    return structs.replace(change, fields=structs.replace(message, carried=msgspec.UNSET, requested=msgspec.UNSET))
+
+
 class Journal:
     """A log of everything that happens, which also feeds the world and the digest.
 
@@ -195,7 +203,7 @@ class Journal:
                 if content in ("in_flight", "held"):
                     messages[entity.id] = change
                 if content != "in_flight":
-                    hashed.append(change)
+                    hashed.append(_without_keys(change))
             elif type(content) is NoteState:
                 self._notes += 1
                 change = Change(at_us, "note", f"note{self._notes}", content)
@@ -235,7 +243,7 @@ class Journal:
         """Return a digest of all changes so far, in 32 hex digits. It doesn't depend on when they were drained."""
         self._settle()
         assert self.has_details
-        in_flight = _encoder.encode_lines(self._world.messages.values())
+        in_flight = _encoder.encode_lines(map(_without_keys, self._world.messages.values()))
         return hashlib.sha256(self._hashed + self._unhashed + in_flight).hexdigest()[:32]
 
     def __getstate__(self) -> dict[str, object]:

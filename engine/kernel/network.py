@@ -5,7 +5,8 @@ other. An actor has no link to itself: see ``Network.loopback``.
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from itertools import islice
 from typing import ClassVar, Literal
 
 import msgspec
@@ -27,6 +28,9 @@ _encoder = msgspec.json.Encoder()
 
 # Limit for messages in flight or held. Messages beyond it are lost as they are sent.
 MESSAGES_MAX = 20_000
+
+# How many of a batch's keys its state names. Viewers get every state, so it has to stay small.
+NAMED_KEYS_MAX = 16
 
 # A reordered message is delayed by this many times its latency.
 REORDER_DELAY = 4
@@ -67,6 +71,10 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
         """Return the code for why a reply turns its request down, if it does."""
         return None
 
+    def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
+        """Return the keys whose records a batch carries, and those that it asks for."""
+        return (), ()
+
     def count(self) -> int | None:
         """Return the number of records, versions, or hashes in the message, or None if it has at most one record."""
         if self.counted:
@@ -94,6 +102,7 @@ class Envelope(Struct, frozen=True, gc=False):
             return replace(earlier, sent_us=self.sent_us, due_us=self.due_us, fate=fate)
         body = self.body
         value, version = body.shown()
+        carried, requested = body.batch_keys() if body.counted else ((), ())
         return MessageState(
             body.type,
             body.role,
@@ -109,6 +118,8 @@ class Envelope(Struct, frozen=True, gc=False):
             self.due_us,
             fate,
             body.objection() or UNSET,
+            tuple(islice(carried, NAMED_KEYS_MAX)) if carried else UNSET,
+            tuple(islice(requested, NAMED_KEYS_MAX)) if requested else UNSET,
         )
 
 

@@ -236,7 +236,8 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
 
     ``count`` is the number of records, versions, or hashes in the message, or null if it has at most one record.
     ``bytes`` is its size as JSON. In Paxos, the ``version`` of a message is its ballot, except in a read's reply.
-    A reply that turns a request down has a ``code`` for the reason.
+    A reply that turns a request down has a ``code`` for the reason. Gossip names the first 16 keys whose records it
+    has ``carried``, and those that it has ``requested``.
     """
 
     kind: ClassVar[str] = "message"
@@ -254,6 +255,8 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     due_us: Us
     fate: Fate
     code: str | UnsetType = UNSET
+    carried: tuple[str, ...] | UnsetType = UNSET
+    requested: tuple[str, ...] | UnsetType = UNSET
 
 
 class Answer(Struct, frozen=True, gc=False):

@@ -1858,7 +1858,8 @@ export interface MerkleLeaf {
  *
  * `count` is the number of records, versions, or hashes in the message, or null if it has at most one record.
  * `bytes` is its size as JSON. In Paxos, the `version` of a message is its ballot, except in a read's reply.
- * A reply that turns a request down has a `code` for the reason.
+ * A reply that turns a request down has a `code` for the reason. Gossip names the first 16 keys whose records it
+ * has `carried`, and those that it has `requested`.
  */
 export interface MessageState {
   readonly kind: "message";
@@ -1876,6 +1877,8 @@ export interface MessageState {
   readonly due_us: number;
   readonly fate: "delivered" | "held" | "in_flight" | "lost" | "refused";
   readonly code: string;
+  readonly carried: readonly string[];
+  readonly requested: readonly string[];
 }
 
 /**

@@ -1,7 +1,8 @@
 /** A caption as plain text, which is what screen readers get. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { caption, captionOfBoth, captionText } from "../../static/js/model/caption.js";
+import { captionOfBoth, captionText } from "../../static/js/model/caption.js";
+import { caption } from "../../static/js/model/caption_parts.js";
 import { useDocument } from "../support/page/runs.js";
 
 useDocument();

@@ -1,5 +1,6 @@
 """The messages of leaderless replication. Unless they name another leg, they take as long as a write."""
 
+from collections.abc import Collection
 from typing import TypeAlias
 
 from msgspec import UNSET, UnsetType
@@ -85,6 +86,9 @@ class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
     requested: tuple[str, ...] = ()
     change: int = 0
 
+    def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
+        return self.missed, self.requested
+
 
 class GossipPush(Message, frozen=True, gc=False, kw_only=True):
     """Records that the recipient lacks.
@@ -95,6 +99,9 @@ class GossipPush(Message, frozen=True, gc=False, kw_only=True):
     counted = "missed"
     missed: dict[str, Siblings]
     moved: int | None = None
+
+    def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
+        return self.missed, ()
 
 
 class TransferAck(Message, frozen=True, gc=False, kw_only=True):

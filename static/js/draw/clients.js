@@ -84,7 +84,7 @@ export function buttonsBox(layout, { x, y, width, height }) {
  * @param {Pick<Drawing, "layout" | "picture">} drawing @param {Place} place
  */
 export function whyBox({ layout, picture }, { x, y, width }) {
-  if (layout.card === "tiny" || layout.density === "least") return null;
+  if (layout.card === "tiny" || layout.density === "least" || layout.isFolded) return null;
   // In a workload, it's about an earlier read, and has to say so.
   if (picture.isRushing && layout.card !== "wide") return null;
   const { padding, headY, title } = sizesOf(layout);
@@ -131,13 +131,24 @@ function drawClient(client, words, drawing) {
   const socketOperation = picture.isRushing ? null : operation;
   const drawSockets = () =>
     layout.footHeight ? onlySocket(socketOperation, place, layout) : sockets(socketOperation?.received, place, drawing);
+  const drawHead = () =>
+    layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing);
   // The sockets are outside the button, because its name has to include all of its text.
-  return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing })} data-client=${id}
+  return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing, folded: layout.isFolded })} data-client=${id}
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? "img" : "button"}
     tabindex=${isSmall ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
     ${plate(place, sizesOf(layout).radius, 4)}
-    ${layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing)}</g>
-    <g class="sockets" aria-hidden="true">${guard([layout, socketOperation], drawSockets)}</g>`;
+    ${layout.isFolded ? nameTab(words, place, layout) : drawHead()}</g>
+    <g class="sockets" aria-hidden="true">${layout.isFolded ? nothing : guard([layout, socketOperation], drawSockets)}</g>`;
+}
+
+/** Draw the name of a folded card: on its edge if it has buttons. @param {Words} words @param {Place} place @param {Layout} layout */
+function nameTab({ name, letter }, place, layout) {
+  const lettering = { size: layout.density === "roomy" ? 13 : SMALLEST, weight: 700, width: place.width };
+  const wordings = [name || letter, letter];
+  if (!layout.buttonRows) return label("", wordings, center(place), lettering);
+  const tab = pill("name-tab", wordings, { ...lettering, height: layout.socketHeight });
+  return tab.draw({ x: place.x + sizesOf(layout).radius + tab.width / 2, y: place.y });
 }
 
 /** Say in two words what an earlier operation was, and how it ended. @param {Operation} operation */

@@ -26,6 +26,12 @@ export function blossom([p, q, r, s], a, b = a, c = a) {
   };
 }
 
+/** Return a point of an ellipse around the origin. @param {number} degrees clockwise from the top @param {number} radiusX */
+export function onEllipse(degrees, radiusX, radiusY = radiusX) {
+  const angle = (degrees * Math.PI) / 180;
+  return { x: radiusX * Math.sin(angle), y: -radiusY * Math.cos(angle) };
+}
+
 /** @param {Point} point */
 export const xy = ({ x, y }) => `${Math.round(x * 100) / 100} ${Math.round(y * 100) / 100}`;
 

@@ -7,7 +7,7 @@
  * A socket is where a path ends at a card. The pitch is the distance from the middle of one node to that of the next.
  *
  * @import { DatacenterView } from "../model/picture_types.js"
- * @import { Box } from "./geometry.js"
+ * @import { Box, Point } from "./geometry.js"
  *
  * @typedef {Box & { id: string, index: number, isClient: boolean }} Place a node or a card; index: from the left
  * @typedef {{ width: number, gap: number }} Spacing
@@ -19,6 +19,7 @@
  * @property {boolean} [growsForButtons] whether the page makes the stage higher by a row of buttons while there are any
  * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
  * @property {"never" | "rarely" | "often"} [arches] how much nodes send to each other, apart from that
+ * @property {"lane" | "circle"} [gossip] where it runs while it has the stage
  * @property {boolean} [hasTallNodes] whether a node may store several values
  * @property {boolean} [hasSkews] whether a card says how far its client's clock is off
  * @property {Plan} [neighbor] that of the stage next to this one. Their nodes are at the same height
@@ -47,6 +48,9 @@
  * @property {number} wrapHeight the part of that for a second line, if a card is too narrow for one; 0: none
  * @property {number} buttonRows on each card; 0: there are no buttons, or they don't fit
  * @property {number} socketHeight
+ * @property {boolean} [isFolded] whether the cards have made room for gossip (gossip_layout.js)
+ * @property {{ middle: Point, row: Place[], aside: Box, hasTree: boolean }} [circle] that of a rumor; row: where its
+ *   nodes usually are; aside: the room for its curve, and for its tree if that fits
  * @property {number[][]} [socketShares] for each card, how much room each node's socket gets. On average, it's 1
  */
 import { center, clamp, sum } from "./geometry.js";
@@ -193,6 +197,12 @@ function withNeighbor({ neighbor, ...plan }) {
 
 /** @param {Plan} plan */
 const archShareOf = ({ foot, arches = "rarely" }) => ARCH_SHARES[foot ? "counting" : arches];
+
+/** Return the heights between which a band's paths and labels stay. @param {"arches" | "lane"} band @param {Layout} layout */
+export function bandOf(band, { ceiling, top, bottom, height, cards, socketHeight }) {
+  if (band === "arches") return { top: ceiling, bottom: top };
+  return { top: bottom, bottom: (cards[0]?.y ?? height) - socketHeight / 2 };
+}
 
 /** Return the place of a node's foot, which covers its status line. @param {Layout} layout @param {Place} node @returns {Box} */
 export function footBox({ statusHeight, footHeight }, { x, y, width, height }) {

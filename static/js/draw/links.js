@@ -37,7 +37,7 @@ const TAG = { size: 11, weight: 600, height: 17 };
 export function drawIdleLinks(drawing) {
   const { scene, picture, layout } = drawing;
   const { nodes, clients, coordinators, sides, datacenters, hasNoArches } = picture;
-  const isQuiet = !coordinators && !datacenters.length && !scene.operations.length && !sides.length;
+  const isQuiet = !coordinators && !datacenters.length && !scene.operations.length && !sides.length && !layout.isFolded;
   return guard([layout, isQuiet], () => {
     const wiresFrom = (/** @type {{ id: string }[]} */ sources) =>
       sources

@@ -1,7 +1,8 @@
 /**
  * Messages in flight. Each is at (now − sent) / (due − sent) of its curve, and says what it carries. Its path is solid
  * behind it and dotted ahead. Labels that touch lean away from each other. If that isn't enough, a message
- * is a bead with its value's shape.
+ * is a bead with its value's shape. Gossip runs on the line of its exchange, and is slowest in the middle. Where lines
+ * meet, its words are short.
  *
  * Messages move in every frame. So this code doesn't read from the page, and changes only what has moved. If there are
  * too many, it draws them together.
@@ -10,6 +11,7 @@
  * @import { Value } from "../model/values.js"
  * @import { MessageState } from "../wire.js"
  * @import { Box, Point } from "./geometry.js"
+ * @import { Line } from "./gossip_lines.js"
  * @import { Layout } from "./layout.js"
  * @import { Route } from "./routes.js"
  * @import { Drawing } from "./stage_types.js"
@@ -19,9 +21,13 @@
  * @property {MessageState} state
  * @property {Value | null} value what it carries
  * @property {string} text what it says instead
+ * @property {string} shortText
  * @property {string} color
  * @property {string} shape that of the value which it carries or is about; "": none
  * @property {"ok" | "no" | undefined} verdict whether it agrees
+ * @property {boolean} isTerse whether it shares the lane with another client's write, which leaves no room for words
+ * @property {Line} [line] that of its gossip exchange
+ * @property {boolean} isFaint whether it's gossip that stays in the background
  * @property {Route} route
  * @property {number} reach how far it can get, from 0 to 1
  * @property {number} part how far it is
@@ -35,7 +41,10 @@
  * @property {string} signature describes what the element contains, starting with its look
  * @property {string} transform
  * @property {Box} box
- * @property {{ width: number, height: number }} [words] the size that its words need
+ * @property {{ long: Words, short: Words, span: number[] }} [words] span: between which parts of its route they're long
+ *
+ * @typedef {{ width: number, height: number, draw: () => unknown }} Words
+ * @typedef {Pick<Dot, "route" | "reach" | "line">} Way
  *
  * @typedef {Box & { home: Point, top: number, bottom: number }} DotLabel the box of a message's words. It stays near
  *   `home`, between `top` and `bottom`
@@ -43,21 +52,25 @@
  * @typedef {object} Placement how a message appears in one frame
  * @property {Dot} dot
  * @property {DotView} view
- * @property {"words" | "bead" | "stopped" | "hidden"} look stopped: it has run into a cut
+ * @property {"words" | "bead" | "stopped"} look stopped: it has run into a cut
  * @property {Box} box what it covers
  * @property {DotLabel | null} label where its words would be
+ * @property {boolean} isShort whether it uses its short words
  * @property {boolean} hasPath
  */
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
+import { exchangesIn } from "../model/exchanges.js";
 import { ACKS, contentsOf } from "../model/message_contents.js";
+import { simultaneousWrites } from "../model/operations.js";
 import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
-import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
-import { TARGET_MIN } from "./layout.js";
+import { openSpan, routeFrom, thrown } from "./gossip_lines.js";
+import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD } from "./labels.js";
+import { bandOf, TARGET_MIN } from "./layout.js";
 import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
@@ -73,6 +86,8 @@ const LEEWAY = 12;
 const LOST_MAX = 40;
 /** The font size and weight, the height with words, and the size of a bead. */
 const SIZES = {
+  prominent: { letter: 16, weight: 600, height: 27, bead: 17 },
+  faint: { letter: 11, weight: 500, height: 15, bead: 8 },
   large: { letter: 13, weight: 600, height: 22, bead: 17 },
   small: { letter: 11, weight: 500, height: 18, bead: 16 },
   tiny: { letter: 11, weight: 500, height: 18, bead: 8 },
@@ -81,6 +96,8 @@ const SIZES = {
 const WORDS_ROOM = 75 * 75;
 /** A band that's this high has room for a value on two lines, which are that high. */
 const STACKED = { band: 70, height: 31 };
+/** The width of a value in ems: at most, and what a short one saves on its margins. */
+const VALUE_EMS = { max: 11, saved: 0.5 };
 /** With less height than this, arches are low. */
 const LOW_ARCHES = 70;
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
@@ -90,6 +107,10 @@ const PAUSE = { radius: 7, overhang: 11 };
 const MARGIN = 4;
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
+/** How far a gossip label may slide along its line if leaning isn't enough, as parts of that line. */
+const SLIDES = [0.03, 0.06, 0.1, 0.15, 0.2, 0.26, 0.33].flatMap((part) => [-part, part]);
+/** Each label in a rumor's circle needs this much of its height. */
+const CIRCLE_ROOM = 40;
 const ORIGIN = { x: 0, y: 0 };
 
 export class Messages {
@@ -107,7 +128,7 @@ export class Messages {
     this.dots = new Map();
     /** The bands that have messages. @type {Set<Route["band"]>} */
     this.bands = new Set();
-    /** The routes of links, for the current layout and cuts. @type {Map<string, Pick<Dot, "route" | "reach"> | null>} */
+    /** The routes of links, for the current layout and cuts. @type {Map<string, Way | null>} */
     this.routes = new Map();
     /** @type {Drawing | null} */
     this.drawing = null;
@@ -123,7 +144,8 @@ export class Messages {
   draw(drawing) {
     const before = this.drawing;
     this.drawing = drawing;
-    const isSameStage = before?.layout === drawing.layout && before.timeline === drawing.timeline;
+    const isSameStage =
+      before?.layout === drawing.layout && before.lines === drawing.lines && before.timeline === drawing.timeline;
     if (!isSameStage || routingOf(before) !== routingOf(drawing)) this.reroute(drawing);
     this.isMoving = drawing.isMoving;
   }
@@ -134,26 +156,34 @@ export class Messages {
     set(this.crowd, { "stroke-width": sizesOf(drawing.layout).bead * 0.7 });
     for (const dot of this.dots.values()) {
       this.erasePath(dot);
-      const newDot = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
+      const newDot = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.id, dot.state), drawing);
       const view = dot.view && { ...dot.view, signature: "", transform: "", words: undefined };
       if (newDot) Object.assign(dot, newDot, { view });
       else this.leave(dot);
     }
   }
 
-  /** Return a message's route and how far it can get; null: it isn't drawn. @param {Drawing} drawing @param {MessageState} state */
-  routeFor(drawing, state) {
+  /**
+   * Return a message's route and how far it can get; null: it isn't drawn.
+   * @param {Drawing} drawing @param {string} id @param {MessageState} state @returns {Way | null}
+   */
+  routeFor(drawing, id, state) {
     if (isRefusal(state)) return null;
+    const line = drawing.lines.size && drawing.lines.get(exchangesIn(drawing.timeline).byMessage.get(id)?.id ?? "");
+    if (line) {
+      const route = routeFrom(line, state.source);
+      return { line, route, reach: reachOf(drawing, state, route) };
+    }
     const link = `${state.source}>${state.target}`;
     if (!this.routes.has(link)) {
       const route = routeOf(drawing, state.source, state.target);
-      this.routes.set(link, route && { route, reach: reachOf(drawing, state, route) });
+      this.routes.set(link, route && { line: undefined, route, reach: reachOf(drawing, state, route) });
     }
     return this.routes.get(link) ?? null;
   }
 
-  /** Move all dots to where they are now. @param {Drawing} drawing @param {number} at_us */
-  move(drawing, at_us) {
+  /** Move all dots to where they are now. @param {Drawing} drawing @param {number} at_us @param {boolean} isReducedMotion */
+  move(drawing, at_us, isReducedMotion) {
     const flights = drawing.timeline.flightsBetween(at_us, at_us);
     this.frame += 1;
     this.moved = drawing;
@@ -164,7 +194,7 @@ export class Messages {
     /** @type {Dot[]} */
     const single = [];
     for (const flight of flights) {
-      const dot = this.advance(flight, at_us, drawing);
+      const dot = this.advance(flight, at_us, drawing, isReducedMotion);
       if (!dot) continue;
       this.bands.add(dot.route.band);
       if (!this.isCrowded || dot.state.fate === "held" || drawing.selection.is("message", dot.id)) {
@@ -183,16 +213,19 @@ export class Messages {
 
   /**
    * Update a message's dot for this frame, and return it; null: the message isn't on the stage.
-   * @param {Flight} flight @param {number} at_us @param {Drawing} drawing
+   * @param {Flight} flight @param {number} at_us @param {Drawing} drawing @param {boolean} isReducedMotion
    */
-  advance({ id, versions, until_us }, at_us, drawing) {
+  advance({ id, versions, until_us }, at_us, drawing, isReducedMotion) {
     const version = until_us > at_us ? versionAt(versions, at_us) : null;
     if (!version?.fields) return null;
     const dot = this.dots.get(id) ?? this.add(id, version.fields, drawing);
     if (!dot) return null;
     dot.state = version.fields;
     dot.frame = this.frame;
-    dot.part = Math.min(dot.reach, progress(dot.state, at_us, version.at_us));
+    const part = progress(dot.state, at_us, version.at_us);
+    if (!dot.line) dot.part = Math.min(dot.reach, part);
+    else if (isReducedMotion) dot.part = dot.reach / 2;
+    else dot.part = dot.reach * (drawing.layout.circle ? part : thrown(part));
     dot.at = pointAt(dot.route, dot.part);
     return dot;
   }
@@ -212,7 +245,7 @@ export class Messages {
 
   /** @param {string} id @param {MessageState} state @param {Drawing} drawing */
   add(id, state, drawing) {
-    const dot = dotOf(id, state, this.routeFor(drawing, state), drawing);
+    const dot = dotOf(id, state, this.routeFor(drawing, id, state), drawing);
     if (dot) this.dots.set(id, dot);
     return dot;
   }
@@ -220,14 +253,11 @@ export class Messages {
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
   drawDots(dots, drawing) {
     const { layout, picture, selection, isSmall, isPicture } = drawing;
-    const { bead } = sizesOf(layout);
     const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
     // On a small stage, the words of a workload's messages would be a wall.
     const hasWords = hasPaths && !isSmall && (layout.density === "roomy" || !drawing.scene.workload);
     // Values get the first pick of the room for words.
-    if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
-    // Arches run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
-    const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arches");
+    if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value) || Number(a.isFaint) - Number(b.isFaint));
 
     // Paths in the lane fan out, which leaves room for words unless it's very low.
     const hasRoomIn = {
@@ -238,23 +268,26 @@ export class Messages {
     /** @type {Placement[]} */
     const placements = dots.map((dot) => {
       const view = dot.view ?? this.enter(dot, isPicture);
-      const givesWay =
-        carrier && isMinor(dot) && !selection.is("message", dot.id) && shareSpan(dot.route, carrier.route);
-      if (givesWay) return { dot, view, look: "hidden", box: around(dot.at, 0, 0), label: null, hasPath: false };
-
       const look = dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead";
-      // A value that gossip carries and a rejection are the point of their moments.
-      const hasRoom = hasRoomIn[dot.route.band] || dot === carrier || dot.verdict === "no";
+      // Gossip has short words for little room, and a rejection is the point of its moment.
+      const hasRoom = hasRoomIn[dot.route.band] || dot.line || dot.verdict === "no";
       const isLabeled = hasWords && hasRoom && look === "bead" && !isBeadEnough(dot, drawing);
-      const label = isLabeled ? labelOf(dot, view, layout) : null;
-      return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
+      const box = around(dot.at, sizesOf(layout, dot).bead, sizesOf(layout, dot).bead);
+      const hasPath = hasPaths || Boolean(dot.line && dot.value);
+      /** @type {Placement} */
+      const placement = { dot, view, look, box, label: null, isShort: false, hasPath };
+      if (!isLabeled) return placement;
+      view.words ??= wordingsOf(dot, drawing);
+      const [from, to] = view.words.span;
+      placement.isShort = dot.part < from || dot.part > to;
+      placement.label = labelOf(placement, dot.at, layout);
+      return placement;
     });
     if (hasWords) showWordsThatFit(placements, drawing, this.isMoving);
 
     for (const placement of placements) {
-      const { dot, view, look, box } = placement;
-      view.box = box;
-      this.describe(dot, view, look, selection.is("message", dot.id), drawing);
+      placement.view.box = placement.box;
+      this.describe(placement, selection.is("message", placement.dot.id), drawing);
       this.position(placement, layout);
     }
   }
@@ -294,23 +327,23 @@ export class Messages {
   }
 
   /** @param {Dot} dot @param {DotView} view @param {Layout} layout */
-  showPath({ id, route, reach, color }, view, layout) {
-    const group = this.paths.appendChild(
-      mark("g", { class: `trail ${route.band}`, "data-path": id, "data-color": color }),
-    );
+  showPath({ id, route, reach, color, line, value, isFaint }, view, layout) {
+    const name = classes(`trail ${route.band}`, { exchange: line, faint: isFaint, news: line && value });
+    const group = this.paths.appendChild(mark("g", { class: name, "data-path": id, "data-color": color }));
     group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
-    if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
+    if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout, isFaint ? 0.7 : 1) }));
     view.path = { group, behind: group.appendChild(mark("path", { class: "wire" })), end: ORIGIN };
     return view.path;
   }
 
   /**
    * Update everything but the position, if it has changed.
-   * @param {Dot} dot @param {DotView} view @param {string} look @param {boolean} isSelected @param {Drawing} drawing
+   * @param {Placement} placement @param {boolean} isSelected @param {Drawing} drawing
    */
-  describe(dot, view, look, isSelected, { layout, isPicture }) {
+  describe(placement, isSelected, { layout, isPicture }) {
+    const { dot, view, look, isShort } = placement;
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
-    const signature = `${look} ${fate} ${due_us} ${isSelected}`;
+    const signature = `${look} ${isShort} ${fate} ${due_us} ${isSelected}`;
     if (signature === view.signature) return;
     view.signature = signature;
 
@@ -322,11 +355,12 @@ export class Messages {
     const pauseWidth = isHeld && look === "words" ? PAUSE.overhang : 0;
     const pause = isHeld ? pauseMark(box.width / 2 - pauseWidth + PAUSE.overhang - PAUSE.radius) : nothing;
     const shift = pauseWidth ? `translate(${-pauseWidth / 2} 0)` : nothing;
-    show(svg`${halo}<g data-color=${dot.color} transform=${shift}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
+    const body = look === "words" ? wordsIn(placement).draw() : bodyOf(dot, look, layout);
+    show(svg`${halo}<g data-color=${dot.color} transform=${shift}>${body}</g>${pause}`, element);
     set(element, {
       "data-look": look,
       "data-band": dot.route.band,
-      class: classes(`message ${role}`, { held: isHeld, selected: isSelected }),
+      class: classes(`message ${role}`, { held: isHeld, selected: isSelected, faint: dot.isFaint }),
       "data-sent-us": sent_us,
       "data-due-us": due_us,
     });
@@ -334,8 +368,9 @@ export class Messages {
     const facts = { message: dot.id, type: textOr(`message.${type}`, type), source, target };
     // The name contains the message's words, so that voice control finds it.
     const words = dot.value ? valuesText([dot.value]) : dot.text;
+    const shortWords = isShort && !words.includes(dot.shortText) ? ` (${dot.shortText})` : "";
     const name = isHeld ? t("stage.message.held", facts) : t("stage.message", facts);
-    set(element, { "aria-label": `${name}: ${words}`, "aria-pressed": String(isSelected) });
+    set(element, { "aria-label": `${name}${shortWords}: ${words}`, "aria-pressed": String(isSelected) });
   }
 
   /** @param {Dot} dot */
@@ -374,8 +409,9 @@ export class Messages {
     }
     const draw = (/** @type {Flight} */ flight) => {
       const state = flight.versions.at(-1)?.fields;
-      const way = this.routeFor(drawing, state);
-      if (!way) return nothing;
+      const way = this.routeFor(drawing, flight.id, state);
+      // The cross of an exchange that matters doesn't fade.
+      if (!way || drawing.results.some(({ line, cross }) => cross && line === way.line)) return nothing;
       const age = (at_us - flight.until_us) / fade_us;
       const part = Math.min(way.reach, lastProgress(flight));
       const at = pointAt(lostRoute(way.route, part, state.target, drawing.layout), part);
@@ -402,21 +438,33 @@ export class Messages {
   }
 }
 
-/** @param {Layout} layout */
-function sizesOf({ density, detail }) {
+/** @param {Layout} layout @param {Dot} [dot] */
+function sizesOf({ density, detail, circle }, dot) {
+  if (dot?.isFaint) return SIZES.faint;
   if (detail === "bar") return SIZES.tiny;
+  const isProminent = dot?.line?.isProminent && dot.route.band === "lane" && !dot.isTerse && !circle;
+  if (isProminent && density === "roomy") return detail === "full" ? SIZES.prominent : SIZES.large;
   return density === "roomy" && detail === "full" ? SIZES.large : SIZES.small;
 }
 
 /** Return true if a band has room for the words of all its messages. @param {Route["band"]} band @param {Dot[]} dots @param {Layout} layout */
 function hasRoomForWords(band, dots, layout) {
-  const { top, bottom } = roomOf(band, layout);
+  const { top, bottom } = bandOf(band, layout);
   const count = dots.filter(({ route }) => route.band === band).length;
   return count <= Math.max(2, (layout.width * (bottom - top)) / WORDS_ROOM);
 }
 
 /** Return true if a message's words would only distract. @param {Dot} dot @param {Drawing} drawing */
-function isBeadEnough({ state: { type, count, operation }, verdict, route }, { picture, layout }) {
+function isBeadEnough(
+  { state: { type, count, operation }, verdict, route, isTerse, isFaint, value },
+  { picture, layout, lines },
+) {
+  if (layout.circle) {
+    const { top, bottom } = bandOf("lane", layout);
+    const prominent = [...lines.values()].filter(({ isProminent }) => isProminent);
+    return isFaint || (!value && prominent.length * CIRCLE_ROOM > bottom - top);
+  }
+  if (isTerse) return false;
   // Low arches run close together, and all end at the same node.
   const isTight = layout.density !== "roomy" || (route.band === "arches" && layout.top - layout.ceiling < LOW_ARCHES);
   // Several nodes acknowledge at about the same time, and the check mark says it.
@@ -425,16 +473,11 @@ function isBeadEnough({ state: { type, count, operation }, verdict, route }, { p
   return isHeartbeat && picture.clients.some((client) => client.operation?.outcome === "pending");
 }
 
-/** Return true if a message may be hidden to make room for others. @param {Dot} dot */
-const isMinor = ({ value, state }) => !value && state.fate !== "held";
-
-/** Draw a message around the origin. @param {Dot} dot @param {string} look @param {Layout} layout */
+/** Draw a message without words around the origin. @param {Dot} dot @param {string} look @param {Layout} layout */
 function bodyOf(dot, look, layout) {
-  if (look === "hidden") return nothing;
-  if (look === "words") return wordsOf(dot, layout).draw();
   if (look === "stopped") return lostMark(ORIGIN, layout);
 
-  const { bead } = sizesOf(layout);
+  const { bead } = sizesOf(layout, dot);
   if (dot.verdict)
     return svg`<circle class="bead hollow" r=${bead / 2}></circle>${icon("icon", ICONS[dot.verdict], ORIGIN, bead * 0.6)}`;
   if (!dot.shape) return svg`<circle class="bead plain" r=${bead / 3}></circle>`;
@@ -445,77 +488,99 @@ function bodyOf(dot, look, layout) {
 const pauseMark = (x) =>
   svg`<g class="bars"><circle cx=${x} r=${PAUSE.radius}></circle>${icon("icon", ICONS.pause, { x, y: 0 }, 9)}</g>`;
 
-/** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel | null} null: its band is too low */
-function labelOf(dot, view, layout) {
-  view.words ??= wordsOf(dot, layout);
-  const room = roomOf(dot.route.band, layout);
-  if (room.bottom - room.top < view.words.height + 2) return null;
-  const { height } = view.words;
-  const width = view.words.width + (dot.state.fate === "held" ? PAUSE.overhang : 0);
+/** @param {Dot} dot @param {Drawing} drawing @returns {NonNullable<DotView["words"]>} */
+function wordingsOf(dot, { layout, lines }) {
+  const long = wordsOf(dot, layout);
+  if (!dot.line) return { long, short: long, span: [0, 1] };
+  const short = wordsOf({ ...dot, text: dot.shortText, isTerse: true }, layout);
+  const { top, bottom } = bandOf(dot.route.band, layout);
+  if (dot.isFaint || bottom - top < long.height + 2) return { long, short, span: [1, 0] };
+  const others = [...lines.values()].filter((line) => line !== dot.line);
+  return { long, short, span: openSpan(dot.route, long, others) };
+}
+
+/** @param {Placement} placement */
+const wordsIn = ({ view, isShort }) => /** @type {Words} */ (isShort ? view.words?.short : view.words?.long);
+
+/** @param {Placement} placement @param {Point} at @param {Layout} layout @returns {DotLabel | null} null: its band is too low */
+function labelOf(placement, at, layout) {
+  const { dot } = placement;
+  const { height, width: wordsWidth } = wordsIn(placement);
+  const room = bandOf(dot.route.band, layout);
+  if (room.bottom - room.top < height + 2) return null;
+  const width = wordsWidth + (dot.state.fate === "held" ? PAUSE.overhang : 0);
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
   const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
-  const isBeside = dot.route.band === "lane" && wouldHidePath;
-  const home = isBeside ? { ...dot.at, x: besidePath(dot.at.x, width, layout) } : dot.at;
+  const isBeside = dot.route.band === "lane" && !dot.line && wouldHidePath;
+  const home = isBeside ? { ...at, x: besidePath(at.x, width, layout) } : at;
   return { ...around(home, width, height), home, ...room };
 }
 
 /**
- * Turn beads into words if these cover no other message. Earlier placements go first. A minor bead is hidden
- * if another message's words cover it.
+ * Turn beads into words if these cover no other message. Earlier placements go first.
  * @param {Placement[]} placements @param {Drawing} drawing @param {boolean} isMoving
  */
 function showWordsThatFit(placements, drawing, isMoving) {
   const { layout } = drawing;
   const labels = placements.flatMap(({ label }) => label ?? []);
   lean(labels, layout.width);
-  const { bead } = sizesOf(layout);
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
-  const tag = rejectionTag(drawing);
-  if (tag) obstacles.push(tag.box);
+  for (const tag of [rejectionTag(drawing), ...drawing.results.map((result) => result.tag)])
+    if (tag) obstacles.push(tag.box);
   for (const placement of placements) {
-    const { dot, view, label } = placement;
+    const { view, label } = placement;
     if (!label) continue;
     // Words need more room to appear than to stay, so that they don't flicker.
     const room = grown(label, isMoving && view.signature.startsWith("bead") ? 2 : 1);
     const isFree = !obstacles.some((box) => overlaps(room, box));
-    if (isFree) {
+    const box = isFree ? label : placement.dot.line && slide(placement, obstacles, layout);
+    if (box) {
       placement.look = "words";
-      placement.box = label;
-    } else if (isMinor(dot) && obstacles.some((box) => box.width > bead && overlaps(box, placement.box))) {
-      placement.look = "hidden";
+      placement.box = box;
     }
     obstacles.push(placement.box);
   }
-  uncoverBeads(placements, bead);
+  uncoverBeads(placements, layout);
 }
 
-/** Turn words back into a bead if they lie under another one, which can't give way. @param {Placement[]} placements @param {number} size a bead's */
-function uncoverBeads(placements, size) {
-  const beads = placements.filter(({ look }) => look === "bead").map(({ box }) => box);
+/**
+ * Shorten a gossip message's words, and return the nearest box on its line that's free for them, if any.
+ * @param {Placement} placement @param {Box[]} obstacles @param {Layout} layout
+ */
+function slide(placement, obstacles, layout) {
+  const { route, part, reach } = placement.dot;
+  placement.isShort = true;
+  for (const by of [0, ...SLIDES]) {
+    const label = labelOf(placement, pointAt(route, clamp(part + by, 0, reach)), layout);
+    if (!label) return null;
+    nudge(label, 0, 0, layout.width);
+    if (!obstacles.some((box) => overlaps(grown(label, 1), box))) return label;
+  }
+  return null;
+}
+
+/** Turn words back into a bead if they lie under another one, which can't give way. @param {Placement[]} placements @param {Layout} layout */
+function uncoverBeads(placements, layout) {
+  const beads = placements.filter(({ look, dot }) => look === "bead" && !dot.isFaint).map(({ box }) => box);
   // This loop also visits the beads that it adds.
   for (const bead of beads) {
     for (const placement of placements) {
       if (placement.look !== "words" || !overlaps(grown(placement.box, -2), bead)) continue;
       placement.look = "bead";
+      const size = sizesOf(layout, placement.dot).bead;
       placement.box = around(placement.dot.at, size, size);
       beads.push(placement.box);
     }
   }
 }
 
-/** Return everything besides the layout that decides a message's path. @param {Drawing} drawing */
+/** Return everything besides the layout that decides a message's path and words. @param {Drawing} drawing */
 function routingOf({ cut, picture }) {
   const coordinators = (picture.coordinators ?? []).map(({ node }) => node);
-  return JSON.stringify([[...cut], coordinators]);
-}
-
-/** Return the heights between which a message's label has to stay. @param {Route["band"]} band @param {Layout} layout */
-function roomOf(band, { ceiling, top, bottom, cards, socketHeight }) {
-  if (band === "arches") return { top: ceiling, bottom: top };
-  return { top: bottom, bottom: Number(cards[0]?.y) - socketHeight / 2 };
+  return JSON.stringify([[...cut], coordinators, picture.key, simultaneousWrites(picture)]);
 }
 
 /**
@@ -565,13 +630,6 @@ function nudge(label, dx, dy, stageWidth) {
   label.y = clamp(y, top + 1, bottom - height - 1);
 }
 
-/** Return true if two routes run above or below each other. @param {Route} a @param {Route} b */
-function shareSpan(a, b) {
-  const left = Math.min(b.from.x, b.to.x);
-  const right = Math.max(b.from.x, b.to.x);
-  return a.band === b.band && Math.min(a.from.x, a.to.x) < right && Math.max(a.from.x, a.to.x) > left;
-}
-
 /** Return the nearest dot within reach, if any. @param {Iterable<Dot>} dots @param {(dot: Dot) => number} distanceTo @param {number} reach */
 function nearest(dots, distanceTo, reach) {
   let nearestDot;
@@ -594,20 +652,26 @@ function versionAt(versions, at_us) {
 }
 
 /**
- * @param {string} id @param {MessageState} state @param {Pick<Dot, "route" | "reach"> | null} way
+ * @param {string} id @param {MessageState} state @param {Way | null} way
  * @param {Drawing} drawing @returns {Dot | null}
  */
 function dotOf(id, state, way, { picture, timeline }) {
   if (!way) return null;
-  const { value, text, about, verdict } = picture.contentsOf?.(id) ?? contentsOf(timeline, id, state, picture);
+  const contents = picture.contentsOf?.(id) ?? contentsOf(timeline, id, state, picture);
+  const { value, text, shortText = text, verdict } = contents;
+  const isFaint = way.line !== undefined && !way.line.isProminent && !state.carried;
+  const about = isFaint ? null : contents.about;
   return {
     id,
     state,
     value,
     text,
+    shortText,
+    isFaint,
     color: verdict === "no" ? "fail" : colorOf(value ?? about),
     shape: shapeOf((value ?? about)?.style ?? "none"),
     verdict,
+    isTerse: simultaneousWrites(picture).includes(state.operation ?? ""),
     ...way,
     part: 0,
     at: ORIGIN,
@@ -616,23 +680,46 @@ function dotOf(id, state, way, { picture, timeline }) {
   };
 }
 
-/** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
+/**
+ * Return a message with its words, and their size.
+ * @param {Dot} dot @param {Layout} layout @returns {Words}
+ */
 function wordsOf(dot, layout) {
   const { value, text, verdict } = dot;
-  const { letter, weight, height } = sizesOf(layout);
+  const { letter, weight, height, bead } = sizesOf(layout, dot);
+  // Unlike a plain bead, this one leans away from the values.
+  if (dot.isTerse && verdict === "ok") return { width: bead, height: bead, draw: () => bodyOf(dot, "bead", layout) };
   if (value) {
-    // Between narrow nodes, a version needs its own line. A low band has no room for that.
-    const { top, bottom } = roomOf(dot.route.band, layout);
-    const isNarrow = layout.detail !== "full";
-    const isStacked = isNarrow && value.version !== "" && bottom - top >= STACKED.band;
-    const shown = isNarrow && !isStacked ? { ...value, version: "" } : value;
-    // The shape, which takes 1.1 ems, then goes on the version's line.
-    const ems = isStacked
-      ? Math.max(chipWidth({ ...value, version: "" }) - 1.1, chipWidth({ ...value, text: "" }))
-      : chipWidth(shown);
-    const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? STACKED.height : height);
-    return { ...box, draw: () => valueBox(shown, box, letter) };
+    const { shown, ...size } = valueLabel(value, dot, layout);
+    return { ...size, draw: () => valueBox(shown, around(ORIGIN, size.width, size.height), letter) };
   }
   const words = pill("", text, { size: letter, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
+}
+
+/**
+ * Return what a message shows of its value, and the size of that. It never leaves out a version's number.
+ * @param {Value} value @param {Dot} dot @param {Layout} layout
+ */
+function valueLabel(value, dot, layout) {
+  const { route, shape, isTerse, line } = dot;
+  const { letter, height } = sizesOf(layout, dot);
+  const widthFor = (/** @type {number} */ ems) => Math.min(ems, VALUE_EMS.max) * letter;
+  const isNumbered = /\d/.test(value.version);
+  const wordless = { ...value, text: "" };
+  if (isTerse && shape && isNumbered)
+    return { shown: wordless, width: widthFor(chipWidth(wordless) - VALUE_EMS.saved), height: letter + 5 };
+  if (layout.detail === "full" || line || !value.version)
+    return { shown: value, width: widthFor(chipWidth(value)), height };
+
+  // Between narrow nodes, the version needs its own line, which it shares with the shape.
+  const { top, bottom } = bandOf(route.band, layout);
+  if (bottom - top >= STACKED.band) {
+    const ems = Math.max(chipWidth({ ...value, style: "none", version: "" }), chipWidth(wordless));
+    return { shown: value, width: Math.max(WORD.room, widthFor(ems)), height: STACKED.height };
+  }
+  // A low band has no room for that, so a number takes the shape's place.
+  const shown = isNumbered ? value : { ...value, version: "" };
+  const ems = isNumbered ? chipWidth({ ...value, style: "none" }) - VALUE_EMS.saved : chipWidth(shown);
+  return { shown, width: Math.max(isNumbered ? WORD.room : 0, widthFor(ems)), height };
 }

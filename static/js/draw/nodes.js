@@ -2,12 +2,12 @@
  * The row of nodes. Each shows its name, what it stores, and how it's doing. Everything stays inside the node, where no
  * path can cross it.
  *
- * @import { NodeCard, Picture } from "../model/picture_types.js"
+ * @import { NodeCard, Picture, Update } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
  * @import { Layout, Place } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  *
- * @typedef {{ name: string, wordings: string[], path?: string }} Tag a small label; name: its CSS class; wordings: the
+ * @typedef {{ name: string, wordings: string[], path?: string, color?: string }} Tag a small label; name: its CSS class; wordings: the
  *   first one that fits is drawn; path: its icon
  */
 import { guard, nothing, repeat, svg } from "lit";
@@ -15,13 +15,15 @@ import { highestName, leads, sendsParts } from "../lib/protocols.js";
 import { duration, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
-import { valuesText } from "../model/values.js";
+import { shortName, valuesText } from "../model/values.js";
 import { divideForBallots, drawBallots } from "./ballots.js";
 import { columnsOf, drawFoot, footFacts } from "./foot.js";
 import { center, clamp } from "./geometry.js";
+import { colorOfAll, gossipStatus, updateOf } from "./gossip.js";
 import { ICONS, icon, inCells, label, pill, plate, rect, SMALLEST, valueBox, widthOf } from "./labels.js";
 import { footBox, TARGET_MIN } from "./layout.js";
-import { classes } from "./svg.js";
+import { classes, px } from "./svg.js";
+import { colorOf } from "./values.js";
 
 /**
  * By density: the height of a node's header, the padding around its disk, its radius, the font sizes of its name, its
@@ -38,7 +40,7 @@ const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
-const PLAIN_STATUSES = ["newest", "empty", "role"];
+const PLAIN_STATUSES = ["newest", "empty", "role", "asking"];
 const URGENT_TAGS = ["time-left", "slow", "clock-skew"];
 
 /** @param {Layout} layout */
@@ -56,6 +58,7 @@ function sizesOf({ density, detail, nodes }) {
 export function switchBox(layout, { x, y, width }) {
   if (layout.detail === "bar") return null;
   const { header, padding, track } = sizesOf(layout);
+  if (layout.circle) return { ...track, x: x + width - track.width + 5, y: y - 5 };
   return { ...track, x: x + width - padding - track.width, y: y + (header - track.height) / 2 };
 }
 
@@ -93,6 +96,7 @@ function drawNode(node, drawing) {
   const { picture, layout, selection, isPicture, isSmall, inspectsNodes } = drawing;
   const status = statusOf(node, picture);
   const tags = tagsOf(node, picture, status);
+  const update = updateOf(node, picture);
   const hasButton = drawing.canPromote(node.id);
   const hasSwitch = drawing.hasSwitch(node.id);
   const coordinator = coordinatorOf(node.id, picture);
@@ -104,23 +108,53 @@ function drawNode(node, drawing) {
   const isInert = !isButton && !inspectsNodes;
 
   return guard(
-    [layout, JSON.stringify([node, tags, status, isSelected, isButton, isInert, hasButton, hasSwitch, columns])],
+    [
+      layout,
+      JSON.stringify([node, tags, status, isSelected, isButton, isInert, hasButton, hasSwitch, columns, update]),
+    ],
     () => {
       const place = /** @type {Place} */ (layout.places.get(node.id));
       const { radius } = sizesOf(layout);
       const isStatusCovered = columns || (hasButton && statusBox(layout, place));
       const box = columns ? { ...place, height: layout.bottom - place.y } : place;
-      return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected, inert: isInert })}
+      const drawCard = () => [
+        plate(box, radius, Math.min(4, layout.gap / 2)),
+        rect("stripes", box, radius),
+        contents({ ...node, update }, place, layout, tags, isStatusCovered ? null : status, hasSwitch),
+      ];
+      return svg`<g .style=${glideOf(place, layout)} class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected, inert: isInert })}
       data-node=${node.id} data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
       role=${isButton ? "button" : "img"} tabindex=${isSmall ? nothing : 0}
       aria-pressed=${isButton ? isSelected : nothing}
       .facts=${[...spokenFacts(node, [...tags, status]), ...footFacts(columns ?? [])]} aria-description=${description(node) || nothing}>
-      ${plate(box, radius, Math.min(4, layout.gap / 2))}${rect("stripes", box, radius)}
-      ${contents(node, place, layout, tags, isStatusCovered ? null : status, hasSwitch)}
+      ${layout.circle ? drawDisc(node, place, layout) : drawCard()}
       ${columns ? drawStatusInHeader(node, status, place, layout, hasSwitch) : nothing}
       ${columns ? drawFoot(columns, footBox(layout, place), radius) : nothing}</g>`;
     },
   );
+}
+
+/** Return the style that says from where a node glides into a circle. @param {Place} place @param {Layout} layout */
+function glideOf(place, { circle }) {
+  if (!circle) return "";
+  const [from, to] = [center(circle.row[place.index]), center(place)];
+  return `--from:${px(from.x - to.x)}px ${px(from.y - to.y)}px`;
+}
+
+/** Draw a node of a rumor's circle, in the color of its value. @param {NodeCard} node @param {Place} place @param {Layout} layout */
+function drawDisc({ id, values }, place, layout) {
+  const { x, y } = center(place);
+  const radius = place.width / 2;
+  const lettering = { size: radius > 20 ? 13 : SMALLEST, width: place.width - (layout.detail === "bar" ? 0 : 6) };
+  const version = values.length && layout.detail !== "bar" ? shortName(values) : "";
+  const rise = version ? lettering.size * 0.62 : 0;
+  /** @param {string} name @param {number} r */
+  const circle = (name, r) => svg`<circle class=${name} cx=${px(x)} cy=${px(y)} r=${px(r)}></circle>`;
+  const name = layout.detail === "bar" ? id.slice(1) : id;
+  return svg`${circle("halo", radius + 3)}${circle("body", radius)}${circle("stripes", radius)}
+    <g class="value" data-color=${colorOf(values.at(-1))} data-value=${values.at(-1)?.text ?? nothing}>
+    ${values.length ? circle("", radius) : nothing}${label("name", name, { x, y: y - rise }, { ...lettering, weight: 600 })}
+    ${label("version", [version, ""], { x, y: y + rise }, lettering)}</g>`;
 }
 
 /** @param {string} id a node's @param {Picture} picture */
@@ -141,7 +175,7 @@ const hasWideNodes = ({ detail }) => detail === "full" || detail === "compact";
 
 /**
  * Draw a node from top to bottom: its name, its ballots, its disk, the tags that fit, and its status.
- * @param {NodeCard} node @param {Place} place @param {Layout} layout @param {Tag[]} tags
+ * @param {NodeCard & { update?: Update }} node @param {Place} place @param {Layout} layout @param {Tag[]} tags
  * @param {Tag | null} status null: something covers its line @param {boolean} hasSwitch
  */
 function contents(node, place, layout, tags, status, hasSwitch) {
@@ -167,11 +201,18 @@ function contents(node, place, layout, tags, status, hasSwitch) {
     drawName(node.id, place, layout),
     node.isLeader ? drawCrown(place, layout) : nothing,
     node.paxos && ballots ? drawBallots(node.paxos, ballots, letter) : nothing,
-    drawDisk(node, disk, layout),
+    node.update ? flooded(drawDisk(node, disk, layout), node.update, disk) : drawDisk(node, disk, layout),
     visibleTags.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * tagHeight + 2, place, layout)),
     lastLine ? drawTag(lastLine, bottom + (padding + statusHeight) / 2 - 0.5, place, layout) : nothing,
   ];
 }
+
+/**
+ * Let a disk's new color flood its old one. That's up to CSS, so it also ends while the clock is stopped.
+ * @param {unknown} template @param {Update} update @param {Box} disk
+ */
+const flooded = (template, { before }, disk) =>
+  svg`<g data-color=${colorOfAll(before)}>${rect("ebb", disk, 11)}</g><g class="flood">${template}</g>`;
 
 /**
  * A foot covers the status line. Draw a status that matters next to the node's name instead, if there's room.
@@ -232,14 +273,15 @@ function drawCrown(place, layout) {
 }
 
 /** @param {Tag} tag @param {number} y @param {Box} place @param {Layout} layout */
-function drawTag({ name, wordings, path }, y, place, layout) {
+function drawTag({ name, wordings, path, color }, y, place, layout) {
   const { letter } = sizesOf(layout);
   const weight = PLAIN_STATUSES.includes(name) ? 400 : 600;
   const lettering = { size: letter, width: place.width - 1, weight, height: letter + 4 };
   const fitsWithIcon = widthOf(wordings[0], weight) * SMALLEST + 2 * letter < place.width;
   // A text that doesn't fit is left out, because a part of it would say something else.
   const tag = pill(name, [...wordings, ""], { ...lettering, path: fitsWithIcon ? path : undefined });
-  return tag.draw({ x: center(place).x, y });
+  const template = tag.draw({ x: center(place).x, y });
+  return color ? svg`<g data-color=${color}>${template}</g>` : template;
 }
 
 /** Draw a node's values and hints. @param {NodeCard} node @param {Box} disk @param {Layout} layout */
@@ -289,6 +331,8 @@ function statusOf(node, picture) {
     ({ decision, state: { type } }) => decision === "pending" && !reads(type),
   );
   if (node.isLeader || isWriting) return newTag("role", node.isLeader ? t("role.leader") : t("node.coordinator"));
+  const inGossip = !isBlamed(id, picture) && gossipStatus(node, picture);
+  if (inGossip) return inGossip;
   // A follower's lag says more, because its leader is about to send it those writes.
   if (node.isWiped && !node.lag) return newTag(isBlamed(id, picture) ? "wiped blamed" : "wiped", t("node.wiped"));
   if (standing === "behind") return behindTag(node, picture);

@@ -10,6 +10,7 @@ import { nothing, svg } from "lit";
 import { t } from "../lib/words.js";
 import { xy } from "./geometry.js";
 import { label } from "./labels.js";
+import { bandOf } from "./layout.js";
 import { cutsOf, pointsAlong } from "./routes.js";
 
 /** The length of one stroke of the line. */
@@ -19,9 +20,10 @@ const TOOTH = 8;
 export function drawPartition({ picture: { sides, areas, coordinators }, layout }) {
   const cuts = cutsOf(layout, sides);
   const swing = Math.min(4, layout.gap / 4 + layout.padding / 2);
+  const bottom = layout.isFolded ? bandOf("lane", layout).bottom : layout.bottom;
   const lines = cuts.map(({ x, y, lane }) => {
     const curve = lane ? pointsAlong(lane, 64) : [];
-    const end = lane ? { x: lane.to.x, y: layout.height - 3 } : { x, y: layout.bottom };
+    const end = lane ? { x: lane.to.x, y: layout.height - 3 } : { x, y: bottom };
     return svg`<path class="cut-line" d=${jagged([{ x, y }, ...curve, end], swing)}></path>`;
   });
 

@@ -8,15 +8,15 @@
  * @import { Curve, Point } from "./geometry.js"
  * @import { Layout, Place } from "./layout.js"
  *
- * @typedef {object} Route a path from one edge to another. It leaves and arrives vertically
+ * @typedef {object} Route a path from one edge to another. At the row, it leaves and arrives vertically
  * @property {Point} from
  * @property {Curve[]} curves one after another. Messages stay on this part
  * @property {number[]} shares how much of a message's time each curve takes. They add up to 1
  * @property {Point} to
  * @property {"arches" | "lane"} band
  */
-import { blossom, center, clamp, sum, xy } from "./geometry.js";
-import { socketX } from "./layout.js";
+import { blossom, center, clamp, distance, sum, xy } from "./geometry.js";
+import { bandOf, socketX } from "./layout.js";
 
 /** The length of a path's straight ends. A bead is less than twice as high, so it never covers a node or a card. */
 const STUB = 9;
@@ -40,6 +40,7 @@ export function routeOf({ layout, picture }, source, target, aside = 0) {
   const from = layout.places.get(source);
   const to = layout.places.get(target);
   if (!from || !to || from === to || (from.isClient && to.isClient)) return null;
+  if (layout.circle) return chord(layout.circle.middle, from, to);
   if (!from.isClient && !to.isClient) return arch(layout, from, to, from.index < to.index ? aside : -aside);
 
   const [card, node] = from.isClient ? [from, to] : [to, from];
@@ -64,7 +65,7 @@ function portX(layout, node, card) {
 const backward = ([p, q, r, s]) => [s, r, q, p];
 
 /** @param {Route} route @returns {Route} */
-function reversed({ from, curves, shares, to, band }) {
+export function reversed({ from, curves, shares, to, band }) {
   return { from: to, curves: curves.toReversed().map(backward), shares: shares.toReversed(), to: from, band };
 }
 
@@ -73,8 +74,7 @@ function reversed({ from, curves, shares, to, band }) {
  * @param {Layout} layout @param {number} x0 at the top @param {number} x1 at the bottom @returns {Route}
  */
 export function lane(layout, x0, x1) {
-  const top = layout.bottom;
-  const bottom = (layout.cards[0]?.y ?? layout.height) - layout.socketHeight / 2;
+  const { top, bottom } = bandOf("lane", layout);
   const start = { x: x0, y: top + STUB };
   const end = { x: x1, y: Math.max(start.y + 1, bottom - STUB) };
   // A shallow path needs longer handles for round corners.
@@ -93,23 +93,34 @@ export function lane(layout, x0, x1) {
  * Return an arch with a flat top. Longer ones are higher, and end farther out, so that they nest.
  * @param {Layout} layout @param {Place} a @param {Place} b @param {number} aside @returns {Route}
  */
-function arch({ ceiling, top, nodes, density }, a, b, aside) {
+function arch(layout, a, b, aside) {
+  const { ceiling, top, nodes, density } = layout;
   const room = top - ceiling;
   const isMerged = density === "least" || room < NESTING_MIN || nodes.length < 3;
   // From 0 for neighbors to 1 for the outermost nodes.
   const span = isMerged ? 1 : (Math.abs(b.index - a.index) - 1) / (nodes.length - 2);
   const highest = Math.min(ARCH.heightMax, room - Math.min(HEADROOM, room / 3));
   const lowest = Math.max(STUB + 4, highest * ARCH.lowest);
-  const y = top - STUB;
-  const crest = Math.min(y - 1, top - lowest - (highest - lowest) * span + aside);
+  const height = lowest + (highest - lowest) * span - aside;
 
   const direction = Math.sign(b.index - a.index);
   // Few arches need few ports, so these stay near the middle. That leaves the shortest arch room for a label.
   const spread = isMerged ? 0 : Math.min(PORTS.spreadMax, PORTS.pitch * (nodes.length - 2));
   const inward = direction * (a.width * spread * (0.5 - span) + aside);
-  const x0 = center(a).x + inward;
-  const x1 = center(b).x - inward;
-  const cornerWidth = Math.min(Math.abs(x1 - x0) * 0.49, (top - crest) * 1.3);
+  return bow(layout, "arches", center(a).x + inward, center(b).x - inward, height);
+}
+
+/**
+ * Return a path that leaves the row, runs along it, and returns to it.
+ * @param {Layout} layout @param {Route["band"]} band @param {number} x0 @param {number} x1
+ * @param {number} depth its distance from the row @returns {Route}
+ */
+export function bow(layout, band, x0, x1, depth) {
+  const [edge, outward] = band === "arches" ? [layout.top, -1] : [layout.bottom, 1];
+  const y = edge + outward * STUB;
+  const crest = edge + outward * Math.max(STUB + 1, depth);
+  const direction = Math.sign(x1 - x0);
+  const cornerWidth = Math.min(Math.abs(x1 - x0) * 0.49, Math.abs(edge - crest) * 1.3);
   const rise = corner({ x: x0, y }, { x: x0 + direction * cornerWidth, y: crest });
   const fall = backward(corner({ x: x1, y }, { x: x1 - direction * cornerWidth, y: crest }));
 
@@ -117,11 +128,37 @@ function arch({ ceiling, top, nodes, density }, a, b, aside) {
   const cornerLength = Math.hypot(cornerWidth, y - crest) * 1.1;
   const lengths = [cornerLength, Math.abs(x1 - x0) - 2 * cornerWidth, cornerLength];
   return {
-    from: { x: x0, y: top - 1 },
+    from: { x: x0, y: edge + outward },
     curves: [rise, line(rise[3], fall[0]), fall],
     shares: lengths.map((length) => length / sum(lengths)),
-    to: { x: x1, y: top - 1 },
-    band: "arches",
+    to: { x: x1, y: edge + outward },
+    band,
+  };
+}
+
+/**
+ * Return a path across the circle of a rumor. It bends toward the middle, most between neighbors, and keeps to its
+ * right, so that two nodes can call each other.
+ * @param {Point} middle @param {Place} a @param {Place} b @returns {Route}
+ */
+function chord(middle, a, b) {
+  const [p, q] = [a, b].map((place) => (place.isClient ? { x: center(place).x, y: place.y } : center(place)));
+  const length = distance(p, q);
+  const diameter = Math.min(a.width, b.width);
+  const half = between(p, q, 0.5);
+  const bend = between(half, middle, Math.min(0.9, (1.5 * diameter + 20 + 0.2 * length) / distance(half, middle)));
+  const aside = Math.min(diameter / 2 / length, 0.15);
+  const control = { x: bend.x - (q.y - p.y) * aside, y: bend.y + (q.x - p.x) * aside };
+  /** @param {Place} place @param {Point} point @param {number} gap */
+  const outside = (place, point, gap) =>
+    between(point, control, ((place.isClient ? 0 : diameter / 2) + gap) / distance(point, control));
+  const [start, end] = [outside(a, p, STUB), outside(b, q, STUB)];
+  return {
+    from: outside(a, p, 1),
+    curves: [[start, between(start, control, 2 / 3), between(end, control, 2 / 3), end]],
+    shares: [1],
+    to: outside(b, q, 1),
+    band: "lane",
   };
 }
 
@@ -173,10 +210,14 @@ export function along(route, isUpward = false) {
 }
 
 /** Return the SVG path of the arrowhead at a route's end. @param {Route} route @param {Layout} layout */
-export function arrowhead(route, { detail }) {
+export function arrowhead(route, { detail }, scale = 1) {
   const { to } = route;
-  const half = detail === "bar" ? 2.5 : 5;
-  return `M${xy(to)}l${-half} ${Math.sign(pointAt(route, 1).y - to.y) * half * 1.8}h${2 * half}z`;
+  const stubStart = pointAt(route, 1);
+  const half = (detail === "bar" ? 2.5 : 5) * scale;
+  const base = between(to, stubStart, (half * 1.8) / (distance(to, stubStart) || 1));
+  const side = { x: (to.y - base.y) / 1.8, y: (base.x - to.x) / 1.8 };
+  const corners = [-1, 1].map((sign) => xy({ x: base.x + sign * side.x, y: base.y + sign * side.y }));
+  return `M${xy(to)}L${corners.join("L")}z`;
 }
 
 /**
@@ -224,7 +265,9 @@ function cutThroughLane(layout, x, cardsOnLeft) {
     const clearance = 2 * layout.padding;
     endX = clamp(x, left ? left.x + left.width + clearance : 0, right ? right.x - clearance : layout.width);
   }
-  return lane(layout, x, endX);
+  if (!layout.isFolded) return lane(layout, x, endX);
+  // It only bends below the lines of gossip.
+  return lane({ ...layout, bottom: bandOf("lane", layout).bottom - STUB - 5 }, x, endX);
 }
 
 /**
@@ -233,7 +276,7 @@ function cutThroughLane(layout, x, cardsOnLeft) {
  */
 export function cutAt(layout, sides, route) {
   const crossings = cutsOf(layout, sides).flatMap(({ x, lane: line }) => {
-    if (route.band === "lane" && !line) return [];
+    if (route.band === "lane" && !line && !layout.isFolded) return [];
     const corners = line ? pointsAlong(line, 192) : [];
     const isLeft = (/** @type {number} */ part) => {
       const point = pointAt(route, part);

@@ -11,11 +11,15 @@
 import { createElement } from "../lib/dom.js";
 import { hasSiblings } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
+import { RUMOR_NODES } from "../model/gossip.js";
 import { pictureOf } from "../model/picture.js";
 import { cutLinks, endsOf } from "../model/scene.js";
 import { drawClients } from "./clients.js";
 import { drawControls } from "./controls.js";
 import { layOutDatacenters } from "./datacenter_layout.js";
+import { drawGossip, drawGossipTags, resultsOf } from "./gossip.js";
+import { layOutGossip } from "./gossip_layout.js";
+import { linesOf } from "./gossip_lines.js";
 import { forgetWidths } from "./labels.js";
 import { layOut, magnificationOf } from "./layout.js";
 import { drawIdleLinks, drawLinks, drawTrails, linksOf } from "./links.js";
@@ -41,6 +45,12 @@ export async function loadDatacenterMarks() {
   datacenterMarks = await import("./datacenters.js");
 }
 
+/** @type {typeof import("./rumor.js") | undefined} */
+let rumorMarks;
+async function loadRumorMarks() {
+  rumorMarks = await import("./rumor.js");
+}
+
 /**
  * From back to front, by the class of the layer. They're drawn when something has changed. Only messages move in every
  * frame, and draw into their own layers.
@@ -53,7 +63,10 @@ const MARKS = {
   cuts: drawPartition,
   trails: drawTrails,
   links: drawLinks,
+  rumor: (drawing) => rumorMarks?.drawRumor(drawing),
   paths: null,
+  gossip: drawGossip,
+  "gossip-tags": drawGossipTags,
   nodes: drawNodes,
   clients: drawClients,
   moving: null,
@@ -119,10 +132,14 @@ export class Stage {
     const { handlers } = this;
     const picture = this.pictureToDraw(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
+    const layout = this.layOut(picture, planFor(picture, [...actions.values()], shown));
+    const lines = linesOf(layout, picture);
     const drawing = {
       ...shown,
       picture,
-      layout: this.layOut(picture, planFor(picture, [...actions.values()], shown)),
+      layout,
+      lines,
+      results: resultsOf({ picture, layout, lines, isSmall: this.isSmall }),
       cut: cutLinks(shown.scene),
       actions,
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),
@@ -141,6 +158,7 @@ export class Stage {
     const routes = [
       ...[...linksOf(drawing).keys()].map((id) => routeOf(drawing, ...endsOf(id))),
       ...picture.trails.map((trail) => routeOf(drawing, trail.source, trail.target)),
+      ...drawing.results.map(({ route }) => route),
     ];
     this.hasArches = routes.some((route) => route?.band === "arches");
     this.messages.draw(drawing);
@@ -150,6 +168,7 @@ export class Stage {
   pictureToDraw(shown) {
     const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
     if (!datacenterMarks && picture.datacenters.length) void loadDatacenterMarks().then(() => this.refresh());
+    if (!rumorMarks && picture.nodes.length >= RUMOR_NODES) void loadRumorMarks().then(() => this.refresh());
     return picture;
   }
 
@@ -176,7 +195,7 @@ export class Stage {
     const drawing = /** @type {Drawing} */ (this.drawing);
     if (this.areCardsDue && drawing === messages.moved) this.drawCards(drawing);
     svg.setAttribute("data-now-us", String(shown.at_us));
-    messages.move(drawing, shown.at_us);
+    messages.move(drawing, shown.at_us, this.reducedMotion.matches);
     messages.markLost(drawing, shown.at_us, fade_us, this.reducedMotion.matches);
     // Labels give way to paths.
     svg.classList.toggle("arches-used", messages.bands.has("arches"));
@@ -208,13 +227,15 @@ export class Stage {
     const growsForButtons = parseFloat(getComputedStyle(this.box).getPropertyValue("--freed")) > 0;
     const isSideBySide = clientWidth < 0.75 * Number(this.box.parentElement?.clientWidth);
     const fullPlan = { ...plan, growsForButtons, neighbor: isSideBySide ? plan.neighbor : undefined };
-    const layout = picture.datacenters.length
+    const usual = picture.datacenters.length
       ? layOutDatacenters(width, height, picture, fullPlan)
       : layOut(width, height, nodeIds, clientIds, fullPlan);
+    const layout = plan.gossip ? layOutGossip(usual, plan.gossip === "circle") : usual;
 
     this.roster = roster;
     const looks = { "data-density": layout.density, "data-detail": layout.detail };
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, ...looks });
+    this.svg.classList.toggle("circle", Boolean(layout.circle));
     set(this.controls, looks);
     this.box.toggleAttribute("data-has-feet", layout.footHeight > 0);
     // If the actions have no room on the cards, the page has to show them.
@@ -240,6 +261,13 @@ function archesOf({ cluster, hasNoArches }, { hasGossip }) {
   return hasGossip === undefined || cluster.sloppy ? "rarely" : "never";
 }
 
+/** Return how gossip takes the stage, if it does. @param {Picture} picture @returns {Plan["gossip"]} */
+function gossipRoomOf({ gossip, coordinators, datacenters, nodes, sides }) {
+  // Feet, data centers, and the line of a cut need the row.
+  if (!gossip.hasStage || coordinators || datacenters.length) return undefined;
+  return nodes.length >= RUMOR_NODES && !sides.length ? "circle" : "lane";
+}
+
 /**
  * Return what a picture needs room for.
  * @param {Picture} picture @param {Action[][]} actionsByClient @param {Shown} shown @returns {Plan}
@@ -254,6 +282,7 @@ function planFor(picture, actionsByClient, shown) {
     hasSkews: picture.clients.some(({ skew_us }) => skew_us),
     foot: footKindOf(picture),
     arches: archesOf(picture, shown),
+    gossip: gossipRoomOf(picture),
     hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
   };
 }

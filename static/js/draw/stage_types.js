@@ -4,11 +4,15 @@
  * @import { Picture, Shown } from "../model/picture_types.js"
  * @import { Kind } from "../model/selection.js"
  * @import { Point } from "./geometry.js"
+ * @import { Result } from "./gossip.js"
+ * @import { Lines } from "./gossip_lines.js"
  * @import { Layout } from "./layout.js"
  *
  * @typedef {object} Extras
  * @property {Picture} picture what to show
  * @property {Layout} layout where
+ * @property {Lines} lines those of gossip
+ * @property {Result[]} results what gossip has left on them
  * @property {Set<string>} cut the IDs of the links that are cut
  * @property {Map<string, Action[]>} actions the buttons of each client
  * @property {(node: string) => boolean} canPromote whether a button takes the place of its status

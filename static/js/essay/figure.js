@@ -17,7 +17,7 @@ import { Loop } from "../lib/loop.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { listed, sampleText, t } from "../lib/words.js";
-import { CHIP } from "../model/caption.js";
+import { CHIP } from "../model/caption_parts.js";
 import { clusterText } from "../model/cluster_text.js";
 import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";

@@ -49,15 +49,27 @@ import {
   withClientNames,
   withPeriod,
 } from "../lib/words.js";
-import { isGossip } from "./focus.js";
+import {
+  aboutNodes,
+  aboutTie,
+  CHIP,
+  caption,
+  hasData,
+  idsWhere,
+  isDown,
+  isRunning,
+  nameWithoutVersion,
+  nodeNames,
+  notesWith,
+  valueName,
+  whoIsBehind,
+  whoIsDown,
+} from "./caption_parts.js";
+import { gossipCaption } from "./gossip_caption.js";
 import { reads, TOMBSTONE, typeOf } from "./operations.js";
-import { inOrder, isLocal } from "./quorums.js";
+import { isLocal } from "./quorums.js";
 import { valuesText } from "./values.js";
 
-/** The most nodes or pairs to name. */
-const NAMED_MAX = 5;
-/** Marks the place of a value in a headline. Its character is private, so no translation has it. */
-export const CHIP = "\ue000";
 /** Notes that say what an operation does about a node that doesn't answer. */
 const DETOURS = new Set([
   "retries",
@@ -86,7 +98,7 @@ export function captionOf(picture, { start = "", suggests = false } = {}) {
   if (operation) return operationCaption(picture, operation, suggests);
   if (!line) return startCaption(picture, start);
   if (picture.news) return tombstoneCaption(picture, picture.news);
-  return isGossip(line.note.code) ? gossipCaption(picture) : noteCaption(picture, line.note, suggests);
+  return gossipCaption(picture, line) ?? noteCaption(picture, line.note, suggests);
 }
 
 /**
@@ -133,70 +145,8 @@ export const captionText = (caption) =>
 /** @param {string} sentence */
 const withoutPeriod = (sentence) => sentence.replace(/[.。]$/, "");
 
-/**
- * Make a caption, with the values in the places of the headline's CHIPs.
- * @param {string} headline with a CHIP for each value
- * @param {unknown[]} sentences of the detail. Only texts count
- * @param {readonly Value[]} [values]
- * @returns {Caption}
- */
-export function caption(headline, sentences = [], values = []) {
-  const parts = headline.split(CHIP).flatMap((text, i) => {
-    const valueBefore = values[i - 1];
-    return valueBefore ? [valueBefore, text] : [text];
-  });
-  return { headline: parts, detail: joinSentences(sentences), staleRead: null };
-}
-
-/**
- * Name some nodes, or count them if they're many.
- * @param {readonly string[]} ids @param {unknown} [subject] of the sentence. That node is called "itself"
- */
-function nodeNames(ids, subject) {
-  if (ids.length > NAMED_MAX) return t("caption.nodes", {}, ids.length);
-  const others = ids.filter((id) => id !== subject).sort(inOrder);
-  if (others.length === ids.length) return listed(others);
-  return listed([...others, t(others.length ? "caption.also_itself" : "caption.itself")]);
-}
-
-/** Say something about some nodes; "": there are none. @param {string} code @param {readonly string[]} ids */
-function aboutNodes(code, ids, /** @type {Facts} */ facts = {}) {
-  return ids.length ? t(code, { ...facts, nodes: nodeNames(ids, facts.subject) }, ids.length) : "";
-}
-
-/** @param {NodeCard[]} nodes @param {(node: NodeCard) => unknown} matches */
-const idsWhere = (nodes, matches) => nodes.filter(matches).map(({ id }) => id);
-/** @param {NodeCard} node */
-const isDown = ({ state }) => state.status === "down";
-/** @param {NodeCard} node */
-const isRunning = ({ state }) => !["down", "frozen"].includes(state.status);
-/** @param {NodeCard} node */
-const hasData = ({ values, otherKeys }) => values.length > 0 || Boolean(otherKeys);
-/** @param {NodeCard[]} nodes */
-const whoIsDown = (nodes) => aboutNodes("caption.down", idsWhere(nodes, isDown));
-/** Name a value and its version within a sentence. @param {Value} value */
-const valueName = (value) =>
-  valuesText([value.text === TOMBSTONE ? { ...value, text: t("caption.tombstone") } : value]);
-/** @param {Value} value */
-const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
 /** Turn the code of an outcome into a sentence. @param {string} code */
 const reasonSentence = (code) => withPeriod(capitalized(textOr(`reason.${code}`, code)));
-
-/** Say which nodes are behind, or have purged their tombstone. @param {Picture} picture */
-function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
-  const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
-  const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
-  const replicas = nodes.filter(({ standing }) => standing !== "aside");
-  const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
-
-  let sentence;
-  if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);
-  // Concurrent versions have no order, so no one can tell from them which node is behind.
-  else if (hasSiblings(cluster)) sentence = t(distinctValues.size > 1 ? "caption.differ" : "caption.agree");
-  else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");
-
-  return hasKeys ? t("caption.for_key", { key, sentence }) : joinSentences([sentence, tie && aboutTie(tie)]);
-}
 
 // Operations
 
@@ -322,11 +272,6 @@ function aboutRivals(picture, { values, by }) {
   const { tie } = picture;
   const isTied = tie && values.some(({ text }) => text === tie.winner.text || text === tie.loser.text);
   return isTied ? aboutTie(tie) : "";
-}
-
-/** Say which of two values with the same version wins, and why. @param {NonNullable<Picture["tie"]>} tie */
-function aboutTie({ winner, loser, rule, writer }) {
-  return t(`caption.tie.${rule}`, { winner: nameWithoutVersion(winner), loser: nameWithoutVersion(loser), writer });
 }
 
 /** Say what a read's session has bought, and what it cost; "": nothing. @param {Picture} picture @param {Operation} operation */
@@ -836,7 +781,7 @@ function describeMergedRead(picture, read) {
   return { code: `caption.${anomaly}`, sentences: [t(`caption.${wrong.code}.detail`, facts), rule], facts };
 }
 
-// Tombstones and gossip
+// Tombstones
 
 /** Return the caption of a purge, an expiry, or a deleted value that returns. @param {Picture} picture @param {TombstoneNews} news */
 function tombstoneCaption({ nodes, key, hasKeys }, news) {
@@ -849,60 +794,6 @@ function tombstoneCaption({ nodes, key, hasKeys }, news) {
     news.code === "purged" && aboutNodes("caption.news.left", holders),
   ];
   return caption(headline, sentences, values);
-}
-
-/** @param {Picture} picture @param {string[]} codes */
-const notesWith = ({ notes }, ...codes) => notes.filter(({ code }) => codes.includes(code));
-
-/** Return the caption of a gossip round, or of followers that catch up with their leader. @param {Picture} picture */
-function gossipCaption(picture) {
-  const { nodes, cluster, isGossiping, transfer } = picture;
-  const catchUps = notesWith(picture, "catches_up", "recovers");
-  const followers = idsWhere(nodes, ({ id }) => catchUps.some(({ facts }) => facts.node === id));
-  if (followers.length)
-    return caption(aboutNodes(isGossiping ? "caption.catch_up" : "caption.caught_up", followers), [
-      whoIsBehind(picture),
-    ]);
-
-  if (isGossiping && transfer) {
-    const sentences = [t("caption.gossip.detail"), aboutNodes("caption.gossip.same", picture.agreeing)];
-    return caption(t("caption.gossip.passes", { ...transfer, value: CHIP }), sentences, [transfer.value]);
-  }
-
-  const repairs = notesWith(picture, "gossip_pulled", "gossip_received");
-  const repairedNodes = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
-  if (isGossiping || (cluster.gossip_every_us && !repairedNodes.length))
-    return caption(t("caption.gossip"), [t("caption.gossip.detail"), whoIsBehind(picture)]);
-  if (!repairedNodes.length) return caption(t("caption.gossip.nothing"), [whoAskedWhom(picture), whoIsBehind(picture)]);
-
-  const areUpToDate =
-    !hasSiblings(cluster) && !picture.hasKeys && repairedNodes.every((node) => node.standing === "newest");
-  const ids = repairedNodes.map(({ id }) => id);
-  const headline = aboutNodes(`caption.gossip.${areUpToDate ? "fixed" : "brought"}`, ids);
-  return caption(headline, [aboutGossipPairs(picture, "caption.gossip.got", repairs), whoIsBehind(picture)]);
-}
-
-/** Say which peers the nodes have reached in a gossip round. @param {Picture} picture */
-function whoAskedWhom(picture) {
-  const refusingPeers = notesWith(picture, "gossip_refused").map(({ facts }) => facts.peer);
-  const requests = notesWith(picture, "gossip_asks").filter(({ facts }) => !refusingPeers.includes(facts.peer));
-  // The nodes that are behind had something to gain, so name their partners.
-  const behind = idsWhere(picture.nodes, ({ standing }) => standing === "behind");
-  const fromBehind = requests.filter(({ facts }) => behind.includes(String(facts.node)));
-  const pairs = aboutGossipPairs(picture, "caption.gossip.asked", fromBehind.length ? fromBehind : requests);
-  return pairs || t("caption.gossip.alone");
-}
-
-/**
- * List the node and the peer of each note in one sentence; "": no such pair is on the stage.
- * @param {Picture} picture @param {string} code of the text for one pair @param {NoteState[]} notes
- */
-function aboutGossipPairs({ nodes }, code, notes) {
-  const isOnStage = (/** @type {unknown} */ node) => nodes.some(({ id }) => id === node);
-  const visibleNotes = notes.filter(({ facts }) => isOnStage(facts.node) && isOnStage(facts.peer));
-  const pairs = [...new Set(visibleNotes.map(({ facts }) => t(code, facts)))];
-  if (!pairs.length) return "";
-  return withPeriod(listed(pairs.length > NAMED_MAX ? [...pairs.slice(0, NAMED_MAX), t("caption.so_on")] : pairs));
 }
 
 // Faults, settings, and other notes

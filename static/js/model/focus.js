@@ -51,11 +51,16 @@ export const isGossip = (name) =>
 export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 } = {}) {
   const lines = timeline.notesBy(at_us, SEARCHED).filter((line) => line.at_us >= prepared_us);
   const isByHand = (/** @type {LogLine} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
+  // Clients come first.
+  const [, operation] = timeline.operationsBy(at_us, 1)[0] ?? [];
+  const isDuringOperation = (/** @type {LogLine} */ line) =>
+    operation && line.at_us > operation.invoked_us && line.at_us <= (operation.responded_us ?? Infinity);
   /** @param {LogLine} line @param {number} i */
   const matters = (line, i) => {
     const { code } = line.note;
     if (code === "moves" || isSequel(line, lines)) return false;
     if (HOLDS.has(code)) return !hidesHolds;
+    if (code.startsWith("gossip") && isGossip(code) && !ASKS.has(code) && isDuringOperation(line)) return false;
     if (!DETAILS.has(code) && !ASKS.has(code)) return true;
     if (!isGossip(code)) return code === "requests";
     // Automatic rounds begin at different times on each node, so several together come from a command.

@@ -8,10 +8,12 @@
  */
 import { sendsParts, sendsWhole } from "../lib/protocols.js";
 import { hasText, readable, t } from "../lib/words.js";
+import { exchangesIn } from "./exchanges.js";
 import { signed, TOMBSTONE, typeOf, writes } from "./operations.js";
+import { shortName, valuesOf } from "./values.js";
 
 /** Messages with a number of records, which end with the sender's newest one. */
-const BATCHES = new Set(["gossip_delta", "gossip_push", "validation_reply", "stream_request"]);
+const BATCHES = new Set(["validation_reply", "stream_request"]);
 /** The messages that name a ballot, and whether they agree with it. @type {Record<string, Contents["verdict"]>} */
 const BALLOTS = {
   prepare: undefined,
@@ -37,6 +39,8 @@ export function contentsOf(timeline, id, message, picture) {
     return { ...words(message, type, facts), about: ballot, verdict: BALLOTS[type] };
   }
   if (code) return { ...words(message, hasText(`carries.${code}`) ? code : "fail"), verdict: "no" };
+
+  if (/^(gossip|merkle)_/.test(type)) return gossipContents(timeline, id, message, picture);
 
   let special = null;
   if (BATCHES.has(type) && !picture.hasKeys) special = batchContents(timeline, id, message, picture);
@@ -108,6 +112,39 @@ function versionContents(message, write, { toValue }) {
   if (type === "get_reply" && version) return words(message, "version", { version: toValue("", version).version });
   if (type === "get_reply" || (type === "client_reply" && !isEmptyResult(message))) return words(message);
   return null;
+}
+
+/**
+ * Describe a message of gossip by what it says about the key on the stage.
+ * @param {Timeline} timeline @param {string} id @param {MessageState} message
+ * @param {Pick<Picture, "toValue" | "hasKeys" | "key">} picture @returns {Contents}
+ */
+function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
+  const { type, count, carried, requested } = message;
+  const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
+  // A snapshot doesn't tell what the sender had back then.
+  if (!flight || flight.from_us < timeline.from_us) return words(message);
+  const exchanges = exchangesIn(timeline);
+  const record = exchanges.senderRecord(flight, key);
+  const values = record ? valuesOf(record, toValue) : [];
+  const version = record ? shortName(values) : "";
+  const about = values.length === 1 ? values[0] : null;
+  /** @param {string} code @param {Facts} [facts] */
+  const says = (code, facts) => ({ ...words(message, code, facts), shortText: t(`carries.${code}_short`, facts) });
+
+  if (type === "merkle_hashes") return { ...says(type), about };
+  if (type === "merkle_differs") return { ...words(message), shortText: count ? "≠" : "=" };
+  if (type === "gossip_digest") {
+    if (record) return { ...says("have", { version }), about };
+    return says(hasKeys ? "have_no_key" : "have_nothing", { key });
+  }
+  if (record && carried?.includes(key)) return { value: about, text: version };
+  if (requested?.includes(key)) return says("send_it");
+  if (count) return count === 1 && carried ? says("other_key", { key: carried[0] }) : words(message);
+  if (requested) return says("send_other");
+  // With push, the peer may well have something newer, but no one has asked for that.
+  const isPush = timeline.at("cluster", "cluster", flight.from_us)?.gossip_mode === "push";
+  return says(isPush && !exchanges.byMessage.get(id)?.round?.isCatchUp ? "not_needed" : "no_news");
 }
 
 /**

@@ -3,8 +3,10 @@
  *
  * @import { Timeline } from "./timeline.js"
  */
+import { exchangesIn } from "./exchanges.js";
+
 /** The notes that only a command causes. */
-const COMMANDED = new Set([
+export const COMMANDED = new Set([
   "all_up",
   "client_joins",
   "disk_lost",
@@ -38,11 +40,8 @@ const COMMANDED = new Set([
 /** Return when the moves were made, in order. Those at the same moment are one. @param {Timeline} timeline */
 export function movesOf(timeline) {
   const isByHand = (/** @type {number} */ at_us) => !timeline.at("workload", "workload", at_us);
-  const isGossipByHand = (/** @type {number} */ at_us) => !timeline.at("cluster", "cluster", at_us)?.gossip_every_us;
-  const notes = timeline.notes.filter(
-    ({ note, at_us }) => COMMANDED.has(note.code) || (note.code === "gossip_asks" && isGossipByHand(at_us)),
-  );
+  const commands = [...timeline.notes.filter(({ note }) => COMMANDED.has(note.code)), ...exchangesIn(timeline).rounds];
   const invoked = timeline.all("operation", Infinity).map(([, operation]) => operation.invoked_us);
-  const moments = [...notes.map(({ at_us }) => at_us), ...invoked.filter(isByHand)];
+  const moments = [...commands.map(({ at_us }) => at_us), ...invoked.filter(isByHand)];
   return [...new Set(moments)].sort((a, b) => a - b);
 }

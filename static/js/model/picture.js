@@ -11,14 +11,14 @@
  * @import { Focus } from "./focus.js"
  * @import { Scene } from "./scene.js"
  * @import { Area, ClientCard, DatacenterView, NodeCard, Operation, PartitionSide } from "./picture_types.js"
- * @import { Picture, Reply, Shown, Trail } from "./picture_types.js"
+ * @import { Gossip, Picture, Reply, Shown, Trail } from "./picture_types.js"
  * @import { Entry } from "./quorums.js"
  */
 import { hasLevels, leads, merges, protocolOf, uses } from "../lib/protocols.js";
 import { clientName } from "../lib/words.js";
 import { ballotsIn, coordinatorsOf, runsPaxos, waitingTrails } from "./coordinators.js";
 import { focusAt } from "./focus.js";
-import { contentsOf } from "./message_contents.js";
+import { gossipAt, NO_GOSSIP } from "./gossip.js";
 import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
@@ -35,7 +35,7 @@ import {
   lastProgress,
 } from "./scene.js";
 import { newsOf } from "./tombstones.js";
-import { itemOf, itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
+import { itemOf, itemsOf, paletteOf, siblingsOf, versionLabel, writerLabel } from "./values.js";
 
 /** The notes about the start or the end of a node's fault. */
 const NODE_FAULTS = new Set(["node_down", "node_up", "disk_lost", "disk_wiped", "node_frozen", "node_thawed"]);
@@ -77,12 +77,13 @@ function describeMoment(shown) {
   const sortedClients = leftToRight(clients, sides, cluster);
   const coordinators = coordinatorsOf(shown, { nodes, clients: sortedClients }, operationOf);
 
+  const gossip = selected || isRushing(shown) ? NO_GOSSIP : gossipAt({ ...shown, toValue });
   const focus = focusOf(shown, selected);
-  const focusedClient = selected?.state.client ?? clientInFocus(shown, focus);
+  const focusedClient = gossip.hasStage ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const isMarked = operation && (selected || !isRushing(shown));
   const withArea = isMarked ? operation : writeBeforeFault(shown, focus, clients);
-  const hasAreas = withArea && showsQuorums(shown, selected, sides);
+  const hasAreas = withArea && !gossip.hasStage && showsQuorums(shown, selected, sides);
   const areas = hasAreas ? areasOf(shown, withArea, coordinators ? [] : clients, operationOf) : [];
   const trails = isMarked ? trailsOf(shown, operation, { clients, sides }) : [];
   trails.push(...waitingTrails(scene, coordinators ?? []));
@@ -103,8 +104,8 @@ function describeMoment(shown) {
     operation,
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),
-    trails: lastOfEachLink([...refusedTrails(shown), ...trails]),
-    ...(focus.isGossiping ? gossipOf(shown, nodes, toValue, hasKeys) : { transfer: null, agreeing: [] }),
+    trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),
+    gossip,
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,
@@ -162,27 +163,6 @@ function clientInFocus({ timeline, scene }, { line }) {
   // A lost write is news about a node. Its client has moved on.
   if (!line || line.note.code === "write_lost") return undefined;
   return timeline.at("operation", String(line.note.facts.operation), scene.at_us)?.client;
-}
-
-/**
- * Return what the gossip messages in flight show: a value that one carries, and two nodes that have nothing to exchange.
- * @param {Shown} shown @param {NodeCard[]} nodes @param {Picture["toValue"]} toValue @param {boolean} hasKeys
- * @returns {Pick<Picture, "transfer" | "agreeing">}
- */
-function gossipOf({ timeline, scene: { at_us, key, links } }, nodes, toValue, hasKeys) {
-  let transfer = null;
-  let agreeing = null;
-  for (const [id, message] of timeline.inFlight(at_us)) {
-    const { source, target, type } = message;
-    const isLinkFaulty = links.some((link) => link.source === source && link.target === target);
-    const ends = nodes.filter((node) => node.id === source || node.id === target);
-    if (!type.startsWith("gossip") || isLinkFaulty || ends.length < 2) continue;
-
-    const { value } = contentsOf(timeline, id, message, { toValue, toBallot: () => toValue("", null), hasKeys, key });
-    if (value) transfer ??= { source, target, value };
-    else if (!hasKeys && valuesText(ends[0].values) === valuesText(ends[1].values)) agreeing ??= [source, target];
-  }
-  return { transfer, agreeing: agreeing ?? [] };
 }
 
 // Values
@@ -351,11 +331,12 @@ const linkOf = ({ source, target }) => `${source}>${target}`;
 /** @param {Trail[]} trails */
 const lastOfEachLink = (trails) => [...new Map(trails.map((trail) => [linkOf(trail), trail])).values()];
 
-/** Return the trails of refused requests whose senders haven't found out yet. @param {Shown} shown @returns {Trail[]} */
-function refusedTrails(shown) {
+/** Return the trails of refused requests whose senders haven't found out yet. @param {Shown} shown @param {Gossip} gossip @returns {Trail[]} */
+function refusedTrails(shown, { exchanges }) {
   if (isRushing(shown)) return [];
-  return shown.timeline.inFlight(shown.scene.at_us).flatMap(([, message]) => {
-    if (!isRefusal(message)) return [];
+  return shown.timeline.inFlight(shown.scene.at_us).flatMap(([id, message]) => {
+    // An exchange shows that on its own line.
+    if (!isRefusal(message) || exchanges.some((exchange) => exchange.message === id)) return [];
     const { operation, source, target } = message;
     return { operation, source: target, target: source, role: "request", value: null, lostAt: 1, isRefused: true };
   });

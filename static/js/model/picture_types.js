@@ -49,8 +49,7 @@
  *   After a node's fault, that of the write just before it
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
- * @property {{ source: string, target: string, value: Value } | null} transfer a value that gossip is carrying now
- * @property {string[]} agreeing two nodes that are gossiping now, and have the same values; []: there are none
+ * @property {Gossip} gossip
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
@@ -129,6 +128,50 @@
  *   lacked it, and the nodes that it's in flight to now
  * @property {VerdictState | null} wrong why a read of a counter or a set can't be right, if the verdict is about it
  *
+ * @typedef {object} Gossip
+ * @property {boolean} hasStage whether the clients make room for it. They do from a round until their next operation
+ * @property {RoundView | null} round the one that's running, or has ended since the last move
+ * @property {ExchangeView[]} exchanges that round's, and other recent ones
+ *
+ * @typedef {object} RoundView
+ * @property {number} at_us
+ * @property {number} ended_us Infinity: a message is in flight, or held
+ * @property {number} number from 1, since the key was last written
+ * @property {ClusterState["gossip_mode"]} mode
+ * @property {boolean} isCatchUp whether its callers have restarted, and ask all the others
+ * @property {boolean} isRunning
+ * @property {ExchangeView[]} exchanges
+ * @property {string[]} wereBehind the replicas that had something to gain when it began
+ *
+ * @typedef {object} ExchangeView see exchanges.js
+ * @property {string} id
+ * @property {string} caller
+ * @property {string} peer
+ * @property {string[]} receivers those of the two that it can update
+ * @property {number} began_us
+ * @property {number} ended_us Infinity: not yet. A refusal that's on its way doesn't count
+ * @property {number | null} round_us when its round began; null: a timer began it
+ * @property {boolean} hasLane whether no client needed the lane then
+ * @property {boolean} matters whether it's worth following. That's known from its start, and gives no answer away
+ * @property {boolean} isProminent whether it matters, and belongs to the round on screen
+ * @property {string} message the one on its way; "": none
+ * @property {Transfer & { isHigher: boolean } | null} offer the value in that message; isHigher: it has beaten a version
+ * @property {Update[]} updates
+ * @property {Miss[]} misses once it has ended, one for each node that it could have updated, but hasn't
+ *
+ * @typedef {{ source: string, target: string, values: Value[], before: Value[] }} Transfer before: what the target had
+ * @typedef {Transfer & { at_us: number, writes: string[], isReplaced: boolean, keyCount: number }} Update a transfer
+ *   that its target has stored, with news about `keyCount` keys. It has no values or writes if the key on the stage
+ *   isn't one of them; isReplaced: nothing is left of what the target had
+ *
+ * @typedef {object} Miss
+ * @property {string} node
+ * @property {string} partner
+ * @property {"cut" | "lost" | "down" | "frozen" | "nothing" | "early" | "known" | "skipped"} reason nothing: the partner
+ *   had nothing newer; early: but it does now; known: the node no longer needed it; skipped: they didn't compare the key
+ * @property {{ source: string, target: string, part: number } | null} stop the message that a fault has stopped, and
+ *   how far it got, from 0 to 1
+ *
  * @typedef {object} Reply
  * @property {string} node
  * @property {"counted" | "late" | "refused" | "rejected" | "missing"} status refused: the node is down; rejected: it
@@ -153,6 +196,7 @@
  * @typedef {object} Contents what a message says
  * @property {Value | null} value what it carries
  * @property {string} text what it says instead
+ * @property {string} [shortText] for little room
  * @property {Value | null} [about] the value whose color it has
  * @property {"ok" | "no"} [verdict] whether it agrees
  */

@@ -7,7 +7,7 @@
  *
  * @import { AnswerState, Change, MessageState, NoteState, OperationState, States } from "../wire.js"
  *
- * @typedef {{ at_us: number, fields: any }} EntityVersion
+ * @typedef {{ at_us: number, order: number, fields: any }} EntityVersion order: how many changes came before it
  *
  * @typedef {object} Flight a message from when it's sent until it ends
  * @property {string} id
@@ -15,7 +15,7 @@
  * @property {number} from_us when it first appeared
  * @property {number} until_us when it ended; Infinity: still in flight
  *
- * @typedef {{ id: string, at_us: number, note: NoteState }} LogLine
+ * @typedef {{ id: string, at_us: number, order: number, note: NoteState }} LogLine
  */
 /** The most changes to store. That's enough for a little over 10,000 messages. */
 export const CHANGES_MAX = 60_000;
@@ -29,6 +29,8 @@ export class Timeline {
   constructor() {
     /** The timeline is complete from this time on. @type {number} */
     this.from_us = 0;
+    /** How many changes were added, including those that were dropped. */
+    this.added = 0;
     this.clear();
   }
 
@@ -97,8 +99,9 @@ export class Timeline {
       return;
     }
     this.moments.push(change.at_us);
+    const order = this.added++;
     if (change.kind === "note") {
-      if (change.fields) this.notes.push({ id: change.id, at_us: change.at_us, note: change.fields });
+      if (change.fields) this.notes.push({ id: change.id, at_us: change.at_us, order, note: change.fields });
       return;
     }
     let entities = this.kinds.get(change.kind);
@@ -111,7 +114,7 @@ export class Timeline {
       versions = [];
       entities.set(change.id, versions);
     }
-    versions.push({ at_us: change.at_us, fields: change.fields });
+    versions.push({ at_us: change.at_us, order, fields: change.fields });
     if (change.kind === "message") this.indexFlight(change.id, versions, change.at_us, change.fields);
     if (change.kind === "operation" && change.fields) this.indexOperation(change.id, versions, change.fields);
   }
@@ -180,6 +183,15 @@ export class Timeline {
   at(kind, id, at_us) {
     const versions = this.kinds.get(kind)?.get(id);
     return versions ? lastAt(versions, at_us) : null;
+  }
+
+  /**
+   * Return an entity's state just before a change, which may be in the middle of a moment; null: it doesn't exist then.
+   * @template {keyof States} K @param {K} kind @param {string} id @param {number} order @returns {States[K] | null}
+   */
+  before(kind, id, order) {
+    const versions = this.versions(kind, id);
+    return versions[countUntil(versions, order - 1, (version) => version.order) - 1]?.fields ?? null;
   }
 
   /**

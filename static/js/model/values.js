@@ -154,6 +154,16 @@ export function valuesOf(state, toValue) {
 }
 
 /**
+ * Return a short name that tells a record's values from another's: "v2", or else "plum".
+ * @param {readonly Value[]} values @param {readonly Value[]} [others]
+ */
+export function shortName(values, others = []) {
+  if (values.length > 1) return t("carries.siblings", {}, values.length);
+  const [value] = values;
+  return value.version && value.version !== others[0]?.version ? value.version : wordOf(value);
+}
+
+/**
  * Return values with their versions as plain text: "plum v2".
  * @param {readonly Value[]} values @param {(value: Value) => string} [toWord]
  */

@@ -11,7 +11,7 @@
  * @typedef {{ radius: number, card: typeof CARDS.roomy }} Sizes in pixels
  */
 import { html, nothing, svg } from "lit";
-import { center, clamp, overlaps, xy } from "../draw/geometry.js";
+import { center, clamp, onEllipse, overlaps, xy } from "../draw/geometry.js";
 import { around, grown, label, pill, plate, rect, valueBox, widthOf } from "../draw/labels.js";
 import { createElement } from "../lib/dom.js";
 import { makeToolbar } from "../lib/tab_stops.js";
@@ -176,7 +176,7 @@ function drawRing(walk, picture, isToScale, { width, height }) {
   const angles = stops.map(({ degrees }) => degrees);
   const boxes = cardBoxes(angles, sizes);
   const cards = stops.map(({ id, degrees }, i) =>
-    nodeCard(id, ringPoint(degrees, radius), boxes[i], card, walk, picture),
+    nodeCard(id, onEllipse(degrees, radius), boxes[i], card, walk, picture),
   );
   const keys = [{ key, position }, ...(isToScale ? walk.others : [])];
 
@@ -185,7 +185,7 @@ function drawRing(walk, picture, isToScale, { width, height }) {
   const arcDegrees = (endDegrees - position + 360) % 360;
   const largeArcFlag = arcDegrees > 180 ? 1 : 0;
   const color = colorOf(picture.nodes.find(({ standing }) => standing === "newest")?.values[0]);
-  const [start, end] = [position, endDegrees].map((degrees) => xy(ringPoint(degrees, radius)));
+  const [start, end] = [position, endDegrees].map((degrees) => xy(onEllipse(degrees, radius)));
   const hasWord = card === CARDS.roomy && radius > 100;
   const turn = hasWord ? "M0 -26A18 18 0 1 1 -18 -8m-6 7l6 -8l7 7" : "M0 -11A11 11 0 1 1 -11 0m-4 5l4 -6l5 5";
   const middle = hasWord ? around({ x: 0, y: 0 }, 76, 60) : around({ x: 0, y: 0 }, 28, 28);
@@ -204,7 +204,7 @@ function drawRing(walk, picture, isToScale, { width, height }) {
 function cardBoxes(angles, { radius, card: { width, height, distance } }) {
   /** @param {number} degrees */
   const boxAt = (degrees) => {
-    const { x, y } = ringPoint(degrees, 1);
+    const { x, y } = onEllipse(degrees, 1);
     // This far out, the card's nearest edge or corner has that distance from the ring.
     const outward = radius + distance + (Math.abs(x) * width + Math.abs(y) * height) / 2;
     const limit = { x: radius + distance + width / 2, y: radius + distance + height / 2 };
@@ -277,15 +277,15 @@ function keyMarks(keys, middle, { radius, card: { letter } }) {
   const height = letter + 8;
   return keys.map(({ key, position }, i) => {
     const name = pill("", sampleText(key), { size: letter, weight: 600, height, width: 80 });
-    const { x, y } = ringPoint(position, 1);
+    const { x, y } = onEllipse(position, 1);
     const outermost = radius - 9 - (Math.abs(x) * name.width + Math.abs(y) * height) / 2;
     const boxes = NAME_OFFSETS.map(({ degrees, inward }) =>
-      around(ringPoint(position + degrees, outermost - inward * height), name.width, height),
+      around(onEllipse(position + degrees, outermost - inward * height), name.width, height),
     );
     const box = i === 0 ? boxes[0] : boxes.find((candidate) => !taken.some((other) => overlaps(candidate, other)));
     if (box) taken.push(grown(box, 1));
 
-    const dot = ringPoint(position, radius);
+    const dot = onEllipse(position, radius);
     return svg`<g class=${i === 0 ? "ring-key chosen" : "ring-key"}>
       <path d="M${xy(box ? center(box) : dot)}L${xy(dot)}" /><circle cx=${dot.x} cy=${dot.y} r=${i === 0 ? 7 : 4} />
       ${box ? name.draw(center(box)) : nothing}</g>`;
@@ -322,10 +322,4 @@ function table(walk, { nodes }, choose) {
       (placement) => html`<tr><th scope="row"><button type="button" aria-pressed=${placement === walk}
         @click=${() => choose(placement.key)}>${sampleText(placement.key)}</button></th>${ids.map((id) => cell(placement, id))}</tr>`,
     )}</tbody></table>`;
-}
-
-/** Return a point of a circle, clockwise from its top. @param {number} degrees @param {number} radius @returns {Point} */
-function ringPoint(degrees, radius) {
-  const angle = (degrees * Math.PI) / 180;
-  return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
 }

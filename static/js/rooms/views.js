@@ -198,7 +198,9 @@ export class Stages {
     if (this.row.hidden && !this.clients) return;
     const { isCrowded } = this.first.messages;
     if (isCrowded) this.app.scene_ms = SCENE_MS.crowded;
-    else this.app.scene_ms = isRushing(view) ? SCENE_MS.rushing : SCENE_MS.calm;
+    else if (isRushing(view)) this.app.scene_ms = SCENE_MS.rushing;
+    // An arrow has to take its message's place in the same frame, or else its line would blink.
+    else this.app.scene_ms = this.first.drawing?.picture.gossip.round?.isRunning ? 0 : SCENE_MS.calm;
 
     // With many messages, don't draw the dots in the same frame as everything else.
     this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;

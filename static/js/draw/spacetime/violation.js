@@ -6,7 +6,7 @@
  * @import { OperationState, VerdictState } from "../../wire.js"
  */
 import { hasText, listed, t, textOr, variantOf, withClientNames } from "../../lib/words.js";
-import { CHIP, caption } from "../../model/caption.js";
+import { CHIP, caption } from "../../model/caption_parts.js";
 import { reads } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";

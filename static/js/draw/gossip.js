@@ -1,0 +1,215 @@
+/**
+ * What gossip leaves on the stage: a thick arrow where it has brought news, and a thin line with the reason where it
+ * hasn't. A node's status says the same in words. Messages in flight are in messages.js.
+ *
+ * @import { ExchangeView, Miss, NodeCard, Picture, Update } from "../model/picture_types.js"
+ * @import { Box, Point } from "./geometry.js"
+ * @import { Line } from "./gossip_lines.js"
+ * @import { Tag } from "./nodes.js"
+ * @import { Route } from "./routes.js"
+ * @import { Drawing, Mark } from "./stage_types.js"
+ *
+ * @typedef {Pick<Drawing, "picture" | "layout" | "lines" | "isSmall">} Setting
+ *
+ * @typedef {object} Result
+ * @property {string} id of its exchange
+ * @property {Line} line
+ * @property {Route} route
+ * @property {string} link its direction, as `source>target`
+ * @property {string} told the node that has learned something; "": none
+ * @property {string} color
+ * @property {string[]} wordings of its label, from long to short
+ * @property {number} reach how far its line is solid, from 0 to 1
+ * @property {Point} [cross] where a fault has stopped it
+ * @property {{ box: Box, template: unknown }} [tag] its label, if there's room
+ */
+import { guard, nothing, repeat, svg } from "lit";
+import { t } from "../lib/words.js";
+import { shortName, valuesText } from "../model/values.js";
+import { center, clamp, overlaps } from "./geometry.js";
+import { routeFrom, runsThrough, thrown } from "./gossip_lines.js";
+import { around, grown, pill } from "./labels.js";
+import { bandOf } from "./layout.js";
+import { lostMark } from "./links.js";
+import { arrowhead, cutAt, pathOf, pointAt } from "./routes.js";
+import { classes } from "./svg.js";
+import { colorOf } from "./values.js";
+
+/** Where a label that doesn't move can be on its line, best first. */
+const SPOTS = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82];
+/** A label prefers a shorter wording to covering a line. Moving along its own line costs less than 1. */
+const COSTS = { line: 2, wording: 1.5 };
+const TAGS = { large: { size: 14, height: 23 }, small: { size: 11, height: 17 } };
+/** With more results than this, their labels would hide the lines. */
+const TAGS_MAX = 16;
+/** The size of a cross with the space around it. */
+const CROSS = 20;
+/** At 1, a path would continue to its node, through an arrowhead or a cross. */
+const ALMOST = 0.999;
+
+/** Return the color of a record's values. Siblings have none together. @param {Update["values"]} values */
+export const colorOfAll = (values) => colorOf(values.length === 1 ? values[0] : null);
+
+/** @type {Mark} */
+export function drawGossip({ results, layout }) {
+  /** @param {Result} result */
+  const drawLine = ({ id, route, link, told, color, reach, cross }) => {
+    const isThick = route.band === "lane" && !layout.circle;
+    const head = svg`<path class="arrowhead" d=${arrowhead(route, layout, told && isThick ? 1.6 : 1)}></path>`;
+    const solid = pathOf(route, told || cross ? Math.min(ALMOST, reach) : 1);
+    return svg`<g class=${classes(`trail exchange ${route.band}`, { news: told, faint: !told })} data-path=${id}
+      data-trail=${link} data-told=${told || nothing} data-color=${color}>
+      ${told ? svg`<path class="casing" d=${solid}></path>` : nothing}
+      <path class="wire ahead" d=${reach < 1 ? pathOf(route) : solid}></path><path class="wire" d=${solid}></path>
+      ${told || reach < 1 ? head : nothing}</g>`;
+  };
+  const arrowsLast = results.toSorted((a, b) => Number(!b.told) - Number(!a.told));
+  return repeat(
+    arrowsLast,
+    ({ id, link }) => id + link,
+    (result) => guard([result.line, result.told, result.color, result.reach], () => drawLine(result)),
+  );
+}
+
+/** Draw the crosses and labels, which no path may run over. @type {Mark} */
+export const drawGossipTags = ({ results, layout }) =>
+  results.map(({ cross, tag }) => [cross ? lostMark(cross, layout) : nothing, tag?.template ?? nothing]);
+
+/** Return what the exchanges that have ended leave behind. @param {Setting} drawing @returns {Result[]} */
+export function resultsOf(drawing) {
+  const { picture, layout, lines, isSmall } = drawing;
+  // Earlier results choose first, so that their labels stay in place.
+  const ended = picture.gossip.exchanges.filter(({ ended_us }) => ended_us < Infinity);
+  const results = ended
+    .sort((a, b) => a.ended_us - b.ended_us)
+    .flatMap((exchange) => {
+      const line = lines.get(exchange.id);
+      return line ? resultsOn(line, exchange, drawing) : [];
+    });
+  if (isSmall || layout.circle || results.length > TAGS_MAX) return results;
+
+  const taken = results.flatMap(({ cross }) => (cross ? around(cross, CROSS, CROSS) : []));
+  for (const result of results) {
+    result.tag = tagOf(result, taken, drawing);
+    if (result.tag) taken.push(grown(result.tag.box, 1));
+  }
+  return results;
+}
+
+/** @param {Line} line @param {ExchangeView} exchange @param {Setting} drawing @returns {Result[]} */
+function resultsOn(line, { id, updates, misses, isProminent, message }, { picture, layout }) {
+  /** @param {{ source: string, target: string }} ends */
+  const along = ({ source, target }) => ({ id, line, route: routeFrom(line, source), link: `${source}>${target}` });
+  const onStage = updates.filter(({ values }) => values.length);
+  const wasBehind = (/** @type {Miss} */ { node }) => picture.gossip.round?.wereBehind.includes(node);
+  const needs = misses.filter(wasBehind);
+  // Why a node is behind matters more than its other keys.
+  const arrows = onStage.length || (isProminent && needs.length) ? onStage : updates;
+  if (arrows.length)
+    return arrows.map((update) => ({
+      ...along(update),
+      told: update.target,
+      color: colorOfAll(update.values),
+      wordings: updateWordings(update),
+      reach: 1,
+    }));
+
+  const miss = misses.find(({ stop }) => stop) ?? needs[0] ?? misses[0];
+  // Any refusal stays until its caller has found out.
+  if (!miss || !(isProminent || message)) return [];
+  const { node, partner, reason, stop } = miss;
+  const facts = { node, partner, target: stop?.target ?? "" };
+  const wordings = isProminent ? [t(`gossip.miss.${reason}`, facts), t(`gossip.miss.${reason}_short`, facts)] : [];
+  if (!stop) {
+    const result = { ...along({ source: node, target: partner }), told: "", color: "none", wordings, reach: 1 };
+    return layout.circle ? [] : [result];
+  }
+  const way = along(stop);
+  const reach = reason === "cut" ? cutAt(layout, picture.sides, way.route) : thrown(stop.part);
+  const cross = reason === "frozen" ? undefined : pointAt(way.route, reach);
+  return [{ ...way, told: "", color: isProminent ? "fail" : "none", wordings, reach, cross }];
+}
+
+/** Label an arrow in the past tense, so that no one takes it for a message in flight. @param {Update} update */
+function updateWordings({ values, before, keyCount, isReplaced }) {
+  if (!values.length) return [t("gossip.brought_keys", {}, keyCount), t("carries.gossip_delta", {}, keyCount)];
+  const version = shortName(values, before);
+  const replaced = isReplaced ? [t("gossip.replaced", { version, older: shortName(before, values) })] : [];
+  return [...replaced, t("gossip.brought", { version }), version];
+}
+
+/**
+ * Put a label near the middle of its line, away from other lines and labels.
+ * @param {Result} result @param {Box[]} taken @param {Setting} drawing @returns {Result["tag"]}
+ */
+function tagOf({ id, line, route, reach, wordings, color, told }, taken, { layout, lines }) {
+  const { size, height } = layout.density === "roomy" && route.band === "lane" ? TAGS.large : TAGS.small;
+  const { top, bottom } = bandOf(route.band, layout);
+  if (bottom - top < height + 2) return undefined;
+  const others = [...lines.values()].filter((other) => other !== line && other.matters);
+  let best;
+  for (const [rank, wording] of wordings.entries()) {
+    const tag = pill("", wording, { size, height, weight: told ? 600 : 500 });
+    // If there's no room before a cross, the label goes behind it.
+    for (const [i, part] of [...SPOTS.map((spot) => spot * reach), ...SPOTS].entries()) {
+      const leastCost = rank * COSTS.wording + i / (2 * SPOTS.length);
+      if (best && best.cost <= leastCost) break;
+      const box = around(pointAt(route, part), tag.width, height);
+      box.x = clamp(box.x, 2, layout.width - tag.width - 2);
+      box.y = clamp(box.y, top + 1, bottom - height - 1);
+      if (taken.some((other) => overlaps(box, other))) continue;
+      const cost = leastCost + COSTS.line * others.filter((other) => runsThrough(other, box)).length;
+      if (!best || cost < best.cost) best = { cost, box, tag };
+    }
+  }
+  if (!best) return undefined;
+  const words = best.tag.draw(center(best.box));
+  return { box: best.box, template: svg`<g class="trail-tag" data-exchange=${id} data-color=${color}>${words}</g>` };
+}
+
+/** Return the update that has brought a node what it stores. @param {NodeCard} node @param {Picture} picture */
+export function updateOf({ id, values }, { gossip }) {
+  const updates = gossip.exchanges.flatMap((exchange) => exchange.updates).filter(({ target }) => target === id);
+  return updates.find((update) => update.values.length && valuesText(update.values) === valuesText(values));
+}
+
+/** Return what a node says about its part in gossip; null: nothing. @param {NodeCard} node @param {Picture} picture @returns {Tag | null} */
+export function gossipStatus(node, picture) {
+  const { id, standing } = node;
+  const { exchanges, round } = picture.gossip;
+  /** @param {string} code @param {Record<string, string>} facts @param {Update["values"]} values */
+  const colored = (code, facts, values) => ({
+    name: "informed",
+    wordings: [t(`node.${code}`, facts), t(`node.${code}_short`, facts)],
+    color: colorOfAll(values),
+  });
+  const update = standing === "newest" && updateOf(node, picture);
+  if (update) return colored("got_it", { source: update.source }, update.values);
+
+  const offer = standing === "newest" && exchanges.find((exchange) => exchange.offer?.source === id)?.offer;
+  if (offer) {
+    const { values, before, target } = offer;
+    if (!offer.isHigher) return colored("tells", { target }, values);
+    return colored("beats", { version: shortName(values, before), older: shortName(before, values) }, values);
+  }
+
+  const isBehind = standing === "behind";
+  const activity = round && activityOf(id, round, isBehind);
+  if (!activity) return null;
+  if (!isBehind) return { name: "asking", wordings: [activity] };
+  const wordings = [t("node.behind_and", { activity }), activity, t("node.behind"), t("node.behind_short")];
+  return { name: "behind", wordings };
+}
+
+/**
+ * Say whom a node is asking, or that the round has left it out; "": neither.
+ * @param {string} node @param {NonNullable<Picture["gossip"]["round"]>} round @param {boolean} isBehind
+ */
+function activityOf(node, { exchanges, mode, isCatchUp, isRunning }, isBehind) {
+  const peers = exchanges.filter(({ caller, message }) => caller === node && message).map(({ peer }) => peer);
+  if (peers.length && isCatchUp) return t("node.asks_all");
+  const verb = mode === "pull" ? "asks" : "calls";
+  if (peers.length) return t(`node.${verb}`, { peers: [...new Set(peers)].join(", ") });
+  if (!isBehind || isRunning || exchanges.some(({ receivers }) => receivers.includes(node))) return "";
+  return t(mode === "pull" ? "node.did_not_ask" : "node.not_called");
+}

@@ -1,0 +1,89 @@
+/**
+ * The phrases that all captions share (caption.js).
+ *
+ * @import { Facts } from "../lib/words.js"
+ * @import { Caption } from "./caption.js"
+ * @import { NodeCard, Picture } from "./picture_types.js"
+ * @import { Value } from "./values.js"
+ */
+import { hasSiblings } from "../lib/protocols.js";
+import { joinSentences, listed, t } from "../lib/words.js";
+import { TOMBSTONE } from "./operations.js";
+import { inOrder } from "./quorums.js";
+import { valuesText } from "./values.js";
+
+/** The most nodes or pairs to name. */
+export const NAMED_MAX = 5;
+/** Marks the place of a value in a headline. Its character is private, so no translation has it. */
+export const CHIP = "\ue000";
+
+/**
+ * Make a caption, with the values in the places of the headline's CHIPs.
+ * @param {string} headline with a CHIP for each value
+ * @param {unknown[]} sentences of the detail. Only texts count
+ * @param {readonly Value[]} [values]
+ * @returns {Caption}
+ */
+export function caption(headline, sentences = [], values = []) {
+  const parts = headline.split(CHIP).flatMap((text, i) => {
+    const valueBefore = values[i - 1];
+    return valueBefore ? [valueBefore, text] : [text];
+  });
+  return { headline: parts, detail: joinSentences(sentences), staleRead: null };
+}
+
+/**
+ * Name some nodes, or count them if they're many.
+ * @param {readonly string[]} ids @param {unknown} [subject] of the sentence. That node is called "itself"
+ */
+export function nodeNames(ids, subject) {
+  if (ids.length > NAMED_MAX) return t("caption.nodes", {}, ids.length);
+  const others = ids.filter((id) => id !== subject).sort(inOrder);
+  if (others.length === ids.length) return listed(others);
+  return listed([...others, t(others.length ? "caption.also_itself" : "caption.itself")]);
+}
+
+/** Say something about some nodes; "": there are none. @param {string} code @param {readonly string[]} ids */
+export function aboutNodes(code, ids, /** @type {Facts} */ facts = {}) {
+  return ids.length ? t(code, { ...facts, nodes: nodeNames(ids, facts.subject) }, ids.length) : "";
+}
+
+/** @param {NodeCard[]} nodes @param {(node: NodeCard) => unknown} matches */
+export const idsWhere = (nodes, matches) => nodes.filter(matches).map(({ id }) => id);
+/** @param {NodeCard} node */
+export const isDown = ({ state }) => state.status === "down";
+/** @param {NodeCard} node */
+export const isRunning = ({ state }) => !["down", "frozen"].includes(state.status);
+/** @param {NodeCard} node */
+export const hasData = ({ values, otherKeys }) => values.length > 0 || Boolean(otherKeys);
+/** @param {NodeCard[]} nodes */
+export const whoIsDown = (nodes) => aboutNodes("caption.down", idsWhere(nodes, isDown));
+/** Name a value and its version within a sentence. @param {Value} value */
+export const valueName = (value) =>
+  valuesText([value.text === TOMBSTONE ? { ...value, text: t("caption.tombstone") } : value]);
+/** @param {Value} value */
+export const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
+
+/** Say which nodes are behind, or have purged their tombstone. @param {Picture} picture */
+export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
+  const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
+  const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
+  const replicas = nodes.filter(({ standing }) => standing !== "aside");
+  const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
+
+  let sentence;
+  if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);
+  // Concurrent versions have no order, so no one can tell from them which node is behind.
+  else if (hasSiblings(cluster)) sentence = t(distinctValues.size > 1 ? "caption.differ" : "caption.agree");
+  else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");
+
+  return hasKeys ? t("caption.for_key", { key, sentence }) : joinSentences([sentence, tie && aboutTie(tie)]);
+}
+
+/** Say which of two values with the same version wins, and why. @param {NonNullable<Picture["tie"]>} tie */
+export function aboutTie({ winner, loser, rule, writer }) {
+  return t(`caption.tie.${rule}`, { winner: nameWithoutVersion(winner), loser: nameWithoutVersion(loser), writer });
+}
+
+/** @param {Picture} picture @param {string[]} codes */
+export const notesWith = ({ notes }, ...codes) => notes.filter(({ code }) => codes.includes(code));
