@@ -27,7 +27,7 @@ from tests.support.browser.slow_connection import predict_slowly
 from tests.support.browser.webkit import WebKit
 from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
-from tests.support.static_host import StaticHost, gzipped, save_for_offline
+from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
 from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
@@ -641,15 +641,12 @@ def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder:
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}es/", ready=lambda page: page.wait_for_selector("g.node"))
         page.goto(f"{host.address}es/glossary/")
-        before = list(host.sent)
         # When this tab is loaded, nothing has been saved yet.
         other = page.context.new_page()
+        other.set_extra_http_headers({UNLISTED: "true"})
         other.goto(f"{host.address}zh-Hans/glossary/")
-        # On a busy machine, the network can be idle before the page has loaded.
-        other.wait_for_load_state("networkidle")
-        host.sent.clear()
         save(page, "es")
-        sent = [str(file.relative_to(folder)) for file in (*before, *host.sent)]
+        sent = [str(file.relative_to(folder)) for file in host.sent]
         assert [name for name in sent if re.search(r"zh-Hans|/en/|^(?!es/).*\.html", name)] == []
         save(other, "zh-Hans")
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")

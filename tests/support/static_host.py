@@ -13,6 +13,8 @@ from playwright.sync_api import Page, expect
 from webapp.static_site.build import POLICY
 
 PATH = "/courses/quorumscope/"
+# Requests with this header aren't listed in ``sent``.
+UNLISTED = "X-Unlisted"
 _CHUNK = 16_384
 
 
@@ -92,7 +94,8 @@ class _Handler(SimpleHTTPRequestHandler):
         if not self.path.startswith(PATH) or name.endswith(self.server.missing):
             self.send_error(404)
             return
-        self.server.sent.append(file)
+        if UNLISTED not in self.headers:
+            self.server.sent.append(file)
         if self.server.bits_per_s and file.is_file():
             self._send_slowly(file)
         else:
