@@ -2,7 +2,6 @@
 
 import random
 import re
-from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
@@ -31,18 +30,16 @@ from engine.model.commands import (
 )
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
-from tests.support import ROOT
 from tests.support.browser.layout import lesson_steps, window
 from tests.support.browser.learner import ready
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
 from tests.support.browser.sandbox import at, resize
+from tests.support.browser.stage_geometry import SCREENS, check_geometry
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-FLAWS = (ROOT / "tests" / "support" / "browser" / "stage_geometry.js").read_text().replace("export ", "")
-SCREENS = [(1366, 650), (820, 1100), (844, 390), (360, 640)]
 SETTINGS = {
     "client": Configure(versions="counter"),
     "coordinator": Configure(strategy="coordinator", versions="vector"),
@@ -110,30 +107,6 @@ def run_of(node_count: int, client_count: int, kind: str = "client", datacenters
             moments += [simulation.now_us + us for us in later_us]
         simulation.run_until(simulation.now_us + 500_000)
     return {"changes": msgspec.to_builtins(simulation.take_changes()), "moments": moments}
-
-
-def check_geometry(page: Page, runs: dict[str, dict[str, Any]], screens: list[tuple[int, int]] = SCREENS) -> Counter:
-    """Check that no path touches a node, a card, or a label, that labels fit, and that areas cover just their nodes.
-
-    Returns how many ``paths``, ``labels``, ``messages``, and ``labeled`` messages there were.
-    """
-    # A site without a server has these modules only in a bundle.
-    page.route(
-        re.compile(r"/js/(model|lib)/\w+\.js$"),
-        lambda route: route.fulfill(path=ROOT / "static" / "js" / route.request.url.rpartition("/js/")[2]),
-    )
-    page.evaluate("text => { window.runs = JSON.parse(text); }", msgspec.json.encode(runs).decode())
-    page.evaluate(f"() => {{ {FLAWS}; window.flawsOf = flawsOf; }}")
-    flaws, counts = [], Counter[str]()
-    for width, height in screens:
-        resize(page, width, height)
-        for name in runs:
-            found = page.evaluate("name => flawsOf(runs[name])", name)
-            flaws += [f"{name} at {width} px, {flaw}" for flaw in found.pop("flaws")]
-            counts.update(found)
-    assert min(counts["paths"], counts["labels"]) >= len(screens) * sum(len(run["moments"]) for run in runs.values())
-    assert not flaws, "\n".join(flaws[:40])
-    return counts
 
 
 @pytest.mark.parametrize(

@@ -42,8 +42,8 @@ const COSTS = { line: 2, wording: 1.5 };
 const TAGS = { large: { size: 14, height: 23 }, small: { size: 11, height: 17 } };
 /** With more results than this, their labels would hide the lines. */
 const TAGS_MAX = 16;
-/** The size of a cross with the space around it. */
-const CROSS = 20;
+/** The size of a cross or an arrowhead, with the space around it. */
+const TIP = 20;
 /** At 1, a path would continue to its node, through an arrowhead or a cross. */
 const ALMOST = 0.999;
 
@@ -54,9 +54,10 @@ export const colorOfAll = (values) => colorOf(values.length === 1 ? values[0] : 
 export function drawGossip({ results, layout }) {
   /** @param {Result} result */
   const drawLine = ({ id, route, link, told, color, reach, cross }) => {
-    const isThick = route.band === "lane" && !layout.circle;
-    const head = svg`<path class="arrowhead" d=${arrowhead(route, layout, told && isThick ? 1.6 : 1)}></path>`;
-    const solid = pathOf(route, told || cross ? Math.min(ALMOST, reach) : 1);
+    const isThick = told && route.band === "lane" && !layout.circle && layout.detail !== "bar";
+    const scale = isThick || layout.detail === "bar" ? 1.6 : 1;
+    const head = svg`<path class="arrowhead" d=${arrowhead(route, layout, told ? scale : 1)}></path>`;
+    const solid = pathOf(route, isThick || cross ? Math.min(ALMOST, reach) : 1);
     return svg`<g class=${classes(`trail exchange ${route.band}`, { news: told, faint: !told })} data-path=${id}
       data-trail=${link} data-told=${told || nothing} data-color=${color}>
       ${told ? svg`<path class="casing" d=${solid}></path>` : nothing}
@@ -88,7 +89,8 @@ export function resultsOf(drawing) {
     });
   if (isSmall || layout.circle || results.length > TAGS_MAX) return results;
 
-  const taken = results.flatMap(({ cross }) => (cross ? around(cross, CROSS, CROSS) : []));
+  const tips = results.flatMap(({ cross, told, route }) => cross ?? (told ? pointAt(route, 1) : []));
+  const taken = tips.map((tip) => around(tip, TIP, TIP));
   for (const result of results) {
     result.tag = tagOf(result, taken, drawing);
     if (result.tag) taken.push(grown(result.tag.box, 1));

@@ -15,6 +15,8 @@ const FOLDED = { roomy: 15, tight: 9, least: 9, tab: 16 };
 const DISC = { min: 15, slim: 30, roomy: 48, tight: 36, least: 30 };
 /** The least room for a circle with a tree next to it, and the circle's share of the width. */
 const WITH_TREE = { width: 600, height: 230, share: 0.56 };
+/** In a flatter ellipse, a line between two nodes would run through a third one. */
+const FLATNESS_MAX = 2.4;
 /** The height of the curve if it's above the circle, and the space around both. */
 const CURVE_HEIGHT = 32;
 const MARGIN = 6;
@@ -25,7 +27,14 @@ export function layOutGossip(layout, isRumor) {
     const height = Math.max(TARGET_MIN, card.height - layout.headHeight + FOLDED[layout.density]);
     return { ...card, y: card.y + card.height - height, height };
   });
-  const folded = { ...layout, cards, isFolded: true, socketHeight: layout.buttonRows ? FOLDED.tab : 0 };
+  const folded = {
+    ...layout,
+    cards,
+    isFolded: true,
+    footHeight: 0,
+    bottom: layout.top + layout.nodes[0].height,
+    socketHeight: layout.buttonRows ? FOLDED.tab : 0,
+  };
   const changed = isRumor ? inCircle(folded) : folded;
   return { ...changed, places: new Map([...changed.nodes, ...cards].map((place) => [place.id, place])) };
 }
@@ -37,9 +46,10 @@ function inCircle(layout) {
   const height = bandOf("lane", layout).bottom - 2 * MARGIN;
   const hasTree = width >= WITH_TREE.width && height >= WITH_TREE.height;
   const split = width * WITH_TREE.share;
-  const area = hasTree
+  const room = hasTree
     ? { x: 3 * MARGIN, y: MARGIN, width: split - 4 * MARGIN, height }
     : { x: MARGIN, y: MARGIN + CURVE_HEIGHT, width, height: height - CURVE_HEIGHT };
+  const area = around(center(room), Math.min(room.width, FLATNESS_MAX * room.height), room.height);
   const aside = hasTree
     ? { x: split + 3 * MARGIN, y: 0, width: width - split - 4 * MARGIN, height: height + MARGIN }
     : { x: MARGIN, y: 1, width, height: CURVE_HEIGHT };

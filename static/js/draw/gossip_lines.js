@@ -48,8 +48,8 @@ const LATE = {
   distance: 0.25,
 };
 
-/** The parts of its line on which a message can have long words, and the least that's worth it. */
-const SPAN = { from: 0.14, to: 0.86, step: 0.03, least: 0.14 };
+/** The parts of its time in which a message can have long words, and the least that's worth it. */
+const SPAN = { from: 0.09, to: 0.91, step: 0.03, least: 0.14 };
 
 /** The last lines of each layout. @type {WeakMap<Layout, { signature: string, lines: Lines }>} */
 const cache = new WeakMap();
@@ -97,21 +97,20 @@ export function runsThrough(line, { x, y, width, height }) {
 export const thrown = (part) => part + (0.55 * Math.sin(2 * Math.PI * part)) / (2 * Math.PI);
 
 /**
- * Return the longest span of a route on which a label covers no other line. There's only one, so it doesn't flicker.
+ * Return the span of a route on which a label covers no other line for longest. With only one, it doesn't flicker.
  * @param {Route} route @param {{ width: number, height: number }} size @param {Line[]} others
  * @returns {[from: number, to: number]} from is greater: there's none
  */
 export function openSpan(route, { width, height }, others) {
   const neighbors = others.filter((line) => line.route.band === route.band);
-  /** @type {[number, number]} */
-  let longest = [1, 0];
+  let longest = { from: 1, to: 0 };
   let { from } = SPAN;
-  for (let part = from; part <= SPAN.to; part += SPAN.step) {
-    const box = around(pointAt(route, part), width, height);
-    if (neighbors.some((line) => runsThrough(line, box))) from = part + SPAN.step;
-    else if (part - from > Math.max(SPAN.least, longest[1] - longest[0])) longest = [from, part];
+  for (let time = from; time <= SPAN.to; time += SPAN.step) {
+    const box = around(pointAt(route, thrown(time)), width, height);
+    if (neighbors.some((line) => runsThrough(line, box))) from = time + SPAN.step;
+    else if (time - from > Math.max(SPAN.least, longest.to - longest.from)) longest = { from, to: time };
   }
-  return longest;
+  return [thrown(longest.from), thrown(longest.to)];
 }
 
 /** @param {Track} track @param {Layout} layout */
@@ -186,7 +185,7 @@ function nest(tracks) {
   const deepest = Math.max(...levels.values());
   for (const [track, level] of levels) {
     // Labels in the lane are large, so its first level keeps more distance from the row.
-    const offset = track.band === "lane" ? 0.25 : -0.3;
+    const offset = track.band === "lane" || deepest > LEVEL.max ? 0.25 : -0.3;
     track.depth = deepest > 1 ? (level + offset) / (deepest + offset) : Math.min(0.9, 0.5 + 0.12 * spanOf(track));
   }
   for (const node of new Set(tracks.flatMap(({ left, right }) => [left, right]))) {

@@ -69,7 +69,7 @@ import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { openSpan, routeFrom, thrown } from "./gossip_lines.js";
-import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD } from "./labels.js";
+import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD, widthOf } from "./labels.js";
 import { bandOf, TARGET_MIN } from "./layout.js";
 import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
@@ -528,6 +528,8 @@ function showWordsThatFit(placements, drawing, isMoving) {
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
+  // In a circle, the band doesn't keep labels off the nodes.
+  if (layout.circle) obstacles.push(...layout.nodes);
   for (const tag of [rejectionTag(drawing), ...drawing.results.map((result) => result.tag)])
     if (tag) obstacles.push(tag.box);
   for (const placement of placements) {
@@ -693,7 +695,9 @@ function wordsOf(dot, layout) {
     const { shown, ...size } = valueLabel(value, dot, layout);
     return { ...size, draw: () => valueBox(shown, around(ORIGIN, size.width, size.height), letter) };
   }
-  const words = pill("", text, { size: letter, weight, height, path: verdict && ICONS[verdict] });
+  // Short words have narrow margins, so that they fit between two lines.
+  const width = dot.line && dot.isTerse ? (widthOf(text, weight) * 1.12 + 0.4) * letter : undefined;
+  const words = pill("", text, { size: letter, width, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
 }
 

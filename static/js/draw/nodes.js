@@ -37,6 +37,8 @@ const SIZES = {
 /** A slim node's switch is only a knob, so that it still fits next to the name. */
 const SLIM = { ...SIZES.tight, header: 21, padding: 2, radius: 9, name: 11.5, track: { width: 14, height: 14 } };
 const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
+/** How far a switch reaches beyond the box of a disc. */
+const OVERHANG = 6;
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
@@ -58,7 +60,13 @@ function sizesOf({ density, detail, nodes }) {
 export function switchBox(layout, { x, y, width }) {
   if (layout.detail === "bar") return null;
   const { header, padding, track } = sizesOf(layout);
-  if (layout.circle) return { ...track, x: x + width - track.width + 5, y: y - 5 };
+  if (layout.circle) {
+    // No line ends at a disc's outer corner.
+    const { middle } = layout.circle;
+    const cornerOf = (/** @type {number} */ start, /** @type {number} */ inner) =>
+      start + width / 2 < inner ? start - OVERHANG : start + width + OVERHANG - track.width;
+    return { ...track, x: cornerOf(x, middle.x), y: cornerOf(y, middle.y) };
+  }
   return { ...track, x: x + width - padding - track.width, y: y + (header - track.height) / 2 };
 }
 

@@ -152,7 +152,7 @@ function chord(middle, a, b) {
   /** @param {Place} place @param {Point} point @param {number} gap */
   const outside = (place, point, gap) =>
     between(point, control, ((place.isClient ? 0 : diameter / 2) + gap) / distance(point, control));
-  const [start, end] = [outside(a, p, STUB), outside(b, q, STUB)];
+  const [start, end] = [outside(a, p, STUB * Math.SQRT2), outside(b, q, STUB * Math.SQRT2)];
   return {
     from: outside(a, p, 1),
     curves: [[start, between(start, control, 2 / 3), between(end, control, 2 / 3), end]],

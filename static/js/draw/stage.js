@@ -262,9 +262,9 @@ function archesOf({ cluster, hasNoArches }, { hasGossip }) {
 }
 
 /** Return how gossip takes the stage, if it does. @param {Picture} picture @returns {Plan["gossip"]} */
-function gossipRoomOf({ gossip, coordinators, datacenters, nodes, sides }) {
-  // Feet, data centers, and the line of a cut need the row.
-  if (!gossip.hasStage || coordinators || datacenters.length) return undefined;
+function gossipRoomOf({ gossip, datacenters, nodes, sides }) {
+  // Data centers keep their arches, and the line of a cut needs the row.
+  if (!gossip.hasStage || datacenters.length) return undefined;
   return nodes.length >= RUMOR_NODES && !sides.length ? "circle" : "lane";
 }
 

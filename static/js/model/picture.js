@@ -75,9 +75,12 @@ function describeMoment(shown) {
   const nodes = leftToRight(nodeCards(shown, toValue, hasPaxos ? toBallot : null), sides, cluster);
   const clients = clientCards(shown, selected, operationOf);
   const sortedClients = leftToRight(clients, sides, cluster);
-  const coordinators = coordinatorsOf(shown, { nodes, clients: sortedClients }, operationOf);
+  const showsGossip = !selected && !isRushing(shown) && uses(cluster, "gossip_mode");
+  const gossip = showsGossip ? gossipAt({ ...shown, toValue }) : NO_GOSSIP;
+  const lastCoordinators = coordinatorsOf(shown, { nodes, clients: sortedClients }, operationOf);
+  // Gossip has no coordinator.
+  const coordinators = lastCoordinators && gossip.hasStage ? [] : lastCoordinators;
 
-  const gossip = selected || isRushing(shown) ? NO_GOSSIP : gossipAt({ ...shown, toValue });
   const focus = focusOf(shown, selected);
   const focusedClient = gossip.hasStage ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;

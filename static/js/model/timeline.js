@@ -22,6 +22,9 @@ export const CHANGES_MAX = 60_000;
 /** How many are left after dropping the oldest. Dropping is slow, so it makes room for many new ones. */
 const CHANGES_RETAINED = CHANGES_MAX * 0.8;
 
+/** Checks put these between the cluster's own changes. They don't count, so that a run has the same order in a lesson. */
+const FINDINGS = new Set(["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "session"]);
+
 /** Flights are searched in blocks of this size. */
 const BLOCK = 64;
 
@@ -99,7 +102,8 @@ export class Timeline {
       return;
     }
     this.moments.push(change.at_us);
-    const order = this.added++;
+    const order = this.added;
+    if (!FINDINGS.has(change.kind)) this.added += 1;
     if (change.kind === "note") {
       if (change.fields) this.notes.push({ id: change.id, at_us: change.at_us, order, note: change.fields });
       return;

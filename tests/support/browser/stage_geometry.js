@@ -1,8 +1,7 @@
-/**
- * Draw a run on the page's stage, and return what overlaps, as the browser measures it. Runs in the page.
- * @param {{ changes: object[], moments: number[] }} run
- */
-export async function flawsOf({ changes, moments }) {
+/** Measure what the stage draws, in the browser. This runs in the page. */
+
+/** Return the page's stage, and a function that draws a moment of a run on it. @param {object[]} changes */
+async function stageFor(changes) {
   const entry = document.querySelector("script[type=module][src*='/js/']").src;
   const [{ Timeline }, { sceneAt }, { useProtocols }] = await Promise.all(
     ["model/timeline", "model/scene", "lib/protocols"].map((name) => import(new URL(`../../../js/${name}.js`, entry))),
@@ -13,6 +12,58 @@ export async function flawsOf({ changes, moments }) {
   const { first: stage } = app.parts.find((part) => part.first);
   const timeline = new Timeline();
   timeline.append(changes);
+  const drawAt = (at_us) => {
+    const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
+    stage.draw(shown);
+    stage.move(shown);
+    for (const animation of document.getAnimations()) animation.finish();
+  };
+  return { stage, timeline, drawAt };
+}
+
+/** Return points along a path, in the window. @param {SVGPathElement} path @param {number} step */
+function pointsOn(path, step = 4) {
+  const matrix = path.getScreenCTM();
+  return Array.from({ length: path.getTotalLength() / step }, (_, i) =>
+    path.getPointAtLength(step * i).matrixTransform(matrix),
+  );
+}
+
+/**
+ * Count what makes messages hard to follow, per message and moment. One is astray if it lies on another one's path.
+ * @param {{ changes: object[], moments: number[] }} run
+ */
+export async function flightsOf({ changes, moments }) {
+  const { stage, timeline, drawAt } = await stageFor(changes);
+  const counts = { messages: 0, astray: 0, hidden: 0, pathless: 0, versionless: 0 };
+  const known = new Map();
+  const pointsOf = (path) => {
+    const d = path.getAttribute("d");
+    if (!known.has(d)) known.set(d, pointsOn(path, 10));
+    return known.get(d);
+  };
+  for (const at_us of moments) {
+    drawAt(at_us);
+    const groups = [...stage.svg.querySelectorAll("[data-path]")];
+    const paths = groups.map((group) => [group.dataset.path, pointsOf(group.querySelector(".ahead"))]);
+    for (const [id, { type, count }] of timeline.inFlight(at_us)) {
+      const body = stage.svg.querySelector(`[data-message=${id}] > g`);
+      const { left, right, top, bottom, width } = body?.getBoundingClientRect() ?? {};
+      const isInside = ({ x, y }) => x > left && x < right && y > top && y < bottom;
+      counts.messages += 1;
+      counts.hidden += !width;
+      counts.astray += paths.some(([owner, points]) => owner !== id && points.some(isInside));
+      counts.pathless += !paths.some(([owner]) => owner === id);
+      counts.versionless += (type === "put_request" || count > 0) && !/v\d/.test(body?.textContent);
+    }
+  }
+  const told = [...stage.svg.querySelectorAll("[data-told]")].map(({ dataset }) => dataset.told);
+  return { ...counts, told };
+}
+
+/** Return what overlaps. @param {{ changes: object[], moments: number[] }} run */
+export async function flawsOf({ changes, moments }) {
+  const { stage, drawAt } = await stageFor(changes);
   // Crowded arches show a value by its shape. There, only a message that carries none may be a plain bead.
   // On a small stage, an acknowledgment is a check mark.
   const LABELED = `.message[data-look=words],
@@ -34,13 +85,20 @@ export async function flawsOf({ changes, moments }) {
       .filter((element) => getComputedStyle(element).visibility === "visible")
       .map((element) => ({ element, box: boxOf(element) }))
       .filter(({ box }) => box.right > box.left || box.bottom > box.top);
-  const pointsOn = (path) => {
-    const matrix = path.getScreenCTM();
-    return Array.from({ length: path.getTotalLength() / 4 }, (_, i) =>
-      path.getPointAtLength(4 * i).matrixTransform(matrix),
-    );
-  };
   const isIn = ({ x, y }, box) => x > box.left - 1 && x < box.right + 1 && y > box.top + 0.5 && y < box.bottom - 0.5;
+  // The nodes of a rumor are round.
+  const isDisc = ({ element }) => element.tagName === "circle";
+  const distanceTo = ({ box }, { x, y }) => Math.hypot(x - (box.left + box.right) / 2, y - (box.top + box.bottom) / 2);
+  const radiusOf = ({ box }) => (box.right - box.left) / 2;
+  const covers = (thing, point) =>
+    isDisc(thing) ? distanceTo(thing, point) < radiusOf(thing) - 0.5 : isIn(point, thing.box);
+  const touch = (a, b) => {
+    if (!overlap(a.box, b.box) || !isDisc(a)) return overlap(a.box, b.box);
+    const { left, right, top, bottom } = b.box;
+    if (isDisc(b)) return distanceTo(a, { x: (left + right) / 2, y: (top + bottom) / 2 }) < radiusOf(a) + radiusOf(b);
+    const [x, y] = [a.box.left + radiusOf(a), a.box.top + radiusOf(a)];
+    return covers(a, { x: Math.min(Math.max(x, left), right), y: Math.min(Math.max(y, top), bottom) });
+  };
   const nameOf = ({ element }) => element.textContent.trim() || element.getAttribute("aria-label") || "a path";
 
   function* labelFlaws(labels) {
@@ -70,10 +128,10 @@ export async function flawsOf({ changes, moments }) {
     for (const { element, box } of [...paths, ...all(".message .halo ~ *")]) {
       // A straight path has a box without width.
       const wider = { ...box, left: box.left - 1, right: box.right + 1 };
-      let touched = obstacles.filter((obstacle) => overlap(wider, obstacle.box));
+      let touched = obstacles.filter((obstacle) => touch(obstacle, { element, box: wider }));
       if (touched.length && !element.closest(".message")) {
         const points = pointsOn(element);
-        touched = touched.filter((obstacle) => points.some((point) => isIn(point, obstacle.box)));
+        touched = touched.filter((obstacle) => points.some((point) => covers(obstacle, point)));
       }
       for (const obstacle of touched) yield `a path touches ${nameOf(obstacle)}`;
     }
@@ -81,7 +139,7 @@ export async function flawsOf({ changes, moments }) {
 
   function* cardFlaws(bodies) {
     for (const [i, body] of bodies.entries())
-      if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) yield "two cards overlap";
+      if (bodies.slice(i + 1).some((other) => touch(body, other))) yield "two cards overlap";
   }
 
   /** An area covers exactly the nodes of its quorum. */
@@ -97,11 +155,7 @@ export async function flawsOf({ changes, moments }) {
   }
 
   for (const at_us of moments) {
-    const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
-    stage.draw(shown);
-    stage.move(shown);
-    for (const animation of document.getAnimations()) animation.finish();
-
+    drawAt(at_us);
     const bodies = all(":is(.node, .client) > .body");
     const labels = all("text, button:not(.node-button), .node-button > span");
     const paths = all(".wire, .idle path");
