@@ -53,11 +53,12 @@ test("a smaller stage says less, and never in smaller letters", async () => {
   };
   const [node, card] = textsAt(910, 452);
   assert.equal(node, "n1 apple v1 newest");
-  assert.match(card, /^A Ada wrote apple v1 OK clock \+500 ms Acknowledged by/);
+  assert.equal(card, "A Ada wrote apple v1 OK clock +500 ms");
   assert.deepEqual(textsAt(390, 294), ["n1 apple v1 newest", "Ada wrote apple v1 OK +500 ms", true]);
-  assert.deepEqual(textsAt(360, 145), ["n1 apple", "Ada apple OK", false]);
+  assert.deepEqual(textsAt(360, 145), ["n1 apple", "Ada wrote apple v1 OK", false]);
   // Screen readers still get everything.
   assert.match(name(page.one("#stage [data-node=n1]")), /apple v1 newest/);
+  assert.match(name(page.one("#stage g[data-client=A]")), /wrote.* Acknowledged by/);
 });
 
 test("a write has an area or arrows, but not both, and the idle links end with the first operation", async () => {
@@ -170,14 +171,14 @@ test("messages say what they carry, and two rounds look different", async () => 
   const says = async (until_ms, commands) => {
     const page = await openStage(until_ms, [[0, { type: "configure", latency: "EVEN" }], ...commands]);
     const words = page.all("#stage .message").map((message) => name(message).split(": ").at(-1));
-    return [...new Set(words), ...page.texts("#stage .round.current")].sort();
+    return [...new Set(words), ...(page.text("#caption").match(/^Round \d/) ?? [])].sort();
   };
   const asking = [
     [0, { type: "configure", versions: "ask" }],
     [0, WRITE],
   ];
-  assert.deepEqual(await says(0.5, asking), ["1 Ask for versions", "version?"]);
-  assert.deepEqual(await says(2.5, asking), ["2 Store the value", "apple v1"]);
+  assert.deepEqual(await says(0.5, asking), ["Round 1", "version?"]);
+  assert.deepEqual(await says(2.5, asking), ["Round 2", "apple v1"]);
   const missed = [
     [0, { type: "crash", node: "n5" }],
     [0, WRITE],
@@ -188,6 +189,32 @@ test("messages say what they carry, and two rounds look different", async () => 
   assert.deepEqual(await says(6.5, missed), ["apple v1"]);
   const page = await openStage(6.5, [[0, { type: "configure", latency: "EVEN" }], ...missed]);
   await page.shows("#caption", /^n\d passes apple v1 on to n5/);
+});
+
+test("simultaneous writes carry only shapes and versions, and a short label keeps its version", async () => {
+  const benWritesAt = (at_ms) =>
+    openStage(at_ms + 0.5, [
+      [0, { type: "configure", latency: "EVEN" }],
+      [0, WRITE],
+      [at_ms, { ...WRITE, client: "B", value: "plum" }],
+    ]);
+  const labelsAt = (page, width, height) => {
+    resized(page, width, height).move(page.app.view);
+    return [...new Set(page.texts("#stage .message"))].sort();
+  };
+  const together = await benWritesAt(0);
+  assert.deepEqual(labelsAt(together, 940, 461), ["v1", "v2"]);
+  assert.deepEqual(labelsAt(together, 375, 319), ["v1", "v2"]);
+  assert.equal(together.all("#stage .message .shape").length, 10);
+  assert.match(name(together.one("#stage .message[data-source=B][data-target=n1]")), /plum v2$/);
+
+  const afterward = await benWritesAt(10);
+  for (const size of [
+    [940, 461],
+    [375, 319],
+    [375, 270],
+  ])
+    assert.deepEqual(labelsAt(afterward, ...size), ["plum v2"]);
 });
 
 test("leaders, hints, and siblings are marked", async () => {
@@ -252,11 +279,11 @@ test("“Why?” is about the read on its card, unless the card says that an ear
     stage.draw({ ...page.app.view, isMoving });
     return page
       .all("#stage [data-why]")
-      .map(({ dataset }) => page.text(`#stage .client[data-client=${dataset.owner}]`));
+      .map(({ dataset, textContent }) => page.text(`#stage .client[data-client=${dataset.owner}]`) + textContent);
   };
-  assert.match(cardsWithWhy(900, 640, true)[0], /An earlier read was stale/);
+  assert.match(cardsWithWhy(900, 640, true)[0], /Stale earlier\. Why\?$/);
   assert.deepEqual(cardsWithWhy(360, 250, true), []);
-  for (const card of cardsWithWhy(900, 640, false)) assert.match(card, /Stale/);
+  for (const card of cardsWithWhy(900, 640, false)) assert.match(card, /StaleWhy\?$/);
 });
 
 test("“Why?” shows the cluster of that moment, until the next action", async () => {
@@ -272,6 +299,9 @@ test("“Why?” shows the cluster of that moment, until the next action", async
   ]);
   await until(() => page.app.timeline.from_us === 0);
   const room = page.app.joined.room;
+  resized(page, 375, 319);
+  assert.deepEqual([page.text("#stage .stale-tag"), name(page.one("#stage .stale-tag"))], ["?", "Why?"]);
+  assert.equal(page.text("#stage g[data-client=B] .verdict"), "Stale");
   await page.press("#stage .stale-tag");
   await page.shows("#stage [data-node=n5]", "apple");
   await page.press("#stage [data-switch=n1]");

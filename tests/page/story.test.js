@@ -253,7 +253,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
   await until(() => page.scene.workload && page.all("#operations.rushing").length);
   await page.command({ type: "read", client: "A", key: "x" });
-  await page.shows("#stage g.client .reason", "An earlier read was stale.");
+  await page.shows("#stage [data-why]", "Stale earlier. Why?");
   await page.gone("#stage g.client:not(.rushing)");
 });
 

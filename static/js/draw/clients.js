@@ -43,7 +43,7 @@ import { colorOf, shapeOf } from "./values.js";
  * verdict, and the heights of the result and the verdict.
  */
 const SIZES = {
-  wide: { padding: 14, radius: 18, headY: 33, title: 15, result: 21, verdict: 18, chip: 31, pill: 30 },
+  wide: { padding: 14, radius: 18, headY: 34, title: 15, result: 20, verdict: 18, chip: 28, pill: 28 },
   narrow: { padding: 12, radius: 18, headY: 32, title: 14, result: 18, verdict: 14, chip: 27, pill: 24 },
   tight: { padding: 6, radius: 14, headY: 25, title: 12.5, result: 15, verdict: 12.5, chip: 22, pill: 18 },
   least: { padding: 6, radius: 11, headY: 22, title: 13, result: 13, verdict: 11, chip: 19, pill: 19 },
@@ -79,6 +79,9 @@ export function buttonsBox(layout, { x, y, width, height }) {
   return { x: x + padding, y: bottom - innerHeight, width: width - 2 * padding, height: innerHeight };
 }
 
+/** Return true if a head has only one short line. @param {Layout} layout */
+const isCramped = ({ card, wrapHeight }) => card !== "wide" && !wrapHeight;
+
 /**
  * Return the place and the text of a card's “Why?” button, which ends its head; null: there's no room.
  * @param {Pick<Drawing, "layout" | "picture">} drawing @param {Place} place
@@ -86,10 +89,10 @@ export function buttonsBox(layout, { x, y, width, height }) {
 export function whyBox({ layout, picture }, { x, y, width }) {
   if (layout.card === "tiny" || layout.density === "least") return null;
   // In a workload, it's about an earlier read, and has to say so.
-  if (picture.isRushing && layout.card !== "wide") return null;
+  if (picture.isRushing && width < LARGE_CARD) return null;
   const { padding, headY, title } = sizesOf(layout);
   const name = t(picture.isRushing ? "card.why_earlier" : "card.why");
-  const text = layout.card === "wide" || layout.wrapHeight ? name : "?";
+  const text = isCramped(layout) ? "?" : name;
   const buttonWidth = Math.max(TARGET_MIN, widthOf(text, 600) * title + 3 * GAP);
   const at = { x: x + width - padding - buttonWidth / 2, y: y + headY + layout.wrapHeight };
   return { ...around(at, buttonWidth, TARGET_MIN), name, text };
@@ -267,7 +270,7 @@ function head({ operation, staleRead }, words, place, drawing) {
   const why = staleRead && canExplain ? whyBox(drawing, place) : null;
   const whyLeft = why ? why.x - GAP : right;
   const verdictRight = wraps ? right : whyLeft;
-  const verdict = verdictPill(words.verdict, operation, (verdictRight - left) * (wraps ? 0.7 : 0.45), sizes);
+  const verdict = verdictPill(words.verdict, operation, (verdictRight - left) * (wraps ? 0.7 : 0.45), layout);
   const verdictLeft = words.verdict ? verdictRight - verdict.width - GAP : verdictRight;
   const skewRight = wraps ? whyLeft : verdictLeft;
   const skew = skewPill(layout.density === "least" ? "" : words.skew, (skewRight - left) * (wraps ? 0.5 : 0.35), sizes);
@@ -275,9 +278,9 @@ function head({ operation, staleRead }, words, place, drawing) {
 
   // From the left. The result matters more than the verb, but it gets smaller to make room for that.
   const resultEms = words.blank ? widthOf(words.blank) : sum(valuesAfter(words.verb, operation).map(chipWidth));
-  const resultWidthMin = resultEms * Math.max(SMALLEST, sizes.result * 0.75);
+  const resultWidthMin = resultEms * Math.max(SMALLEST, sizes.result * 0.7);
   const room = wraps ? { right: verdictLeft, kept: 0 } : { right: resultRight, kept: resultWidthMin };
-  const heading = title(words, { x: left + 1, y: titleY }, room, sizes.title, layout.density === "roomy");
+  const heading = title(words, { x: left + 1, y: titleY }, room, sizes.title, sizes === SIZES.wide);
   const values = valuesAfter(heading.verb, operation);
 
   const x = wraps ? left : heading.end;
@@ -296,13 +299,14 @@ function head({ operation, staleRead }, words, place, drawing) {
 
 /**
  * Return the pill of a verdict. If it doesn't fit with its icon, it loses that, and then its text instead.
- * @param {string} text @param {Operation | null} operation @param {number} width at most @param {typeof SIZES.wide} sizes
+ * @param {string} text @param {Operation | null} operation @param {number} width at most @param {Layout} layout
  */
-function verdictPill(text, operation, width, sizes) {
+function verdictPill(text, operation, width, layout) {
+  const sizes = sizesOf(layout);
   const isNotApplied = operation?.state.applied === false;
   const outcome = isNotApplied ? "unknown" : (operation?.outcome ?? "pending");
   const textWidth = (widthOf(text, 700) + 0.7) * Math.max(SMALLEST, sizes.verdict * 0.8);
-  const hasPlainIcon = outcome !== "unknown" && !operation?.isUnavailable;
+  const hasPlainIcon = !isCramped(layout) && outcome !== "unknown" && !operation?.isUnavailable;
   const hasIcon = textWidth > width || (hasPlainIcon && textWidth + 1.5 * sizes.verdict <= width);
   const path = hasIcon ? VERDICT_ICONS[outcome] : undefined;
   return pill(`verdict ${outcome}`, [text, ""], { size: sizes.verdict, height: sizes.pill, width, weight: 700, path });
@@ -324,9 +328,9 @@ const withKey = (verb, key) => (key ? t("card.of_key", { verb, key }) : verb);
  * @param {Words} words @param {Point} start
  * @param {{ right: number, kept: number }} room kept: the width at its end that only the name may use
  * @param {number} size
- * @param {boolean} mayHaveAvatar whether the client's letter comes before its name, if there's room for both
+ * @param {boolean} isLarge whether there's room for the client's letter before its name
  */
-function title({ key, letter, name, verb }, start, { right, kept }, size, mayHaveAvatar) {
+function title({ key, letter, name, verb }, start, { right, kept }, size, isLarge) {
   // Each of these draws at x, and then moves it on.
   let { x } = start;
   const drawAvatar = () => {
@@ -345,7 +349,7 @@ function title({ key, letter, name, verb }, start, { right, kept }, size, mayHav
   };
 
   const verbs = verb ? [verb, verb.split(" ")[0] ?? ""] : [];
-  const hasAvatar = !name || (mayHaveAvatar && right - kept - x >= size * 8);
+  const hasAvatar = !name || isLarge;
   const avatar = hasAvatar ? drawAvatar() : nothing;
   const who = drawText("name", [name, name.split(" ").at(-1) ?? ""], 700, Math.max(right - kept, (x + right) / 2));
   const what = drawText("verb", [...verbs.map((wording) => withKey(wording, key)), ...verbs, ""], 400, right - kept);

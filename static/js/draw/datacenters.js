@@ -22,7 +22,7 @@ import { classes } from "./svg.js";
 /** The icon of the button that cuts off a data center. */
 const CUT = "M10.5 1.5 5 6l6 4-5.5 4.5";
 /** The table of consistency levels: its width, its least height, and that of its title. */
-const TABLE = { widthMin: 150, widthMax: 330, heightMin: 130, title: 32 };
+const TABLE = { widthMin: 150, widthMax: 330, heightMin: 106, title: 25 };
 
 /** @type {Mark} */
 export function drawDatacenters(drawing) {
@@ -147,7 +147,7 @@ function drawLevels({ picture, layout, cut }) {
   );
   return svg`<g class="level-table" role="group"
     aria-label=${titles[0]}>${rect("", { x, y, width, height }, 14)}
-    ${label("", titles, { x: x + 12, y: y + 18 }, lettering)}${rows}</g>`;
+    ${label("", titles, { x: x + 12, y: y + 15 }, lettering)}${rows}</g>`;
 }
 
 /**
@@ -157,8 +157,8 @@ function drawLevels({ picture, layout, cut }) {
  */
 function drawLevel({ level, isEnough, needed, of }, { x, y, width }, { cluster, datacenters }, client) {
   const place = datacenters.find(({ clients }) => clients.includes(client))?.name ?? "";
-  const highlight = rect("chosen", { x: x + 4, y: y - 12, width: width - 8, height: 24 }, 8);
-  const verdict = pill(isEnough ? "ok" : "fail", "", { size: 11, height: 18, path: isEnough ? ICONS.ok : ICONS.no });
+  const highlight = rect("chosen", { x: x + 4, y: y - 10, width: width - 8, height: 20 }, 8);
+  const verdict = pill(isEnough ? "ok" : "fail", "", { size: 11, height: 16, path: isEnough ? ICONS.ok : ICONS.no });
   const name = label("", level, { x: x + 39, y }, { size: 11.5, weight: 600, width: width - 44, anchor: "start" });
   const needs = [t(`levels.needs.${level}`, { needed, of, place }), t("card.count", { have: needed, needed: of }), ""];
   const lettering = /** @type {const} */ ({ size: 12, width: width - 150, anchor: "end" });

@@ -34,7 +34,7 @@ const CELL = { height: 17, width: 13 };
 /** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
 const SPINE = { width: 20, height: 56, widthMax: 42 };
 /** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */
-const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
+export const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
 /** The usual height of a value on one line, in ems. */
 const CHIP_HEIGHT = 1.5;
 /** By this factor, the letters of a value's arrangement have to be larger to win over a simpler one. */
@@ -344,7 +344,7 @@ function arrange(value, title, space) {
     ...(title ? withTitle : []),
     withShape(versionedWord, version),
     // Only a version that's a number tells values apart better than their shapes.
-    /\d/.test(value.version) ? [[versionedWord, version]] : [],
+    /\d/.test(value.version) ? [[versionedWord, version], [[...versionedWord, ...version]]] : [],
     withShape(word, []),
     [[word]],
     wordStart.length ? [...withShape(wordStart, version), [wordStart, version]] : [],

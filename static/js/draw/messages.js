@@ -22,6 +22,7 @@
  * @property {string} color
  * @property {string} shape that of the value which it carries or is about; "": none
  * @property {"ok" | "no" | undefined} verdict whether it agrees
+ * @property {boolean} isTerse whether it shares the lane with another client's write, which leaves no room for words
  * @property {Route} route
  * @property {number} reach how far it can get, from 0 to 1
  * @property {number} part how far it is
@@ -52,11 +53,12 @@ import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
 import { ACKS, contentsOf } from "../model/message_contents.js";
+import { simultaneousWrites } from "../model/operations.js";
 import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
-import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
+import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD } from "./labels.js";
 import { TARGET_MIN } from "./layout.js";
 import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
@@ -81,6 +83,8 @@ const SIZES = {
 const WORDS_ROOM = 75 * 75;
 /** A band that's this high has room for a value on two lines, which are that high. */
 const STACKED = { band: 70, height: 31 };
+/** The width of a value in ems: at most, and what a short one saves on its margins. */
+const VALUE_EMS = { max: 11, saved: 0.5 };
 /** With less height than this, arches are low. */
 const LOW_ARCHES = 70;
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
@@ -416,7 +420,8 @@ function hasRoomForWords(band, dots, layout) {
 }
 
 /** Return true if a message's words would only distract. @param {Dot} dot @param {Drawing} drawing */
-function isBeadEnough({ state: { type, count, operation }, verdict, route }, { picture, layout }) {
+function isBeadEnough({ state: { type, count, operation }, verdict, route, isTerse }, { picture, layout }) {
+  if (isTerse) return false;
   // Low arches run close together, and all end at the same node.
   const isTight = layout.density !== "roomy" || (route.band === "arches" && layout.top - layout.ceiling < LOW_ARCHES);
   // Several nodes acknowledge at about the same time, and the check mark says it.
@@ -461,8 +466,7 @@ function labelOf(dot, view, layout) {
 }
 
 /**
- * Turn beads into words if these cover no other message. Earlier placements go first. A minor bead is hidden
- * if another message's words cover it.
+ * Turn beads into words if these cover no other message. Earlier placements go first.
  * @param {Placement[]} placements @param {Drawing} drawing @param {boolean} isMoving
  */
 function showWordsThatFit(placements, drawing, isMoving) {
@@ -476,7 +480,7 @@ function showWordsThatFit(placements, drawing, isMoving) {
   const tag = rejectionTag(drawing);
   if (tag) obstacles.push(tag.box);
   for (const placement of placements) {
-    const { dot, view, label } = placement;
+    const { view, label } = placement;
     if (!label) continue;
     // Words need more room to appear than to stay, so that they don't flicker.
     const room = grown(label, isMoving && view.signature.startsWith("bead") ? 2 : 1);
@@ -484,8 +488,6 @@ function showWordsThatFit(placements, drawing, isMoving) {
     if (isFree) {
       placement.look = "words";
       placement.box = label;
-    } else if (isMinor(dot) && obstacles.some((box) => box.width > bead && overlaps(box, placement.box))) {
-      placement.look = "hidden";
     }
     obstacles.push(placement.box);
   }
@@ -506,10 +508,10 @@ function uncoverBeads(placements, size) {
   }
 }
 
-/** Return everything besides the layout that decides a message's path. @param {Drawing} drawing */
+/** Return everything besides the layout that decides a message's path and words. @param {Drawing} drawing */
 function routingOf({ cut, picture }) {
   const coordinators = (picture.coordinators ?? []).map(({ node }) => node);
-  return JSON.stringify([[...cut], coordinators]);
+  return JSON.stringify([[...cut], coordinators, simultaneousWrites(picture)]);
 }
 
 /** Return the heights between which a message's label has to stay. @param {Route["band"]} band @param {Layout} layout */
@@ -608,6 +610,7 @@ function dotOf(id, state, way, { picture, timeline }) {
     color: verdict === "no" ? "fail" : colorOf(value ?? about),
     shape: shapeOf((value ?? about)?.style ?? "none"),
     verdict,
+    isTerse: simultaneousWrites(picture).includes(state.operation ?? ""),
     ...way,
     part: 0,
     at: ORIGIN,
@@ -616,23 +619,45 @@ function dotOf(id, state, way, { picture, timeline }) {
   };
 }
 
-/** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
+/**
+ * Return a message with its words, and their size.
+ * @param {Dot} dot @param {Layout} layout @returns {{ width: number, height: number, draw: () => unknown }}
+ */
 function wordsOf(dot, layout) {
   const { value, text, verdict } = dot;
-  const { letter, weight, height } = sizesOf(layout);
+  const { letter, weight, height, bead } = sizesOf(layout);
+  // Unlike a plain bead, this one leans away from the values.
+  if (dot.isTerse && verdict === "ok") return { width: bead, height: bead, draw: () => bodyOf(dot, "bead", layout) };
   if (value) {
-    // Between narrow nodes, a version needs its own line. A low band has no room for that.
-    const { top, bottom } = roomOf(dot.route.band, layout);
-    const isNarrow = layout.detail !== "full";
-    const isStacked = isNarrow && value.version !== "" && bottom - top >= STACKED.band;
-    const shown = isNarrow && !isStacked ? { ...value, version: "" } : value;
-    // The shape, which takes 1.1 ems, then goes on the version's line.
-    const ems = isStacked
-      ? Math.max(chipWidth({ ...value, version: "" }) - 1.1, chipWidth({ ...value, text: "" }))
-      : chipWidth(shown);
-    const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? STACKED.height : height);
-    return { ...box, draw: () => valueBox(shown, box, letter) };
+    const { shown, ...size } = valueLabel(value, dot, layout);
+    return { ...size, draw: () => valueBox(shown, around(ORIGIN, size.width, size.height), letter) };
   }
   const words = pill("", text, { size: letter, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
+}
+
+/**
+ * Return what a message shows of its value, and the size of that. A short label keeps its version's number.
+ * @param {Value} value @param {Dot} dot @param {Layout} layout
+ */
+function valueLabel(value, { route, shape, isTerse }, layout) {
+  const { letter, height } = sizesOf(layout);
+  const widthFor = (/** @type {number} */ ems) => Math.min(ems, VALUE_EMS.max) * letter;
+  const isNumbered = /\d/.test(value.version);
+  const wordless = { ...value, text: "" };
+  const isTooLong = layout.detail !== "full" && chipWidth(value) > VALUE_EMS.max;
+  if ((isTerse || isTooLong) && shape && isNumbered)
+    return { shown: wordless, width: widthFor(chipWidth(wordless) - VALUE_EMS.saved), height: letter + 5 };
+  if (layout.detail === "full" || !value.version) return { shown: value, width: widthFor(chipWidth(value)), height };
+
+  // Between narrow nodes, the version needs its own line, which it shares with the shape.
+  const { top, bottom } = roomOf(route.band, layout);
+  if (bottom - top >= STACKED.band) {
+    const ems = Math.max(chipWidth({ ...value, style: "none", version: "" }), chipWidth(wordless));
+    return { shown: value, width: Math.max(WORD.room, widthFor(ems)), height: STACKED.height };
+  }
+  // A low band has no room for that, so a number takes the shape's place.
+  const shown = isNumbered ? value : { ...value, version: "" };
+  const ems = isNumbered ? chipWidth({ ...value, style: "none" }) - VALUE_EMS.saved : chipWidth(shown);
+  return { shown, width: Math.max(isNumbered ? WORD.room : 0, widthFor(ems)), height };
 }

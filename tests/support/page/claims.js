@@ -24,10 +24,8 @@ const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").tr
 const all = (root, selector) => [...root.querySelectorAll(selector)];
 const same = (a, b) => a.toSorted().join() === b.toSorted().join();
 
-/** Return a card's sentence. Without room for all of it, a card still says it to screen readers, after its other facts. */
+/** Return the sentence that a card says to screen readers, after its other facts. */
 function reasonOn(card) {
-  const drawn = textOf(card.querySelector(".reason"));
-  if (drawn && !drawn.endsWith("…")) return drawn;
   const spoken = card.getAttribute("aria-label").slice(textOf(card).length + 1);
   return spoken.replace(/^.*(?=Earlier:)/, "");
 }
@@ -83,7 +81,6 @@ export function readStage(svg) {
     outcome: card.dataset.outcome,
     verdict: textOf(card.querySelector(".verdict")),
     reason: reasonOn(card),
-    round: textOf(card.querySelector(".round.current")),
     values: all(card, ".value[data-value]")
       .filter((box) => !box.closest(".item"))
       .map(valueIn),
@@ -199,7 +196,7 @@ class Evidence {
   /** Whether the card is in this round. With a coordinator, it only shows that the client waits. */
   isInRound(round) {
     const { card } = this;
-    return this.hub !== undefined || card.round.startsWith(round) || card.reason.includes(`Round ${round} of 2`);
+    return this.hub !== undefined || card.reason.includes(`Round ${round} of 2`);
   }
 
   /** Whether these are the nodes that fit. A node with too many values may have the right one among its "+3". */
