@@ -160,9 +160,11 @@ def test_a_comparison_that_is_hidden_takes_no_room_from_a_foot(server: Server, o
 def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/one-leader", viewport=window("360x640"), ready=ready)
     assert "away" in lesson_steps(page)
-    page.evaluate("""() => {
+    page.wait_for_function("""() => {
       const reply = quorumscope.timeline.flights.find(({ versions }) => versions[0].fields.target === "A");
+      if (!Number.isFinite(reply?.until_us)) return false;
       quorumscope.playhead.seek((reply.from_us + reply.until_us) / 2);
+      return true;
     }""")
     label = page.locator(".message[data-target=A][data-look=words] .pill").bounding_box()
     arrowhead = page.locator(".paths .lane .arrowhead").bounding_box()

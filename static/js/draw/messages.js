@@ -459,7 +459,9 @@ function labelOf(dot, view, layout) {
   const width = view.words.width + (dot.state.fate === "held" ? PAUSE.overhang : 0);
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
-  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
+  // Below feet, a card has only one path, so there's more room for that.
+  const shortPath = height * (layout.footHeight ? 3 : 2);
+  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < shortPath;
   const isBeside = dot.route.band === "lane" && wouldHidePath;
   const home = isBeside ? { ...dot.at, x: besidePath(dot.at.x, width, layout) } : dot.at;
   return { ...around(home, width, height), home, ...room };
