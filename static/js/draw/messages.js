@@ -511,7 +511,9 @@ function labelOf(placement, at, layout) {
   const width = wordsWidth + (dot.state.fate === "held" ? PAUSE.overhang : 0);
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
-  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
+  // Below feet, a card has only one path, so there's more room for that.
+  const shortPath = height * (layout.footHeight ? 3 : 2);
+  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < shortPath;
   const isBeside = dot.route.band === "lane" && !dot.line && wouldHidePath;
   const home = isBeside ? { ...at, x: besidePath(at.x, width, layout) } : at;
   return { ...around(home, width, height), home, ...room };
@@ -702,7 +704,7 @@ function wordsOf(dot, layout) {
 }
 
 /**
- * Return what a message shows of its value, and the size of that. It never leaves out a version's number.
+ * Return what a message shows of its value, and the size of that. A short label keeps its version's number.
  * @param {Value} value @param {Dot} dot @param {Layout} layout
  */
 function valueLabel(value, dot, layout) {
@@ -711,7 +713,8 @@ function valueLabel(value, dot, layout) {
   const widthFor = (/** @type {number} */ ems) => Math.min(ems, VALUE_EMS.max) * letter;
   const isNumbered = /\d/.test(value.version);
   const wordless = { ...value, text: "" };
-  if (isTerse && shape && isNumbered)
+  const isTooLong = layout.detail !== "full" && chipWidth(value) > VALUE_EMS.max;
+  if ((isTerse || isTooLong) && shape && isNumbered)
     return { shown: wordless, width: widthFor(chipWidth(wordless) - VALUE_EMS.saved), height: letter + 5 };
   if (layout.detail === "full" || line || !value.version)
     return { shown: value, width: widthFor(chipWidth(value)), height };
