@@ -80,8 +80,9 @@ class Node(Actor[S]):
         """
         entity = f"{self.id}/{key}"
         if records:
+            before = self.storage.records.get(key, ())
             self.storage.records[key] = records
-            self.out.show(entity, record_state(self.id, key, records))
+            self.out.show(entity, record_state(self.id, key, records, before))
         else:
             del self.storage.records[key]
             self.out.gone("record", entity)

@@ -10,7 +10,7 @@ from engine.cluster import has_siblings, protocol_of
 from engine.model.changes import ClusterState, CoordinationState, NodeState, OperationState
 from engine.model.guarantees import CheckedGuarantee
 from engine.model.values import Version
-from engine.protocols.quorum.merge import has_seen
+from engine.model.vectors import has_seen
 from engine.simulation import Simulation
 
 

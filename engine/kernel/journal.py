@@ -146,6 +146,12 @@ def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> obje
     return change.at_us, {name: value for name, value in values.items() if value != _DEFAULTS[name]}
 
 
+def without_vectors(change: Change) -> Change:
+    """Return a change as the digest sees it. Vectors follow from earlier reads and writes, so it doesn't need them."""
+    assert change.fields is not None
+    return structs.replace(change, fields=structs.replace(change.fields, vectors=msgspec.UNSET))
+
+
 class Journal:
     """A log of everything that happens, which also feeds the world and the digest.
 
@@ -205,7 +211,12 @@ class Journal:
                 state: Any = None if type(content) is str else content
                 change = Change(at_us, state.kind if state else content, entity, state)
                 world.record(change)
-                hashed.append(without_defaults(change, self._own_defaults) if type(state) is ClusterState else change)
+                if type(state) is ClusterState:
+                    hashed.append(without_defaults(change, self._own_defaults))
+                elif getattr(state, "vectors", None):
+                    hashed.append(without_vectors(change))
+                else:
+                    hashed.append(change)
             changes.append(change)
         self.lines.clear()
         if self.has_details:

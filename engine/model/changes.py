@@ -19,6 +19,7 @@ from engine.model.settings import OwnSettings, Settings, named
 from engine.model.spelling import nearest
 from engine.model.units import Us
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
+from engine.model.vectors import Vectors, vectors_of
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -149,7 +150,8 @@ class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record")
 
     If there are siblings, ``siblings`` lists all of them, and the other fields describe the last one. A value with a
     TTL expires at the date ``expires_us``. The grace period of a tombstone starts at the date ``deleted_us``.
-    The ``value`` of a CRDT is what its ``parts`` have together.
+    The ``value`` of a CRDT is what its ``parts`` have together. With version vectors, it has ``vectors``, unless
+    there are too many to show.
     """
 
     kind: ClassVar[str] = "record"
@@ -162,15 +164,17 @@ class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record")
     deleted_us: Us | UnsetType = UNSET
     expires_us: Us | UnsetType = UNSET
     parts: tuple[Sibling, ...] | UnsetType = UNSET
+    vectors: Vectors | UnsetType = UNSET
 
 
-def record_state(node: str, key: str, records: Siblings) -> RecordState:
-    """Return a node's records of a key in the form that's shown. There must be at least one."""
+def record_state(node: str, key: str, records: Siblings, before: Siblings) -> RecordState:
+    """Return a node's records of a key as they're shown, after those that it had before. It must have one."""
     last = records[-1]
     if type(last) is not Record and isinstance(last, Part) and not last.is_whole:
         return RecordState(node, key, last.combine(records), last.version, last.write, parts=parts(records))
     shown = siblings(records) if len(records) > 1 else ()
-    return RecordState(node, key, last.value, last.version, last.write, shown, last.deleted_us, last.expires_us)
+    state = RecordState(node, key, last.value, last.version, last.write, shown, last.deleted_us, last.expires_us)
+    return state if last.context is None else structs.replace(state, vectors=vectors_of(records, before))
 
 
 class HintState(Struct, frozen=True, gc=False, tag_field="kind", tag="hint"):
@@ -289,7 +293,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
     A read of a counter or a set merges ``parts``. A session's read accepts nothing older than ``at_least``.
     ``skipped_us`` is the cluster's value at the start of a write, or at the end of a read or a compare-and-set. It's
-    left out until tombstones can be purged or time is skipped.
+    left out until tombstones can be purged or time is skipped. ``vectors`` belong to what it writes or has read.
 
     A compare-and-set has ``expected``. Once it is OK, it has ``applied``, and ``found`` is what the key had. If it
     was not applied, ``write`` and ``version`` belong to that value, as in a read.
@@ -324,6 +328,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     applied: bool | UnsetType = UNSET
     found: str | UnsetType | None = UNSET
     at_least: Version | UnsetType = UNSET
+    vectors: Vectors | UnsetType = UNSET
 
     @property
     def effect(self) -> "OperationState":

@@ -7,7 +7,7 @@
  * @import { Connection } from "./connection.js"
  * @import { Action } from "./draw/stage_types.js"
  * @import { Classroom } from "./model/classroom.js"
- * @import { ExcerptGoals, Picture } from "./model/picture_types.js"
+ * @import { ExcerptGoals, Shown } from "./model/picture_types.js"
  * @import { Playhead, Range } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
@@ -64,6 +64,7 @@
  * @property {string | null} select a goal: the page selects what reached it
  * @property {ExcerptGoals} excerpt
  * @property {string[]} bystanders the clients that have no part in its story
+ * @property {boolean} compares_vectors whether the lane compares version vectors
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
@@ -102,7 +103,7 @@
  * @property {boolean} [hidesRule] whether to leave out that quorums overlap
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
  * @property {string} [question] what a class is voting on. It takes the headline's place
- * @property {(picture: Picture) => Picture} [describe]
+ * @property {Shown["describe"]} [describe]
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
@@ -196,7 +197,7 @@ export class App {
     this.bystanders = [];
     /** @type {ExcerptGoals} */
     this.excerpt = [];
-    /** Completes the picture of a protocol that the stage doesn't know. @type {View["describe"]} */
+    /** Completes the picture with what only this page knows. @type {View["describe"]} */
     this.describe = undefined;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
     this.suggestions = [];

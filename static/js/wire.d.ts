@@ -2026,7 +2026,7 @@ export interface OperationResult {
  * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
  * A read of a counter or a set merges `parts`. A session's read accepts nothing older than `at_least`.
  * `skipped_us` is the cluster's value at the start of a write, or at the end of a read or a compare-and-set. It's
- * left out until tombstones can be purged or time is skipped.
+ * left out until tombstones can be purged or time is skipped. `vectors` belong to what it writes or has read.
  *
  * A compare-and-set has `expected`. Once it is OK, it has `applied`, and `found` is what the key had. If it
  * was not applied, `write` and `version` belong to that value, as in a read.
@@ -2061,6 +2061,7 @@ export interface OperationState {
   readonly applied: boolean;
   readonly found: string | null;
   readonly at_least: Version;
+  readonly vectors: Vectors;
 }
 
 /**
@@ -2387,7 +2388,8 @@ export interface Reconnect {
  *
  * If there are siblings, `siblings` lists all of them, and the other fields describe the last one. A value with a
  * TTL expires at the date `expires_us`. The grace period of a tombstone starts at the date `deleted_us`.
- * The `value` of a CRDT is what its `parts` have together.
+ * The `value` of a CRDT is what its `parts` have together. With version vectors, it has `vectors`, unless
+ * there are too many to show.
  */
 export interface RecordState {
   readonly kind: "record";
@@ -2400,6 +2402,7 @@ export interface RecordState {
   readonly deleted_us: number;
   readonly expires_us: number;
   readonly parts: readonly Sibling[];
+  readonly vectors: Vectors;
 }
 
 /**
@@ -3214,6 +3217,37 @@ export interface UnreadableCql {
 export interface UsableLesson {
   readonly title: string;
   readonly has_puzzle: boolean;
+}
+
+/**
+ * A value, and the vector of its own write together with all that its writer had seen.
+ */
+export interface ValueVector {
+  readonly value: string;
+  readonly vector: Vector;
+}
+
+/**
+ * A version vector as it's shown: the `highest` write of each writer that it includes.
+ *
+ * It includes their earlier writes, too, except for the writers in `gaps`. So the numbers alone can't tell whether
+ * one vector includes another.
+ */
+export interface Vector {
+  readonly highest: Record<string, number>;
+  readonly gaps: readonly string[];
+}
+
+/**
+ * The version vectors of a record or an operation, and how they compare.
+ *
+ * `kept` has its value or its siblings, none of which includes another. `merged` includes them all.
+ * `replaced` has the values that a node has just dropped, because one of the kept ones includes them.
+ */
+export interface Vectors {
+  readonly kept: readonly ValueVector[];
+  readonly merged: Vector;
+  readonly replaced: readonly ValueVector[];
 }
 
 /**

@@ -250,6 +250,29 @@ test("different fixes get different texts", async () => {
   assert.equal(page.all(".step [data-applies=true]").length, 1);
 });
 
+test("two vectors get their verdict only after the learner's, and then they're merged", async () => {
+  const page = await openAt("change", "two-writers");
+  const table = "#stages .vector-table";
+  await page.shows(table, /Ada Ben plum 1 0 pear 0 1 Compare them/);
+  await page.shows("#caption", /^Each value has a version vector/);
+  const stage = page.all(table)[0].closest("svg");
+  assert.doesNotMatch(stage.outerHTML, /sibling|concurrent|highest/i);
+  assert.doesNotMatch(stage.querySelector(".nodes").outerHTML, /plum|pear/);
+  assert.match(page.all(table)[0].getAttribute("aria-label"), /^plum: Ada 1 and Ben 0\. pear: Ada 0 and Ben 1\./);
+  assert.deepEqual(page.texts(".step:not([hidden]) cite"), ["A:0 B:1", "A:1 B:0"]);
+
+  await page.press(".step input[value=neither]");
+  await page.press("#lesson-next");
+  await page.shows(table, /plum 1 0 pear 0 1 Concurrent/);
+  const both = { ...PEAR, client: "B", value: "plum and pear" };
+  await play(page, both);
+  await page.shows(table, /plum 1 0 plum and pear 0 2 Concurrent/);
+  await play(page, READ);
+  await page.shows(table, /Ben has seen 1 2 Merged/);
+  await play(page, both);
+  await page.shows(table, /plum 1 0 plum and pear 0 2 plum and pear 1 3 Replaced/);
+});
+
 test("a clock that's behind also counts after a move at the very start of the slider", async () => {
   const page = await openAt("puzzle", "two-writers");
   page.app.playhead.seek(0);

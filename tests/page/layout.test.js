@@ -76,7 +76,11 @@ test("a smaller box leaves things out", () => {
 });
 
 test("the lane gets a third of the height, however much the nodes gossip", () => {
-  for (const [width, height] of [[940, 461], [375, 319], [1170, 540]])
+  for (const [width, height] of [
+    [940, 461],
+    [375, 319],
+    [1170, 540],
+  ])
     for (const arches of ["rarely", "often"]) {
       const { top, bottom, cards } = layOut(width, height, names(5, "n"), ["A", "B"], { actionCount: 3, arches });
       assert.ok(cards[0].y - bottom >= 0.32 * height, `${width} ${arches}`);

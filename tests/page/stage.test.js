@@ -219,7 +219,21 @@ test("leaders, hints, and siblings are marked", async () => {
     [1, WRITE],
     [1, { ...WRITE, client: "B", value: "pear" }],
   ]);
-  assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple by Ada", "pear by Ben"]);
+  assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple A:1 B:0", "pear A:0 B:1"]);
+});
+
+test("a vector marks its gaps, and drops its zeros if there are many writers", async () => {
+  const page = await openStage(900, [
+    [0, { type: "configure", versions: "vector", strategy: "coordinator" }],
+    [1, { ...WRITE, via: "n1" }],
+    [100, { ...WRITE, client: "B", value: "pear", via: "n1" }],
+    [200, { ...WRITE, value: "fig", via: "n2" }],
+    [300, { ...WRITE, value: "fig", via: "n3" }],
+    [400, { ...WRITE, value: "fig", via: "n4" }],
+  ]);
+  await page.shows("#stage g[data-client=B] .value", /^pear n1:2\*$/);
+  // Screen readers get the cells even if they don't fit.
+  assert.match(name(page.all("#stage .node")[0]), /n1:1 n2:1 n3:1 n4:1/);
 });
 
 test("with version vectors, a node is only behind if its value was replaced", async () => {

@@ -286,6 +286,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
         cluster: With a comparison: the only cluster to show. Without it, both are shown.
+        compares_vectors: Whether the stage compares the version vectors of the values. A prediction hides the result.
         select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
         excerpt: Goals. The space-time diagram shows only what met them, and everything between those of a pair.
         hides_threshold: For a prediction: whether the earlier steps must hide how many answers an operation needs, too.
@@ -313,6 +314,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
     view: Picture | None = None
     cluster: Literal["first", "comparison"] | None = None
+    compares_vectors: bool = False
     select: Id | None = None
     excerpt: Annotated[
         tuple[Id | Annotated[tuple[Id, ...], Meta(min_length=2, max_length=2)], ...], Meta(max_length=8)

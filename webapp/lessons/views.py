@@ -142,6 +142,7 @@ def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str
     writes = [command for command in commands if isinstance(command, Write)]
     return {name: getattr(step, name) for name in fields} | {
         "tasks": tasks,
+        "compares_vectors": step.compares_vectors,
         "excerpt": step.excerpt,
         "is_goal": step.is_goal,
         "impossible": [goal.id for goal in step.impossible],

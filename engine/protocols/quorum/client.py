@@ -12,7 +12,8 @@ from engine.model.operations import OPERATION_TYPES
 from engine.model.outcomes import OUTCOMES
 from engine.model.settings import Settings
 from engine.model.values import Context, Siblings
-from engine.protocols.quorum.merge import context_of, joined, merge_all
+from engine.model.vectors import context_of, joined, vectors_of
+from engine.protocols.quorum.merge import merge_all
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.parts import MergingRole, draft
 from engine.protocols.quorum.request import QuorumRequest, newest
@@ -46,7 +47,7 @@ class CausalClient(SessionClient, MergingRole):
         self.has_details |= _has_details(self.host.settings)
 
     def with_details(self, operation: Invocation, state: OperationState, result: Siblings) -> OperationState:
-        """Add the parts that a read has merged, and the skipped time: at the start of a plain write, or else now."""
+        """Add vectors, a read's merged parts, and the skipped time: at the start of a plain write, or else now."""
         is_plain_write = operation.type.writes and not operation.type.compares
         settings = operation.settings if is_plain_write else self.host.settings
         assert isinstance(settings, ClusterState)
@@ -54,6 +55,7 @@ class CausalClient(SessionClient, MergingRole):
             super().with_details(operation, state, result),
             parts=parts(result) if operation.type.reads else UNSET,
             skipped_us=settings.skipped_us if _shows_dates(settings) else UNSET,
+            vectors=vectors_of(result),
         )
 
     def learned(self, key: str, records: Siblings) -> None:
@@ -81,9 +83,9 @@ def _shows_dates(settings: ClusterState) -> bool:
 
 
 def _has_details(settings: Settings) -> bool:
-    """Return True if operations have to show dates or parts. Otherwise, ``with_details`` can be skipped."""
+    """Return True if operations have to show dates, parts, or vectors. Otherwise, ``with_details`` can be skipped."""
     assert isinstance(settings, ClusterState)
-    return _shows_dates(settings) or settings.datatype != "register"
+    return _shows_dates(settings) or settings.datatype != "register" or settings.versions == "vector"
 
 
 class CoordinatorClient(CausalClient, SessionRPC):

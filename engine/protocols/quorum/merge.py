@@ -7,15 +7,12 @@ that two writes through one coordinator stay siblings if neither saw the other (
 
 A client may have seen only the later one of these writes. So a context can have gaps, like the vectors with exceptions
 of Malkhi and Terry ("Concise version vectors in WinFS", 2005).
-
-A context lists *runs* of consecutive writes. (A, 5) ends a run with A's fifth write. It starts with A's first write,
-unless a negative entry comes before it: (A, -3), (A, 5) are the third to fifth.
 """
 
-from collections.abc import Iterable, Iterator
-from itertools import chain
+from collections.abc import Iterable
 
-from engine.model.values import Context, Record, Siblings, Version
+from engine.model.values import Record, Siblings
+from engine.model.vectors import has_seen
 
 
 def supersedes(newer: Record, older: Record) -> bool:
@@ -23,11 +20,6 @@ def supersedes(newer: Record, older: Record) -> bool:
     if newer.context is None or older.context is None:
         return newer.version >= older.version
     return newer.version == older.version or has_seen(newer.context, older.version)
-
-
-def has_seen(context: Context, version: Version) -> bool:
-    """Return True if a context includes a write."""
-    return any(writer == version.writer and first <= version.counter <= last for writer, first, last in _runs(context))
 
 
 def merge(stored: Siblings, new: Record) -> Siblings:
@@ -56,43 +48,6 @@ def lacks(stored: Siblings, offered: Siblings) -> bool:
         if not is_covered:
             return True
     return False
-
-
-def context_of(records: Siblings) -> Context:
-    """Return what a client that has read these records has seen: their dots and contexts together."""
-    dots = [(record.version.writer, record.version.counter, record.version.counter) for record in records]
-    return _context(chain(dots, *(_runs(record.context or ()) for record in records)))
-
-
-def joined(context: Context, other: Context) -> Context:
-    """Return the smallest context that includes both."""
-    return _context(chain(_runs(context), _runs(other)))
-
-
-def _runs(context: Context) -> Iterator[tuple[str, int, int]]:
-    """Yield the runs of consecutive writes, each as its writer, first counter, and last counter."""
-    first = 1
-    for writer, number in context:
-        if number < 0:
-            first = -number
-        else:
-            yield writer, first, number
-            first = 1
-
-
-def _context(runs: Iterable[tuple[str, int, int]]) -> Context:
-    """Encode runs as a context. A writer's runs that overlap or touch become one."""
-    context: list[tuple[str, int]] = []
-    for writer, first, last in sorted(runs):
-        if context:
-            previous_writer, previous_last = context[-1]
-            if writer == previous_writer and first <= previous_last + 1:
-                context[-1] = (writer, max(last, previous_last))
-                continue
-        if first > 1:
-            context.append((writer, -first))
-        context.append((writer, last))
-    return tuple(context)
 
 
 def largest_counter(records: Siblings) -> int:

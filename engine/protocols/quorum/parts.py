@@ -23,7 +23,7 @@ from engine.model.operations import OPERATION_TYPES
 from engine.model.settings import Settings
 from engine.model.units import Us
 from engine.model.values import Record, Siblings, Version
-from engine.protocols.quorum.merge import context_of
+from engine.model.vectors import context_of
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.storage import QuorumStorage
 

@@ -198,6 +198,15 @@ export function pill(name, wordings, { height, path, ...lettering }) {
 const piece = (name, text, weight) => (text ? [{ name, text, weight, width: widthOf(text, weight) }] : []);
 /** @type {Piece} */
 const SHAPE = { name: "shape", text: "", weight: 0, width: 0.85 };
+/** Return the cells of a value's version vector. @param {Value} value @returns {Piece[]} */
+const vectorPieces = ({ vector = [] }) =>
+  vector.map((text) => ({
+    name: "count",
+    text,
+    weight: text.endsWith(":0") ? 400 : 700,
+    // All digits count the same, so that the cells of siblings line up.
+    width: widthOf(text.replace(/\d/g, "0"), 700) + SPACE,
+  }));
 /** @param {Piece[]} row */
 const rowWidth = (row) => row.reduce((sum, { width }) => sum + width + SPACE, -SPACE);
 
@@ -205,7 +214,8 @@ const rowWidth = (row) => row.reduce((sum, { width }) => sum + width + SPACE, -S
 export function chipWidth(value) {
   if (value.items?.length) return value.items.reduce((sum, item) => sum + chipWidth(item) + SPACE, SPACE);
   const shape = value.style === "none" ? [] : [SHAPE];
-  return rowWidth([...shape, ...piece("", wordBeforeVersion(value), 700), ...piece("", value.version, 500)]) + 0.95;
+  const version = value.vector ? vectorPieces(value) : piece("", value.version, 500);
+  return rowWidth([...shape, ...piece("", wordBeforeVersion(value), 700), ...version]) + 0.95;
 }
 
 /**
@@ -319,6 +329,7 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
 /**
  * Return the arrangement that says the most about a value, and is still legible. It drops the version first, then the
  * shape, the title, and the end of the word. A narrow box keeps the version instead of a part of the word.
+ * A vector is shown whole or not at all, because a missing cell would mean 0.
  * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
  */
 function arrange(value, title, space) {
@@ -340,8 +351,15 @@ function arrange(value, title, space) {
   const withTitle = [withShape(versionedWord, version), withShape(word, []), [[word]]].map((candidates) =>
     candidates.map((rows) => [heading, ...rows]),
   );
+  const cells = vectorPieces(value);
+  const half = Math.ceil(cells.length / 2);
+  const withVector = [
+    [[[...shape, ...word, ...cells]], [[...shape, ...word], cells]],
+    [[[...word, ...cells]], [word, cells], [word, cells.slice(0, half), cells.slice(half)]],
+  ];
   const choices = [
     ...(title ? withTitle : []),
+    ...(cells.length && word.length ? withVector : []),
     withShape(versionedWord, version),
     // Only a version that's a number tells values apart better than their shapes.
     /\d/.test(value.version) ? [[versionedWord, version]] : [],
@@ -381,8 +399,10 @@ function measured(lines, space) {
 /** Draw a value's rows, centered on a point. @param {Value} value @param {Arrangement} arrangement @param {Point} middle @param {Space} space */
 function drawPieces(value, { rows, height, size }, middle, { isTurned }) {
   /** @param {Piece} piece @param {Point} at */
-  const drawText = ({ name, text, weight }, at) => {
-    const template = label(name, text, at, { size, weight });
+  const drawText = ({ name, text, weight, width }, at) => {
+    const words = label(name, text, at, { size, weight });
+    const cell = name === "count" && around(at, (width + SPACE / 2) * size, (LINE - LEADING) * size);
+    const template = cell ? svg`<g class="vector-cell">${rect("", cell, size / 4)}${words}</g>` : words;
     return isTurned ? svg`<g transform=${`rotate(-90 ${xy(middle)})`}>${template}</g>` : template;
   };
   /** @param {Point} at @param {boolean} isAlone on its line */

@@ -41,6 +41,13 @@ export async function loadDatacenterMarks() {
   datacenterMarks = await import("./datacenters.js");
 }
 
+/** @type {typeof import("./vector_table.js") | undefined} */
+let vectorMarks;
+
+async function loadVectorMarks() {
+  vectorMarks = await import("./vector_table.js");
+}
+
 /**
  * From back to front, by the class of the layer. They're drawn when something has changed. Only messages move in every
  * frame, and draw into their own layers.
@@ -56,6 +63,7 @@ const MARKS = {
   paths: null,
   nodes: drawNodes,
   clients: drawClients,
+  vectors: (drawing) => vectorMarks?.drawVectorTable(drawing),
   moving: null,
 };
 
@@ -148,8 +156,9 @@ export class Stage {
 
   /** Return a moment's picture, and load what it needs. @param {Shown} shown */
   pictureToDraw(shown) {
-    const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
+    const picture = shown.describe?.(pictureOf(shown), shown) ?? pictureOf(shown);
     if (!datacenterMarks && picture.datacenters.length) void loadDatacenterMarks().then(() => this.refresh());
+    if (!vectorMarks && picture.vectorTable) void loadVectorMarks().then(() => this.refresh());
     return picture;
   }
 
@@ -254,6 +263,7 @@ function planFor(picture, actionsByClient, shown) {
     hasSkews: picture.clients.some(({ skew_us }) => skew_us),
     foot: footKindOf(picture),
     arches: archesOf(picture, shown),
+    hasTable: picture.vectorTable !== undefined,
     hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
   };
 }

@@ -7,12 +7,14 @@
  * @import { Timeline } from "../model/timeline.js"
  * @import { Course } from "./course.js"
  */
+
 import { announce, spokenText } from "../lib/announcer.js";
 import { byId, setText } from "../lib/dom.js";
 import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
 import { showFigures } from "./figures.js";
+import { withVectorQuestion, withVectorTable } from "./vectors.js";
 
 const SETTING = "settings:";
 /** Controls that a step's text tells the learner to look at. They're among the frame's details. */
@@ -89,6 +91,8 @@ export function limitPicture(app, step) {
   app.hidesThreshold = step?.hides_threshold ?? false;
   // Only the question after an impossible goal has no proof.
   app.hidesRule = step !== undefined && (step.impossible.length > 0 || (step.kind === "predict" && !step.proof));
+  const withVectors = step?.kind === "predict" ? withVectorQuestion : withVectorTable;
+  app.describe = step?.compares_vectors ? withVectors : undefined;
   app.bystanders = step?.bystanders ?? [];
   app.excerpt = step?.excerpt ?? [];
   app.side = step?.cluster ? SIDES[step.cluster] : null;

@@ -22,7 +22,7 @@ import { contentsOf } from "./message_contents.js";
 import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
-import { chosenPair, pairs, replier } from "./quorums.js";
+import { chosenPair, inOrder, pairs, replier } from "./quorums.js";
 import {
   compare,
   cutLinks,
@@ -35,10 +35,12 @@ import {
   lastProgress,
 } from "./scene.js";
 import { newsOf } from "./tombstones.js";
-import { itemOf, itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
+import { countIn, itemOf, itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
 
 /** The notes about the start or the end of a node's fault. */
 const NODE_FAULTS = new Set(["node_down", "node_up", "disk_lost", "disk_wiped", "node_frozen", "node_thawed"]);
+/** Up to this many writers, every version vector has a cell for each one. */
+const ALIGNED_MAX = 3;
 
 /**
  * The last picture of each scene, and what else it depends on.
@@ -200,10 +202,11 @@ function styleValues({ scene, timeline }, selected) {
   palette.show(new Set(texts.map(styledText)));
 
   const hasVersions = showsVersions(scene);
+  const writers = scene.nodes.flatMap(({ record }) => Object.keys(record?.vectors?.merged.highest ?? {}));
   const [, latest] = scene.operations.find(([, { key }]) => key === scene.key) ?? [];
   const isClaimed = !hasVersions && latest && typeOf(latest.type).compares;
   /** @type {Picture["toValue"]} */
-  const toValue = (text, version, isSibling) => {
+  const toValue = (text, version, isSibling, vector) => {
     // To a compare-and-set, a deleted key is simply empty.
     if (text === TOMBSTONE && isClaimed) return { text, version: "", style: "none" };
 
@@ -211,10 +214,21 @@ function styleValues({ scene, timeline }, selected) {
     if (version && isSibling) label = writerLabel(version);
     else if (version && hasVersions) label = versionLabel(version, scene.cluster);
 
+    if (vector) return { text, version: label, style: palette.styleOf(text), vector: cellsOf(vector, writers) };
     if (!isSet(text)) return { text, version: label, style: palette.styleOf(styledText(text)) };
     return { text, version: label, style: "none", items: itemsOf(text).map((item) => toValue(item, null)) };
   };
   return toValue;
+}
+
+/**
+ * Return a cell for each writer, also with a 0, so that all vectors line up. With many writers, leave out the zeros.
+ * @param {import("../wire.js").Vector} vector @param {string[]} writers those of the values on the nodes
+ */
+function cellsOf(vector, writers) {
+  const own = Object.keys(vector.highest);
+  const all = [...new Set([...writers, ...own])];
+  return (all.length > ALIGNED_MAX ? own : all).sort(inOrder).map((writer) => `${writer}:${countIn(vector, writer)}`);
 }
 
 /** Return the values on the nodes, on the clients' cards, and in hints. @param {Scene} scene @param {OperationState | null} selected */

@@ -1,7 +1,7 @@
 /**
  * The types of the description of a moment (picture.js).
  *
- * @import { ClusterState, ComparedWrite, MessageState, NoteState, OperationState, VerdictState, Version } from "../wire.js"
+ * @import { ClusterState, ComparedWrite, MessageState, NoteState, OperationState, Vector, VerdictState, Version } from "../wire.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Selection } from "./selection.js"
  * @import { LogLine, Timeline } from "./timeline.js"
@@ -25,7 +25,7 @@
  * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene, so it's no news
  * @property {Shown} [neighbor] the other cluster of a comparison, if both are on screen
- * @property {(picture: Picture) => Picture} [describe] completes the picture of a protocol that the stage doesn't know
+ * @property {(picture: Picture, shown: Shown) => Picture} [describe] completes the picture with what only its page knows
  *
  * @typedef {object} Picture
  * @property {string} key the key whose values the nodes show
@@ -55,7 +55,9 @@
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
- * @property {(text: string, version: Version | null, isSibling?: boolean) => Value} toValue
+ * @property {(text: string, version: Version | null, isSibling?: boolean, vector?: Vector) => Value} toValue
+ * @property {VectorTable | null} [vectorTable] in the lane; null: only keep room for it
+ * @property {import("./caption.js").Caption} [caption] replaces the usual one
  * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says
  *
@@ -78,6 +80,12 @@
  * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
  * @property {string} [status] replaces what it says about its values
+ *
+ * @typedef {{ value: Value, vector: Vector, isReplaced?: boolean }} VectorRow
+ * @typedef {object} VectorTable
+ * @property {VectorRow[]} rows
+ * @property {Vector} merged it has the highest number of each column
+ * @property {"open" | "concurrent" | "merged" | "replaced"} verdict open: the learner has to find it
  *
  * @typedef {object} ClientCard
  * @property {string} id

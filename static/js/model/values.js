@@ -1,12 +1,13 @@
 /**
  * How values look and what their versions are called, the same on nodes, messages, cards, and in captions.
  *
- * @import { ClusterState, OperationState, RecordState, Version } from "../wire.js"
+ * @import { ClusterState, OperationState, RecordState, Vector, Version } from "../wire.js"
  *
  * @typedef {object} Value a value as it's shown
  * @property {string} text
  * @property {string} version its label; "": it has no version yet
  * @property {Style} style
+ * @property {string[]} [vector] the cells of its version vector, such as "A:1". If they fit, they replace `version`
  * @property {Value[]} [items] of a set: what it holds, or the changes that a node keeps. Their `version` is the writer
  *
  * @typedef {number | "deleted" | "none"} Style picks a color and a shape; none: data that no client has written
@@ -96,6 +97,9 @@ export function writerLabel({ writer }) {
   return t("value.by", { writer: clientName(writer.split(" ")[0] ?? "") });
 }
 
+/** Return a writer's number in a vector. A star says that earlier writes are missing. @param {Vector} vector @param {string} writer */
+export const countIn = ({ highest, gaps }, writer) => `${highest[writer] ?? 0}${gaps.includes(writer) ? "*" : ""}`;
+
 /** Return the items of a set such as "{apple, plum}". @param {string} text */
 export const itemsOf = (text) => (text === "{}" ? [] : text.slice(1, -1).split(", "));
 
@@ -146,11 +150,12 @@ export function siblingsOf(state) {
 /**
  * Return the values of a record or an operation as they're shown.
  * @param {RecordState | OperationState} state
- * @param {(text: string, version: Version | null, isSibling: boolean) => Value} toValue
+ * @param {(text: string, version: Version | null, isSibling: boolean, vector?: Vector) => Value} toValue
  */
 export function valuesOf(state, toValue) {
   const siblings = siblingsOf(state);
-  return siblings.map(({ value, version }) => toValue(value, version, siblings.length > 1));
+  const kept = state.vectors?.kept;
+  return siblings.map(({ value, version }, i) => toValue(value, version, siblings.length > 1, kept?.[i]?.vector));
 }
 
 /**

@@ -11,7 +11,7 @@ from engine.checks import converged, durable, from_changes
 from engine.model.commands import AddNode, Configure, Gossip, Promote, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.values import Version
-from engine.protocols.quorum.merge import has_seen
+from engine.model.vectors import has_seen
 from tests.support.state_machine import ClusterMachine, places
 
 short_timeouts = st.sampled_from([5_000, 200_000])

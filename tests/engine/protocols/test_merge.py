@@ -1,16 +1,8 @@
 """Which records supersede others, and how contexts are written."""
 
 from engine.model.values import Record, Version
-from engine.protocols.quorum.merge import (
-    context_of,
-    has_seen,
-    joined,
-    lacks,
-    largest_counter,
-    merge,
-    merge_all,
-    supersedes,
-)
+from engine.model.vectors import context_of, has_seen, joined
+from engine.protocols.quorum.merge import lacks, largest_counter, merge, merge_all, supersedes
 from tests.support.traces import APPLE, PEAR, record
 
 

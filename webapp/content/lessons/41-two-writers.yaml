@@ -48,29 +48,32 @@ steps:
       - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: both-ok, what: count, is: 2}
       - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: both-ok, what: last, of: copies, is: 0, comparison: 3}
 
+  # Ben's read confirms the answer: in the comparison cluster, it has two `values`.
   - id: change
-    kind: change
+    kind: predict
     cluster: comparison
-    tasks:
-      - {id: found, kind: operation, where: {type: read, client: A, outcome: ok}, after: both-ok}
-    script:
-      - {at_ms: 0, task: found, command: &ada-reads {type: read, client: A, key: x}}
-    lasts_ms: 3
+    compares_vectors: true
+    choices: [pear, plum, neither]
+    right: neither
+    proof: ben-knows
+    numbers:
+      - {id: concurrent, kind: record, where: {siblings.count: 2}, together: true, until: both-ok, what: count, comparison: 3}
 
   - id: merge
     kind: goal
     cluster: comparison
+    compares_vectors: true
     allowed:
       - &both {type: write, client: B, key: x, value: plum and pear}
       - &ben-reads {type: read, client: B, key: x}
-      - *ada-reads
+      - {type: read, client: A, key: x}
     # Goals only see the first cluster. Ben is the only writer, so his write merges the siblings once he has read them.
     tasks:
       - {id: merged, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, after: ben-knows}
     proofs:
       - {id: ben-knows, kind: operation, where: {type: read, client: B, outcome: ok}}
     numbers:
-      - {id: values, kind: operation, where: {type: read, outcome: ok}, until: found, what: last, of: siblings.count, is: 0, comparison: 2}
+      - {id: values, kind: operation, where: {type: read, outcome: ok}, until: ben-knows, what: last, of: siblings.count, is: 0, comparison: 2}
     near:
       - {id: blind, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, until: ben-knows,
          example: [{command: *both}]}
@@ -82,6 +85,7 @@ steps:
   - id: price
     kind: number
     cluster: comparison
+    compares_vectors: true
     select: merged
     numbers:
       - {id: final, kind: record, together: true, what: list, of: value, comparison: plum and pear}
@@ -91,6 +95,7 @@ steps:
   - id: why
     kind: why
     cluster: comparison
+    compares_vectors: true
 
   - id: puzzle
     kind: puzzle

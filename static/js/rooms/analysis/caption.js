@@ -25,7 +25,9 @@ export function captionIn(view, setting) {
     const detail = picture.operation?.outcome === "pending" ? withPeriod(headlineText(captionOf(picture))) : "";
     return { headline: [view.question], detail, staleRead: null };
   }
-  const first = captionOf(pictureOf(view.side ? { ...view, ...view.other } : view), setting);
+  const shown = view.side ? { ...view, ...view.other } : view;
+  const picture = pictureOf(shown);
+  const first = view.describe?.(picture, shown).caption ?? captionOf(picture, setting);
   if (!view.other || typeof view.side === "number") return first;
   return captionOfBoth(first, captionOf(pictureOf({ ...view, ...view.other }), setting), sideNames(view));
 }
