@@ -37,18 +37,28 @@ const THUMBNAIL = { width: 300, height: 224 };
 /** A hidden stage has no size, so it's laid out for this one. */
 const HIDDEN = { width: 940, height: 540 };
 
-/** @type {typeof import("./datacenters.js") | undefined} */
-let datacenterMarks;
+/**
+ * The marks that few pictures need, by their layer. It stays empty until they're loaded.
+ * @type {Record<string, { isNeeded: (picture: Picture) => boolean, load: () => Promise<Mark> }>}
+ */
+const ON_DEMAND = {
+  datacenters: {
+    isNeeded: ({ datacenters }) => datacenters.length > 0,
+    load: async () => (await import("./datacenters.js")).drawDatacenters,
+  },
+  rumor: {
+    isNeeded: ({ nodes }) => nodes.length >= RUMOR_NODES,
+    load: async () => (await import("./rumor.js")).drawRumor,
+  },
+  vectors: {
+    isNeeded: ({ vectorTable }) => vectorTable !== undefined,
+    load: async () => (await import("./vector_table.js")).drawVectorTable,
+  },
+};
 
-/** Load what draws data centers. Until then, a stage only shows their nodes and clients. */
-export async function loadDatacenterMarks() {
-  datacenterMarks = await import("./datacenters.js");
-}
-
-/** @type {typeof import("./rumor.js") | undefined} */
-let rumorMarks;
-async function loadRumorMarks() {
-  rumorMarks = await import("./rumor.js");
+/** Load some of those marks. A picture that can't be drawn again later needs them in advance. */
+export async function loadMarks(names = Object.keys(ON_DEMAND)) {
+  for (const name of names) MARKS[name] = await ON_DEMAND[name].load();
 }
 
 /**
@@ -57,18 +67,19 @@ async function loadRumorMarks() {
  * @type {Record<string, Mark | null>}
  */
 const MARKS = {
-  datacenters: (drawing) => datacenterMarks?.drawDatacenters(drawing),
+  datacenters: null,
   idle: drawIdleLinks,
   quorums: drawQuorums,
   cuts: drawPartition,
   trails: drawTrails,
   links: drawLinks,
-  rumor: (drawing) => rumorMarks?.drawRumor(drawing),
+  rumor: null,
   paths: null,
   gossip: drawGossip,
   "gossip-tags": drawGossipTags,
   nodes: drawNodes,
   clients: drawClients,
+  vectors: null,
   moving: null,
 };
 
@@ -166,9 +177,9 @@ export class Stage {
 
   /** Return a moment's picture, and load what it needs. @param {Shown} shown */
   pictureToDraw(shown) {
-    const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
-    if (!datacenterMarks && picture.datacenters.length) void loadDatacenterMarks().then(() => this.refresh());
-    if (!rumorMarks && picture.nodes.length >= RUMOR_NODES) void loadRumorMarks().then(() => this.refresh());
+    const picture = shown.describe?.(pictureOf(shown), shown) ?? pictureOf(shown);
+    const missing = Object.keys(ON_DEMAND).filter((name) => !MARKS[name] && ON_DEMAND[name].isNeeded(picture));
+    if (missing.length) void loadMarks(missing).then(() => this.refresh());
     return picture;
   }
 
@@ -283,6 +294,7 @@ function planFor(picture, actionsByClient, shown) {
     foot: footKindOf(picture),
     arches: archesOf(picture, shown),
     gossip: gossipRoomOf(picture),
+    hasTable: picture.vectorTable !== undefined,
     hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
   };
 }
