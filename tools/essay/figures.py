@@ -11,7 +11,7 @@ from itertools import combinations, count, pairwise, product
 from typing import Any
 
 from engine.model.changes import CoordinationState, MessageState, NodeState, OperationState
-from engine.model.commands import Crash, Gossip, Hold, Promote, Read, RestartAll, Slow, Write
+from engine.model.commands import Configure, Crash, Gossip, Hold, Promote, Read, Restart, RestartAll, Slow, Write
 from engine.model.units import HOUR, MS
 from tools.essay.clips import GAP_US, KEY, Button, Clip, Figure, explore
 
@@ -154,7 +154,7 @@ def versions() -> Figure:
 
 
 def gossip() -> Figure:
-    """Two nodes have missed a write. Waiting doesn't help them, but two rounds of gossip do."""
+    """Two nodes have missed a write. Waiting doesn't help, but two rounds of gossip do. Then n5 asks on restart."""
 
     def asked(clip: Clip) -> dict[str, str]:
         """Return the peer that each node has asked."""
@@ -170,9 +170,29 @@ def gossip() -> Figure:
         clip.say("gossip.asks").do(Gossip()).settle(1400)
         return clip.say("gossip.unlucky" if "apple" in clip.values else "gossip.agree", value="plum v2")
 
+    def miss_again(clip: Clip) -> Clip:
+        clip.do(Configure(catch_up_on_restart=True)).switch("n5").write("mango").settle()
+        assert nodes_with(clip, "plum") == clip.down == ["n5"]
+        # Ada isn't on this stage.
+        clip.operation = ""
+        return clip.say("gossip.down", value="mango v3")
+
+    def restart(clip: Clip) -> Clip:
+        clip.say("gossip.back").do(Restart("n5"))
+        assert [message.target for message in clip.states(MessageState).values()] == clip.nodes[:4]
+        assert nodes_with(clip, "plum") == ["n5"]
+        assert nodes_with(clip.settle(1400), "mango") == clip.nodes
+        return clip.say("gossip.caught_up", value="mango v3")
+
     def moves(clip: Clip) -> Plays:
-        if "apple" not in clip.values:
+        if clip.down:
+            clip.offer(Button("n5", "restart", {"node": "n5"}, is_primary=True))
+            return {"n5": restart}
+        if "mango" in clip.values:
             return {}
+        if "apple" not in clip.values:
+            clip.offer(Button("catch_up", "catch_up", is_primary=True))
+            return {"catch_up": miss_again}
         clip.offer(Button("hour", "hour"), Button("gossip", "gossip", is_primary=True))
         return {"hour": wait, "gossip": spread}
 

@@ -191,6 +191,7 @@ Picture: TypeAlias = Literal["stage", "spacetime", "ring"]
 # The parts of the page that a step can show. ``settings:<name>`` shows an additional setting.
 CONTROLS = (
     "branches",
+    "catch-up",
     "clients",
     "compare",
     "conditions",

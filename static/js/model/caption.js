@@ -947,7 +947,8 @@ function restartCaption(picture, note, suggests) {
     ({ operation }) => operation && hasWritten(operation, newest) && !operation.counted.includes(node.id),
   );
   let outlook = "detail";
-  if (uses(cluster, "r")) outlook = suggests ? "try" : "risk";
+  const isAutomatic = cluster.gossip_every_us > 0 || cluster.catch_up_on_restart;
+  if (uses(cluster, "r")) outlook = suggests && !isAutomatic ? "try" : "risk";
   const sentences = [
     writer && t("caption.back_behind.ok", { client: writer.name }),
     t(`caption.back_behind.${outlook}`, note.facts),

@@ -120,6 +120,22 @@ steps:
       - {id: fixes, kind: message, where: {type: repair_request}, until: repaired, what: count, is: 1}
       - {id: current-now, kind: record, where: {value: cherry}, together: true, until: repaired, what: count, is: 5}
 
+  # It comes after read repair, which would otherwise find nothing to fix.
+  - id: return
+    kind: change
+    controls: [catch-up]
+    tasks:
+      - {id: automatic, kind: cluster, where: {catch_up_on_restart: true}, together: true, after: repaired}
+      - {id: unplugged, kind: node, where: {id: n2, status: down}, together: true, after: automatic}
+      - {id: missed-plum, kind: operation, where: {type: write, value: plum, outcome: ok}, after: unplugged}
+      - {id: pulled, kind: note, where: {code: gossip_pulled, facts.node: n2}, after: missed-plum}
+    script:
+      - {at_ms: 0, task: automatic, command: {type: configure, catch_up_on_restart: true}}
+      - {at_ms: 1, task: unplugged, command: *sleep}
+      - {at_ms: 2, task: missed-plum, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 5, task: pulled, command: *wake}
+    lasts_ms: 8
+
   - id: why
     kind: why
 

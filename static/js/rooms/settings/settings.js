@@ -26,6 +26,7 @@ export class SettingsControls {
     this.fixedR = byId("fixed-r", HTMLElement);
     this.reset = byId("quorum-was", HTMLButtonElement);
     this.gossipRun = byId("gossip-run", HTMLInputElement);
+    this.catchUp = byId("catch-up", HTMLButtonElement);
     this.gossip_every_us = GOSSIP_EVERY_US;
     /** The run's first values. @type {Quorum} */
     this.first = { n: 0, w: 0, r: 0 };
@@ -53,6 +54,10 @@ export class SettingsControls {
       // Such a round would leave no trace in the run, so the caption couldn't mention it.
       if (canAsk) void actions.gossip();
       else toast(t("gossip.no_one"));
+    });
+    this.catchUp.addEventListener("click", () => {
+      const isOn = this.catchUp.getAttribute("aria-checked") === "true";
+      void this.requested.send({ catch_up_on_restart: !isOn });
     });
     this.gossipRun.addEventListener(
       "change",
@@ -93,20 +98,23 @@ export class SettingsControls {
     setText(this.fixedR, asksOne ? t("quorum.fixed_r") : "");
     // The page disables all sliders while it's offline.
     this.r.disabled = asksOne || Boolean(this.sliders[0]?.disabled);
-    this.show(this.requested.shownIn(view));
+    const shown = this.requested.shownIn(view);
+    this.show(shown);
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
     const hasAllSliders = NAMES.every((name) => this.hasSlider(cluster, name));
     const isUnchanged = first.n === n && first.w === w && first.r === r;
     this.reset.hidden = !hasAllSliders || isUnchanged;
     setText(this.reset, t("quorum.was", this.first));
-    this.drawGossip(cluster);
+    this.drawGossip(shown);
   }
 
   /** @param {ClusterState} cluster */
   drawGossip(cluster) {
     const { gossip_every_us } = cluster;
     for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
+    this.catchUp.hidden = !uses(cluster, "catch_up_on_restart");
+    this.catchUp.setAttribute("aria-checked", String(cluster.catch_up_on_restart));
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
     setText(
