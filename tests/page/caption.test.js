@@ -68,6 +68,18 @@ test("a node that's down isn't said to miss a write that's still in flight", asy
   await says(19, "Ada’s write of apple v1 is OK", /acknowledged it/);
 });
 
+test("the caption doesn't suggest Gossip while nodes catch up automatically", async () => {
+  for (const settings of [{ gossip_every_us: 20_000 }, { catch_up_on_restart: true }]) {
+    const { says } = await openRun(11, [
+      [0, { type: "configure", ...settings }],
+      [1, crash("n5")],
+      [2, write("apple")],
+      [10, restart("n5")],
+    ]);
+    await says(10, /n5 is back|gossip/, /^(?!.*Press Gossip)/);
+  }
+});
+
 test("a write says who is down, and a node that restarts says what it missed", async () => {
   const { page, says } = await openRun(40, [
     [1, crash("n5")],

@@ -84,6 +84,20 @@ test("automatic gossip updates a node that missed a write", async () => {
   await page.press("#gossip-run");
 });
 
+test("with Catch up on restart, a node that missed a write needs no round of gossip", async () => {
+  const versionOn = (/** @type {string} */ id) => page.scene.records.find(({ node }) => node === id)?.version.counter;
+  await page.press("#catch-up[aria-checked=false]");
+  await until(() => page.scene.cluster.catch_up_on_restart && !page.scene.cluster.gossip_every_us);
+  await page.command({ type: "crash", node: "n5" });
+  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
+  await until(() => versionOn("n1") === 2 && page.app.timeline.inFlight(page.scene.at_us).length === 0);
+  assert.equal(versionOn("n5"), 1);
+  await page.command({ type: "restart", node: "n5" });
+  await until(() => versionOn("n5") === 2);
+  await page.press("#catch-up[aria-checked=true]");
+  await until(() => !page.scene.cluster.catch_up_on_restart);
+});
+
 test("nodes and clients can be added", async () => {
   await page.press("#add-node");
   await page.shows("#how-many-nodes", "6 nodes");

@@ -53,6 +53,7 @@ def random_cluster(seed: int) -> ClusterState:
         retries=pick((0, 0, 1)),
         confirmed_reads=pick((False, True)),
         session=pick(("none", "none", "sticky", "version")),
+        catch_up_on_restart=pick((False, False, True)),
     )
 
 
