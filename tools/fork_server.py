@@ -107,6 +107,7 @@ def main() -> None:
     script = "js/rooms/sandbox_page.js"
     assets.modules(script)
     assets.code_prefixes(script)
+    assets.code_prefixes(script, at_start=True)
     # Translate each template only once, not in each server.
     templates = tempfile.mkdtemp()
     cache = import_module("jinja2").FileSystemBytecodeCache(templates)

@@ -106,6 +106,7 @@ def _bundle(static: Path, work: Path) -> None:
     _run(work, ESBUILD, *_OPTIONS, *sorted(pages - {*_SPLIT}), *_OTHERS, _POLYFILLS, *sheets)
     _run(work, ESBUILD, "--minify", "--target=es5", f"--outfile=bundles/{_DETECTION}", _DETECTION)
     for page in _SPLIT:
+        _load_words_with_parts(work / "js")
         _import_page_everywhere(work / page)
         _run(work, ESBUILD, *_OPTIONS, "--splitting", page)
         shutil.copytree(static / "js", work / "js", dirs_exist_ok=True)
@@ -115,6 +116,15 @@ def _add_plain_content(sheet: Path) -> None:
     """Put ``content: "a"`` before each ``content: "a" / "b"``, which Safari before 17.4 would ignore as a whole."""
     css = re.sub(r'(content: "[^"]*") / ', r"\1; \g<0>", sheet.read_text(encoding="utf-8"))
     sheet.write_text(css, encoding="utf-8", newline="\n")
+
+
+def _load_words_with_parts(scripts: Path) -> None:
+    """Make each import on demand also wait for the texts that the page didn't start with."""
+    loader = (scripts / "lib/later_words.js").as_posix()
+    for file in scripts.rglob("*.js"):
+        code, imports = _ON_DEMAND.subn(r"withWords(\g<0>)", file.read_text(encoding="utf-8"))
+        if imports:
+            file.write_text(f'{code}import {{ withWords }} from "{loader}";', encoding="utf-8", newline="\n")
 
 
 def _import_page_everywhere(page: Path) -> None:

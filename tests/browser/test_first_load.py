@@ -18,6 +18,9 @@ REQUESTS_MAX = 15
 REFUSE_WEBSOCKETS = """WebSocket = class extends WebSocket {
   constructor(url) { super(url.replace("socket.io", "nothing")); }
 }"""
+LOSE_TEXTS = """window.losesTexts = true;
+const realFetch = fetch;
+fetch = (url, options) => losesTexts && String(url).includes("/words/") ? Promise.reject() : realFetch(url, options);"""
 
 
 def is_connected(page: Page) -> None:
@@ -63,6 +66,16 @@ def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> 
         page.click("[data-client=A] [data-do=write]")
         expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
         assert page.evaluate("quorumscope.connection.socket.io.engine.transport.name") == "polling"
+
+
+def test_later_texts_delay_no_click_and_are_requested_until_they_arrive(server: Server, open_page: Open) -> None:
+    page = open_page("about:blank", ready=bool)
+    page.add_init_script(LOSE_TEXTS)
+    page.goto(server.sandbox)
+    page.click("[data-client=A] [data-do=write]")
+    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+    page.evaluate("losesTexts = false")
+    expect(page.locator(".panel")).to_contain_text("Works with 2 nodes down")
 
 
 def test_share_works_as_the_first_click(server: Server, open_page: Open) -> None:

@@ -41,6 +41,14 @@ T = TypeVar("T")
 _log = logging.getLogger(__name__)
 
 
+class PageTexts(Struct, frozen=True):
+    """A page's texts: a script with those it needs ``first``, and JSON for the parts it loads ``later``, if any."""
+
+    version: str
+    first: bytes
+    later: bytes | None
+
+
 class Site(Parts):
     """The parts of a site. Features ``add`` their own, and extend these attributes.
 
@@ -112,7 +120,7 @@ class Site(Parts):
         self.closing = ExitStack()
         self.boot: dict[str, Any] = {}
         self.picked_texts: dict[str, list[str]] = {}
-        self.texts: dict[tuple[frozenset[str], str], tuple[str, bytes]] = {}
+        self.texts: dict[tuple[frozenset[str], frozenset[str], str], PageTexts] = {}
         self.public_pages: list[str] = []
         self.unlinked_pages: list[str] = []
         self.moved: dict[str, str] = {}

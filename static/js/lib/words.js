@@ -23,6 +23,12 @@ export function useWords(words, language = document.documentElement.lang) {
   samples = new Map(codes.map((code) => [code.replace("sample.", ""), t(code)]));
 }
 
+/** @param {Record<string, string>} words */
+export function addWords(words) {
+  Object.assign(catalog, words);
+  for (const code of Object.keys(words)) topics.add(code.split(".")[0]);
+}
+
 /** @typedef {Record<string, string | number>} Facts */
 
 /**

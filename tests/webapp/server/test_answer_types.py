@@ -24,7 +24,7 @@ FILES = {
     "GET /join/<code>/qr.svg",
     "GET /python/<version>/<name>",
     "GET /static/<version>/<path:filename>",
-    "GET /words/<version>/<language>/<path:script>.js",
+    "GET /words/<version>/<language>/<path:script>.<suffix>",
 }
 PAGES_OR_REDIRECTS = {
     "GET /",

@@ -202,9 +202,14 @@ def test_an_invalid_address_is_explained_in_a_sentence(server: Server, path: str
     assert "<script>" not in answer.text
 
 
-def words_in(server: Server, address: str) -> dict[str, str]:
+def first_words_in(server: Server, address: str) -> dict[str, str]:
     (path,) = re.findall(r'src="(/words/[^"]+)"', fetch(server, address).text)
     return json.loads(fetch(server, path).text.partition("=")[2].rstrip(";\n"))
+
+
+def words_in(server: Server, address: str) -> dict[str, str]:
+    later = re.search(r'data-later-words="([^"]+)"', fetch(server, address).text)
+    return first_words_in(server, address) | (json.loads(fetch(server, later[1]).text) if later else {})
 
 
 @pytest.mark.parametrize("address", ["/", "/sandbox"])
@@ -237,6 +242,13 @@ def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(ser
     assert {"staleness.stopped", "note.setting", "refused.frozen"} <= words.keys()
     assert not {"hand_in.late", "privacy.title", "essay.again", "challenges.holds", "question.so_far"} & words.keys()
     assert "refused.busy" in ENGLISH.words.keys() - words.keys()
+
+
+def test_a_page_starts_without_the_words_of_its_lazy_parts(server: Server) -> None:
+    words = first_words_in(server, "/sandbox")
+    assert {code for code in ENGLISH.words if code.startswith(("note.", "check."))} <= words.keys()
+    assert "staleness.stopped" not in words
+    assert first_words_in(server, "/") == words_in(server, "/")
 
 
 def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:

@@ -3,6 +3,7 @@
 import hashlib
 import zlib
 from collections.abc import Generator, Iterable, Iterator, Mapping
+from functools import partial
 from itertools import chain
 from typing import Any, Generic, TypeVar, cast
 
@@ -23,7 +24,7 @@ from webapp.server.jobs import first
 from webapp.server.jobs.plugins import described_protocols
 from webapp.server.pieces import json_pieces
 from webapp.server.requests import http_status
-from webapp.server.site import site
+from webapp.server.site import PageTexts, site
 
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
 SERVERLESS = "quorumscope.serverless"
@@ -58,14 +59,16 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
     language = current_language()
     serverless = request.environ.get(SERVERLESS)
     boot = {**boot, **site().boot, "protocols": described_protocols(), "version": __version__}
-    version, _ = texts_of(script, language)
+    texts = texts_of(script, language)
+    texts_url = partial(url_for, "server.texts", version=texts.version, language=language.code, script=script)
     return render_template(
         f"{name}.html",
         boot=boot,
         words=all_words(language),
         version=__version__,
         modules=assets.modules(f"js/{script}_page.js"),
-        texts_url=url_for("server.texts", version=version, language=language.code, script=script),
+        texts_url=texts_url(suffix="js"),
+        later_texts_url=texts.later and texts_url(suffix="json"),
         serverless=serverless,
         is_public=request.path[1:] in site().public_pages,
         public_url=public_url,
@@ -87,21 +90,35 @@ def _picture_url(name: str) -> str | None:
     return url_for("static", filename=name) if name in assets.files() else None
 
 
-def texts_of(script: str, language: Language) -> tuple[str, bytes]:
-    """Return a hash of all texts that a page's script may ever need, and a script that has them."""
+def texts_of(script: str, language: Language) -> PageTexts:
+    """Return all texts that a page's script may ever need."""
     spelled = assets.code_prefixes(f"js/{script}_page.js")
-    cache_key = (spelled, language.code)
+    spelled_at_start = assets.code_prefixes(f"js/{script}_page.js", at_start=True)
+    cache_key = (spelled, spelled_at_start, language.code)
     if cache_key not in site().texts:
-        # Without a server, each page has one more script, for the engine in the browser.
-        serverless = assets.code_prefixes("js/static_site/serverless.js")
-        needed = (*spelled, *(code for code in serverless if code.startswith("local.")))
-        for key, picked in site().picked_texts.items():
-            if any(code.startswith(key) for code in spelled):
-                needed += tuple(picked)
+        needed = _needed_prefixes(spelled)
         words = {code: text for code, text in all_words(language).items() if code.startswith(needed)}
-        content = b"window.quorumscopeWords = %b;\n" % msgspec.json.encode(words)
-        site().texts[cache_key] = hashlib.sha256(content).hexdigest()[:12], content
+        # A topic stays together, because the page only reports a missing text if it lacks the whole topic.
+        first_topics = {prefix.partition(".")[0] for prefix in _needed_prefixes(spelled_at_start)}
+        first = {code: text for code, text in words.items() if code.partition(".")[0] in first_topics}
+        later = {code: text for code, text in words.items() if code not in first}
+        site().texts[cache_key] = PageTexts(
+            version=hashlib.sha256(msgspec.json.encode([first, later])).hexdigest()[:12],
+            first=b"window.quorumscopeWords = %b;\n" % msgspec.json.encode(first),
+            later=msgspec.json.encode(later) if later else None,
+        )
     return site().texts[cache_key]
+
+
+def _needed_prefixes(spelled: frozenset[str]) -> tuple[str, ...]:
+    """Return the starts of codes that a script spells out, and those of the texts that the server picks for it."""
+    # Without a server, each page has one more script, for the engine in the browser.
+    serverless = assets.code_prefixes("js/static_site/serverless.js")
+    needed = (*spelled, *(code for code in serverless if code.startswith("local.")))
+    for key, picked in site().picked_texts.items():
+        if any(code.startswith(key) for code in spelled):
+            needed += tuple(picked)
+    return needed
 
 
 def failed_page(error: HTTPException) -> tuple[str, int]:

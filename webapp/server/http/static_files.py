@@ -71,7 +71,7 @@ class Assets:
         self._failure: tuple[dict[str, tuple[int, int]], str] | None = None
         self._version = ""
         self._modules: dict[tuple[str, re.Pattern[str]], list[str]] = {}
-        self._code_prefixes: dict[str, frozenset[str]] = {}
+        self._code_prefixes: dict[tuple[str, bool], frozenset[str]] = {}
 
     def version(self) -> str:
         """Return a hash of all files. Like all methods, it raises CannotBundle."""
@@ -96,13 +96,13 @@ class Assets:
             self._modules[entry, imports] = needed
         return self._modules[entry, imports]
 
-    def code_prefixes(self, entry: str) -> frozenset[str]:
-        """Return the text codes, or their starts, that a script spells out, or any script that it may ever load."""
-        names = self.modules(entry, _ANY_IMPORT)
-        if entry not in self._code_prefixes:
+    def code_prefixes(self, entry: str, *, at_start: bool = False) -> frozenset[str]:
+        """Return the text codes, or their starts, in all that a script may ever load, or only loads ``at_start``."""
+        names = self.modules(entry, _IMPORT if at_start else _ANY_IMPORT)
+        if (entry, at_start) not in self._code_prefixes:
             texts = (self._files[name].read_text(encoding="utf-8") for name in names)
-            self._code_prefixes[entry] = frozenset(PREFIX_OF_CODE.findall(" ".join(texts)))
-        return self._code_prefixes[entry]
+            self._code_prefixes[entry, at_start] = frozenset(PREFIX_OF_CODE.findall(" ".join(texts)))
+        return self._code_prefixes[entry, at_start]
 
     def _refresh(self) -> None:
         """Bundle the files again if any has changed. After a failure, raise the same error until the next change."""

@@ -106,15 +106,19 @@ def robots() -> Response:
     return Response(f"User-agent: *\nDisallow: {sockets}\nSitemap: {sitemap}\n", mimetype="text/plain")
 
 
-@blueprint.get("/words/<version>/<language>/<path:script>.js")
-def texts(version: str, language: str, script: str) -> Response:
+@blueprint.get("/words/<version>/<language>/<path:script>.<suffix>")
+def texts(version: str, language: str, script: str, suffix: str) -> Response:
     """Send the texts of a page's script. Their URL changes with them, so browsers can cache them forever."""
     languages = {offered.code: offered for offered in site().app.extensions["languages"]}
     if language not in languages or f"{BUNDLED}js/{script}_page.js" not in assets.files():
         abort(404)
-    current_version, content = responses.texts_of(script, languages[language])
-    caching = FOREVER if version == current_version else "no-cache"
-    return Response(content, mimetype="text/javascript", headers={"Cache-Control": caching})
+    if suffix not in ("js", "json"):
+        abort(404)
+    current = responses.texts_of(script, languages[language])
+    headers = {"Cache-Control": FOREVER if version == current.version else "no-cache"}
+    if suffix == "json":
+        return Response(current.later or b"{}", mimetype="application/json", headers=headers)
+    return Response(current.first, mimetype="text/javascript", headers=headers)
 
 
 class LabRuntime(Struct, frozen=True):
