@@ -1,21 +1,24 @@
 """Measure what the page costs in Chromium with a CPU slowed down four times. The docs quote these figures.
 
-``python -m tests.bench.browser`` prints all of them; ``--minutes 0`` skips the long run.
+``python -m tests.bench.browser`` prints all of them; ``--minutes 0`` skips the long run. ``--baseline`` only
+compares the frames of five nodes with those of another version.
 """
 
 import argparse
 import statistics
 import tempfile
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 from msgspec import Struct
-from playwright.sync_api import CDPSession, Page, sync_playwright
+from playwright.sync_api import Browser, CDPSession, Page, sync_playwright
 
-from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, live
+from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, IS_QUIET, live
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 from tools.chromium import launch
@@ -39,17 +42,19 @@ class Sizes(Struct):
     in_flight: int = 200
     messages: int = 10_000
     steps: int = 120
+    turns: int = 8
     wait_ms: int = 1_000
     sample_ms: int = 60_000
 
 
-SHORT = Sizes(clicks=2, in_flight=1, messages=100, steps=3, wait_ms=100, sample_ms=100)
+SHORT = Sizes(clicks=2, in_flight=1, messages=100, steps=3, turns=1, wait_ms=100, sample_ms=100)
 
 
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--minutes", type=float, default=10, help="how long the memory is watched [10]")
     options.add_argument("--short", action="store_true", help="only check that the benchmark works")
+    options.add_argument("--baseline", help="the address of another version's server")
     args = options.parse_args()
     sizes = SHORT if args.short else Sizes()
     poll_without_eval()
@@ -63,6 +68,10 @@ def main() -> None:
             yield page, context.new_cdp_session(page)
             context.close()
 
+        sandboxes = [server.sandbox, *([urljoin(args.baseline, "sandbox")] if args.baseline else [])]
+        five_nodes(browser, sandboxes, sizes.turns)
+        if args.baseline:
+            return
         for path in IDLE_PAGES:
             with opened(server.address + path) as (page, cdp):
                 idle(page, cdp, server.address + path, sizes.wait_ms)
@@ -96,6 +105,46 @@ def idle(page: Page, cdp: CDPSession, address: str, wait_ms: int) -> None:
     share = (busy_s() - busy_before_s) / (5 * wait_ms / 1000)
     count = page.evaluate("frameCount") - frames_before
     print(f"idle {urlsplit(address).path}: {count} frames in {5 * wait_ms / 1000:g} s (aim 0), {share:.1%} of a core")
+
+
+def five_nodes(browser: Browser, sandboxes: list[str], turns: int) -> None:
+    """Measure the CPU time per frame of a write that two nodes miss, a read, and a round. The sandboxes take turns."""
+    pages = {address: browser.new_page(viewport=DESKTOP) for address in sandboxes}
+    costs = defaultdict[tuple[str, str], list[float]](list)
+    for address, page in pages.items():
+        open_room(page, address)
+
+    def play(page: Page, move: dict[str, str]) -> None:
+        before = page.evaluate("quorumscope.timeline.flights.length")
+        command(page, **move)
+        page.wait_for_function(
+            "i => quorumscope.timeline.flights[i]?.until_us <= quorumscope.view.at_us", arg=before, polling=100
+        )
+        page.wait_for_function(IS_QUIET, polling=100)
+
+    def measure(address: str, **move: str) -> None:
+        page = pages[address]
+        events = trace(page.context.new_cdp_session(page), partial(play, page, move))
+        # The thread's own clock stands still while other programs run.
+        on_cpu = [event | {"ts": event["tts"], "dur": event["tdur"]} for event in events if "tdur" in event]
+        costs[move["type"], address] += per_frame(on_cpu)
+
+    for turn in range(turns):
+        for address, page in pages.items():
+            for node in ("n1", "n4"):
+                command(page, type="crash", node=node)
+            measure(address, type="write", client="A", key="x", value=("apple", "plum")[turn % 2])
+            command(page, type="restart_all")
+            measure(address, type="read", client="B", key="x")
+            measure(address, type="gossip")
+            # A page keeps drawing for a while, which must not count for the next one.
+            page.wait_for_timeout(2000)
+    for (move, address), frame_ms in sorted(costs.items()):
+        version = "this version" if address == sandboxes[0] else "baseline"
+        figures = f"mean {statistics.mean(frame_ms):.2f} ms, p50 {percentile(frame_ms, 50):.2f}"
+        print(f"5 nodes, {move}, {version}: {len(frame_ms)} frames, {figures}, p95 {percentile(frame_ms, 95):.2f}")
+    for page in pages.values():
+        page.close()
 
 
 def click_to_dot(page: Page, clicks: int) -> None:

@@ -149,7 +149,11 @@ function drawClient(client, words, drawing) {
 function nameTab({ name, letter }, place, layout) {
   const lettering = { size: layout.density === "roomy" ? 13 : SMALLEST, weight: 700, width: place.width };
   const wordings = [name || letter, letter];
-  if (!layout.buttonRows) return label("", wordings, center(place), lettering);
+  if (!layout.buttonRows) {
+    const { padding } = sizesOf(layout);
+    const start = { x: place.x + padding, y: center(place).y };
+    return label("", wordings, start, { ...lettering, width: place.width - 2 * padding, anchor: "start" });
+  }
   const tab = pill("name-tab", wordings, { ...lettering, height: layout.socketHeight });
   return tab.draw({ x: place.x + sizesOf(layout).radius + tab.width / 2, y: place.y });
 }

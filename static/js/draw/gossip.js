@@ -27,7 +27,7 @@ import { guard, nothing, repeat, svg } from "lit";
 import { t } from "../lib/words.js";
 import { shortName, valuesText } from "../model/values.js";
 import { center, clamp, overlaps } from "./geometry.js";
-import { routeFrom, runsThrough, thrown } from "./gossip_lines.js";
+import { hasLargeLabels, routeFrom, runsThrough, thrown } from "./gossip_lines.js";
 import { around, grown, pill } from "./labels.js";
 import { bandOf } from "./layout.js";
 import { lostMark } from "./links.js";
@@ -145,7 +145,7 @@ function updateWordings({ values, before, keyCount, isReplaced }) {
  * @param {Result} result @param {Box[]} taken @param {Setting} drawing @returns {Result["tag"]}
  */
 function tagOf({ id, line, route, reach, wordings, color, told }, taken, { layout, lines }) {
-  const { size, height } = layout.density === "roomy" && route.band === "lane" ? TAGS.large : TAGS.small;
+  const { size, height } = hasLargeLabels(route.band, layout) ? TAGS.large : TAGS.small;
   const { top, bottom } = bandOf(route.band, layout);
   if (bottom - top < height + 2) return undefined;
   const others = [...lines.values()].filter((other) => other !== line && other.matters);

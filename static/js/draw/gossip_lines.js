@@ -36,7 +36,9 @@ const TRACKS_MAX = 24;
 /** The height that a faint arch needs with its label, and how many of them are worth stacking. */
 const LEVEL = { height: 18, max: 2 };
 /** What the lines leave free in their band, for a label and a cut. */
-const CLEARANCE = { arches: 10, roomy: 22, tight: 12, least: 10 };
+const CLEARANCE = { arches: 10, lane: 12, large: 22 };
+/** The least size of a lane with large labels. */
+const LARGE = { width: 560, height: 120 };
 /** Lines go no farther from the row than this. */
 const DEPTH_MAX = 220;
 /** The distance between a node's ports, and that between the outermost ones at most, as parts of its width. */
@@ -77,6 +79,12 @@ export function linesOf(layout, picture) {
   }
   cache.set(layout, { signature, lines });
   return lines;
+}
+
+/** Return true if a band has room for labels that the back row can read. @param {Route["band"]} band @param {Layout} layout */
+export function hasLargeLabels(band, layout) {
+  const { top, bottom } = bandOf(band, layout);
+  return band === "lane" && !layout.circle && layout.width >= LARGE.width && bottom - top >= LARGE.height;
 }
 
 /** Return a line's route from one of its nodes. @param {Line} line @param {string} source */
@@ -120,7 +128,7 @@ function routeAlong({ exchange, band, depth, ports }, layout) {
     return center(node).x + node.width * ports[node.index];
   });
   const { top, bottom } = bandOf(band, layout);
-  const room = bottom - top - CLEARANCE[band === "lane" ? layout.density : band];
+  const room = bottom - top - CLEARANCE[hasLargeLabels(band, layout) ? "large" : band];
   return bow(layout, band, x0, x1, depth * Math.min(room, DEPTH_MAX));
 }
 

@@ -18,7 +18,8 @@
  * @property {boolean} [namesLevels] whether the buttons name consistency levels, which makes them wider
  * @property {boolean} [growsForButtons] whether the page makes the stage higher by a row of buttons while there are any
  * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
- * @property {"never" | "rarely" | "often"} [arches] how much nodes send to each other, apart from that
+ * @property {"never" | "rarely" | "rounds" | "often"} [arches] how much nodes send to each other, apart from that;
+ *   rounds: gossip by hand, which also uses the lane
  * @property {"lane" | "circle"} [gossip] where it runs while it has the stage
  * @property {boolean} [hasTallNodes] whether a node may store several values
  * @property {boolean} [hasSkews] whether a card says how far its client's clock is off
@@ -96,8 +97,8 @@ const WRAP = {
 /** The lane gets this before the rest is shared out. A head's second line comes out of it, so it moves no node. */
 const LANE_RESERVE = { roomy: 40, tight: 18, least: 0 };
 /** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
-const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
-/** The height of two arches with their labels. Only feet, data centers, and a stage without clients get more. */
+const ARCH_SHARES = { never: 0, rarely: 0.32, rounds: 0.44, often: 0.44, counting: 0.62 };
+/** The height of two arches with their labels. Only feet, data centers, a timer's gossip, and an unused lane add more. */
 const TWO_ARCHES = { roomy: 49, tight: 40, least: 40 };
 /** Paths need this height. Only the rest goes to larger nodes. For readable buttons, `low` will do. */
 const PATHS = { usual: 124, counting: 150, low: 76 };
@@ -156,7 +157,10 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
   const buttonRows = mayHaveButtons ? extras.buttonRows : 0;
   const pathsHeight = spareHeight - extras.height;
   const archShare = clientIds.length ? Math.max(archShareOf(plan), archShareOf(plan.neighbor ?? plan)) : 0.8;
-  const archesMax = rowPlan.foot || ceiling || !clientIds.length ? Infinity : TWO_ARCHES[density];
+  const needsLane = clientIds.length
+    ? plan.arches !== "often" && plan.neighbor?.arches !== "often"
+    : plan.arches === "rounds";
+  const archesMax = needsLane && !rowPlan.foot && !ceiling ? TWO_ARCHES[density] : Infinity;
   const archesHeight = Math.min(clamp(pathsHeight * archShare, bands.arches, archesMax), pathsHeight - laneMin);
   const top = ceiling + Math.round(Math.max(1, archesHeight));
 

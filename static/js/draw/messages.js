@@ -68,7 +68,7 @@ import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
-import { openSpan, routeFrom, thrown } from "./gossip_lines.js";
+import { hasLargeLabels, openSpan, routeFrom, thrown } from "./gossip_lines.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD, widthOf } from "./labels.js";
 import { bandOf, TARGET_MIN } from "./layout.js";
 import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
@@ -439,11 +439,12 @@ export class Messages {
 }
 
 /** @param {Layout} layout @param {Dot} [dot] */
-function sizesOf({ density, detail, circle }, dot) {
+function sizesOf(layout, dot) {
+  const { density, detail } = layout;
   if (dot?.isFaint) return SIZES.faint;
   if (detail === "bar") return SIZES.tiny;
-  const isProminent = dot?.line?.isProminent && dot.route.band === "lane" && !dot.isTerse && !circle;
-  if (isProminent && density === "roomy") return detail === "full" ? SIZES.prominent : SIZES.large;
+  const isProminent = dot?.line?.isProminent && !dot.isTerse && hasLargeLabels(dot.route.band, layout);
+  if (isProminent) return detail === "full" ? SIZES.prominent : SIZES.large;
   return density === "roomy" && detail === "full" ? SIZES.large : SIZES.small;
 }
 

@@ -268,7 +268,8 @@ function footKindOf({ coordinators, hasPaxos }) {
 /** Return how much the nodes send to each other. @param {Picture} picture @param {Shown} shown @returns {Plan["arches"]} */
 function archesOf({ cluster, hasNoArches }, { hasGossip }) {
   if (hasNoArches) return "never";
-  if (hasGossip || cluster.gossip_every_us) return "often";
+  if (cluster.gossip_every_us) return "often";
+  if (hasGossip) return "rounds";
   return hasGossip === undefined || cluster.sloppy ? "rarely" : "never";
 }
 

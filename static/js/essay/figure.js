@@ -179,6 +179,7 @@ export class Figure {
       at_us,
       isMoving: this.moment !== null,
       selection,
+      hasGossip: Boolean(this.root.dataset.arches),
       hidesQuorums: !recording.has_quorums,
       describe,
     };
