@@ -172,6 +172,14 @@ def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -
     assert label["x"] > arrowhead["x"] + arrowhead["width"]
 
 
+@pytest.mark.slow
+def test_the_caption_of_a_tall_phone_says_why_a_write_failed(server: Server, open_page: Open) -> None:
+    crashes = [(0, Crash(name)) for name in ("n1", "n2", "n3")]
+    page = open_page(link(server, *crashes, (1, Write("A", "x", "plum")), until_ms=50))
+    resize(page, 390, 750)
+    expect(page.locator("#caption").get_by_text("n1, n2, and n3 are down")).to_be_visible()
+
+
 def random_run(seed: int) -> dict[str, Any]:
     """Return a run in which Ada and Ben write and read on five nodes, and random moments with messages in flight."""
     rng = random.Random(seed)

@@ -53,7 +53,7 @@ import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
 import { ACKS, contentsOf } from "../model/message_contents.js";
-import { simultaneousWrites } from "../model/operations.js";
+import { simultaneousWrites } from "../model/operation_pictures.js";
 import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";

@@ -23,7 +23,7 @@
 import { hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
 import { repliesTo, shortageOf } from "./coordinators.js";
 import { outcomeOf } from "./descriptions.js";
-import { effectOf, holds, reads, TOMBSTONE, typeOf } from "./operations.js";
+import { effectOf, holds, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { counted, inOrder, isCounted, isLate, replier, requestOf } from "./quorums.js";
 import { compare, homeOf } from "./scene.js";
 import { valuesOf } from "./values.js";
@@ -244,4 +244,20 @@ function statusAtClient({ outcome, answers }, node) {
   if (outcome === "ok") return "counted";
   if (outcome === "unknown") return "missing";
   return answers.findLast((answer) => answer.node === node)?.reply_kind === "refused" ? "refused" : "rejected";
+}
+
+/**
+ * Return the writes on the cards that overlap in time, if their clients contact the replicas themselves.
+ * @param {Pick<Picture, "clients" | "isRushing">} picture
+ */
+export function simultaneousWrites({ clients, isRushing }) {
+  if (isRushing) return [];
+  const operations = clients.flatMap(({ operation }) => operation ?? []);
+  // In the lab, an operation has no type.
+  const direct = operations.filter(({ state }) => state.type && writes(state.type) && !state.via);
+  /** @param {Operation} a @param {Operation} b */
+  const startsBeforeEnd = (a, b) => a.state.invoked_us < (b.state.responded_us ?? Infinity);
+  return direct
+    .filter((a) => direct.some((b) => a !== b && startsBeforeEnd(a, b) && startsBeforeEnd(b, a)))
+    .map(({ id }) => id);
 }

@@ -2,7 +2,6 @@
  * Ask the table of operations what an operation means. Other scripts don't compare the names of operations.
  *
  * @import { ClusterState, OperationState, OperationType, RecordState, RoomCommand } from "../wire.js"
- * @import { Operation, Picture } from "./picture_types.js"
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { OPERATION_TYPES } from "./operation_types.js";
@@ -80,19 +79,3 @@ export const writes = (kind) => typeOf(kind).writes;
 
 /** Return true if the operation returns what its key has. @param {string} kind */
 export const reads = (kind) => typeOf(kind).reads;
-
-/**
- * Return the writes on the cards that overlap in time, if their clients contact the replicas themselves.
- * @param {Pick<Picture, "clients" | "isRushing">} picture
- */
-export function simultaneousWrites({ clients, isRushing }) {
-  if (isRushing) return [];
-  const operations = clients.flatMap(({ operation }) => operation ?? []);
-  // In the lab, an operation has no type.
-  const direct = operations.filter(({ state }) => state.type && writes(state.type) && !state.via);
-  /** @param {Operation} a @param {Operation} b */
-  const startsBeforeEnd = (a, b) => a.state.invoked_us < (b.state.responded_us ?? Infinity);
-  return direct
-    .filter((a) => direct.some((b) => a !== b && startsBeforeEnd(a, b) && startsBeforeEnd(b, a)))
-    .map(({ id }) => id);
-}
