@@ -21,6 +21,7 @@ from engine.model.outcomes import OUTCOMES, ProtocolError, Refused
 from engine.model.settings import Settings
 from engine.model.units import Us
 from engine.model.values import Context, Record, ReplyKind, Siblings, Version
+from engine.model.vectors import vectors_of
 
 PENDING_MAX = 20
 
@@ -494,5 +495,7 @@ class ClientRPC(ClientRole):
         )
         if self.has_details or request.options is not NO_OPTIONS or request.type.compares:
             state = self.with_details(request, state, request.records)
+        if newest and newest.context is not None:
+            state = structs.replace(state, vectors=vectors_of(request.records))
         self.out.show(request.id, state)
         return state

@@ -14,6 +14,8 @@ from engine.model.values import Context, Record, Siblings, Version
 # No node has room for the vectors of more siblings or writers, and they would make every change large.
 SIBLINGS_MAX = 4
 WRITERS_MAX = 9
+# If clients never read, their contexts get more and more gaps. Merging those for every change would be slow.
+ENTRIES_MAX = 32
 
 
 class Vector(Struct, frozen=True, gc=False):
@@ -47,15 +49,18 @@ class Vectors(Struct, frozen=True, gc=False):
 
 
 def vectors_of(records: Siblings, before: Siblings = ()) -> Vectors | UnsetType:
-    """Return the vectors of records that take the place of those ``before``. UNSET: they have none, or too many."""
+    """Return the vectors of records with contexts, which take the place of those ``before``. UNSET: none are shown."""
     # The parts of a counter or a set also have contexts, but aren't shown as siblings.
-    if not records or records[0].context is None or type(records[0]) is not Record or len(records) > SIBLINGS_MAX:
+    if type(records[0]) is not Record or len(records) > SIBLINGS_MAX:
+        return UNSET
+    if any(len(record.context or ()) > ENTRIES_MAX for record in records):
         return UNSET
     merged = _vector(records)
     if len(merged.highest) > WRITERS_MAX:
         return UNSET
     replaced = [old for old in before if any(has_seen(new.context or (), old.version) for new in records)]
-    return Vectors(_with_vectors(records), merged, _with_vectors(replaced))
+    kept = _with_vectors(records) if len(records) > 1 else (ValueVector(records[0].value, merged),)
+    return Vectors(kept, merged, _with_vectors(replaced))
 
 
 def _with_vectors(records: Iterable[Record]) -> tuple[ValueVector, ...]:

@@ -9,7 +9,16 @@ from hypothesis import strategies as st
 from engine import SCENARIOS, Scenario, Simulation
 from engine.model.commands import Configure, Read, Write
 from engine.model.values import Record, Version
-from engine.model.vectors import SIBLINGS_MAX, WRITERS_MAX, Vector, context_of, has_seen, joined, vectors_of
+from engine.model.vectors import (
+    ENTRIES_MAX,
+    SIBLINGS_MAX,
+    WRITERS_MAX,
+    Vector,
+    context_of,
+    has_seen,
+    joined,
+    vectors_of,
+)
 
 dots = st.frozensets(st.tuples(st.integers(1, 8), st.sampled_from(["n1", "n2"])).map(lambda dot: Version(*dot)))
 
@@ -81,3 +90,5 @@ def test_too_many_vectors_are_left_out() -> None:
     assert not vectors_of(records[: SIBLINGS_MAX + 1])
     assert vectors_of((Record("v", Version(2, "n1"), "op", context_of(records)),))
     assert not vectors_of((Record("v", Version(1, "A"), "op", context_of(records)),))
+    every_other = tuple(Record("v", Version(2 * number, "n1"), "op") for number in range(1, ENTRIES_MAX))
+    assert not vectors_of((Record("v", Version(1, "A"), "op", context_of(every_other)),))

@@ -47,7 +47,7 @@ class CausalClient(SessionClient, MergingRole):
         self.has_details |= _has_details(self.host.settings)
 
     def with_details(self, operation: Invocation, state: OperationState, result: Siblings) -> OperationState:
-        """Add vectors, a read's merged parts, and the skipped time: at the start of a plain write, or else now."""
+        """Add the parts that a read has merged, and the skipped time: at the start of a plain write, or else now."""
         is_plain_write = operation.type.writes and not operation.type.compares
         settings = operation.settings if is_plain_write else self.host.settings
         assert isinstance(settings, ClusterState)
@@ -55,7 +55,6 @@ class CausalClient(SessionClient, MergingRole):
             super().with_details(operation, state, result),
             parts=parts(result) if operation.type.reads else UNSET,
             skipped_us=settings.skipped_us if _shows_dates(settings) else UNSET,
-            vectors=vectors_of(result),
         )
 
     def learned(self, key: str, records: Siblings) -> None:
@@ -83,9 +82,9 @@ def _shows_dates(settings: ClusterState) -> bool:
 
 
 def _has_details(settings: Settings) -> bool:
-    """Return True if operations have to show dates, parts, or vectors. Otherwise, ``with_details`` can be skipped."""
+    """Return True if operations have to show dates or parts. Otherwise, ``with_details`` can be skipped."""
     assert isinstance(settings, ClusterState)
-    return _shows_dates(settings) or settings.datatype != "register" or settings.versions == "vector"
+    return _shows_dates(settings) or settings.datatype != "register"
 
 
 class CoordinatorClient(CausalClient, SessionRPC):
@@ -179,6 +178,8 @@ class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
         )
         if self.has_details or operation.options is not NO_OPTIONS or operation.type.compares:
             state = self.with_details(operation, state, operation.result)
+        if record and record.context is not None:
+            state = structs.replace(state, vectors=vectors_of(operation.result))
         self.out.show(operation.id, state)
 
     def show_answer(self, operation: QuorumOperation) -> None:

@@ -6,7 +6,6 @@
  * @import { ValueVector } from "../wire.js"
  */
 import { clientName, t } from "../lib/words.js";
-import { caption } from "../model/caption_parts.js";
 
 /** Add the table while no message needs the lane. @param {Picture} picture @param {Shown} shown @returns {Picture} */
 export function withVectorTable(picture, { scene, timeline }) {
@@ -25,7 +24,7 @@ export function withVectorQuestion(picture, shown) {
   const values = [{ text: "?", version: "", style: "none" }];
   return {
     ...rest,
-    caption: caption(t("vectors.question")),
+    headline: t("vectors.question"),
     nodes: picture.nodes.map((node) => ({ ...node, values, status: t("vectors.hidden") })),
     vectorTable: vectorTable && { ...vectorTable, verdict: "open" },
   };

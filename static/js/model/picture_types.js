@@ -56,7 +56,7 @@
  * @property {boolean} hidesRule
  * @property {(text: string, version: Version | null, isSibling?: boolean, vector?: Vector) => Value} toValue
  * @property {VectorTable | null} [vectorTable] in the lane; null: only keep room for it
- * @property {import("./caption.js").Caption} [caption] replaces the usual one
+ * @property {string} [headline] replaces the whole caption
  * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says
  *

@@ -84,6 +84,7 @@ export function readStage(svg) {
     values: all(card, ".value[data-value]")
       .filter((box) => !box.closest(".item"))
       .map(valueIn),
+    vectors: all(card, ".value[data-value]").map((box) => all(box, ".vector-cell").map(textOf)),
     sockets: Object.fromEntries(
       all(card.nextElementSibling, ".socket").map(({ dataset }) => [dataset.socket, dataset.status]),
     ),
@@ -190,7 +191,17 @@ class Evidence {
     // A write gets its version from its coordinator, which the client doesn't know yet.
     if (this.is("pending") && this.hub && values.length === 1 && isValue(values[0], text)) return true;
     if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
-    return text === "nothing" ? !values.length : same(text.split(" and "), values);
+    return text === "nothing" ? !values.length : same(this.asOnCard(text.split(" and ")), values);
+  }
+
+  /** Leave out the writer of each sibling whose vector on the card has a write by it instead. */
+  asOnCard(siblings) {
+    return siblings.map((sibling, i) => {
+      const [word, name = ""] = sibling.split(" by ");
+      const writer = name.startsWith("n") ? name : name[0];
+      const isInVector = this.card.vectors[i]?.some((cell) => cell.startsWith(`${writer}:`) && !cell.endsWith(":0"));
+      return isInVector ? word : sibling;
+    });
   }
 
   /** Whether the card is in this round. With a coordinator, it only shows that the client waits. */

@@ -20,6 +20,11 @@ from engine.model.units import MS
 from tests.support.scripts import Script
 
 ONCE_WRONG = {
+    "siblings that show vectors instead of writers": Script(
+        nodes=3,
+        settings={"versions": "vector"},
+        steps=[Write("A", "x", "plum"), Write("B", "x", "pear"), 30 * MS, Read("B", "x"), 30 * MS],
+    ),
     "a tie that isn't on screen": Script(
         nodes=5,
         settings={"strategy": "coordinator"},

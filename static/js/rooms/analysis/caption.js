@@ -27,7 +27,9 @@ export function captionIn(view, setting) {
   }
   const shown = view.side ? { ...view, ...view.other } : view;
   const picture = pictureOf(shown);
-  const first = view.describe?.(picture, shown).caption ?? captionOf(picture, setting);
+  const headline = view.describe?.(picture, shown).headline;
+  if (headline) return { headline: [headline], detail: "", staleRead: null };
+  const first = captionOf(picture, setting);
   if (!view.other || typeof view.side === "number") return first;
   return captionOfBoth(first, captionOf(pictureOf({ ...view, ...view.other }), setting), sideNames(view));
 }
