@@ -10,7 +10,6 @@ import tempfile
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import urljoin, urlsplit
@@ -18,7 +17,7 @@ from urllib.parse import urljoin, urlsplit
 from msgspec import Struct
 from playwright.sync_api import Browser, CDPSession, Page, sync_playwright
 
-from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, IS_QUIET, live
+from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, live
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 from tools.chromium import launch
@@ -33,6 +32,34 @@ WORK = {
     *("PrePaint", "Paint", "Layerize", "Commit"),
 }
 IDLE_PAGES = ("sandbox", "lessons/five-masters")
+
+MOVES = (
+    {"type": "write", "client": "A", "key": "x", "value": "apple"},
+    {"type": "crash", "node": "n1"},
+    {"type": "crash", "node": "n4"},
+    {"type": "write", "client": "A", "key": "x", "value": "plum"},
+    {"type": "restart_all"},
+    {"type": "read", "client": "B", "key": "x"},
+    {"type": "gossip"},
+)
+# When the messages from an index on begin and end.
+SPAN = """(index) => {
+  const flights = quorumscope.timeline.flights.slice(index);
+  return [flights[0]?.from_us, Math.max(...flights.map(({ until_us }) => until_us))];
+}"""
+# The page's clock moves on by one frame at a time, so that a busy computer draws the same frames as an idle one.
+REPLAY = """([from_us, until_us]) => new Promise((done) => {
+  const app = quorumscope;
+  let wall_ms = app.playhead.clock() + 1000;
+  app.playhead.clock = () => wall_ms;
+  app.drawFrame = () => {
+    wall_ms += app.playhead.isMoving ? 1000 / 60 : 1000;
+    app.constructor.prototype.drawFrame.call(app);
+    if (!app.playhead.isMoving) done();
+  };
+  app.playhead.seek(from_us - 50);
+  app.playhead.play(0.001, { until_us, pacing: null });
+})"""
 
 
 class Sizes(Struct):
@@ -107,38 +134,38 @@ def idle(page: Page, cdp: CDPSession, address: str, wait_ms: int) -> None:
     print(f"idle {urlsplit(address).path}: {count} frames in {5 * wait_ms / 1000:g} s (aim 0), {share:.1%} of a core")
 
 
-def five_nodes(browser: Browser, sandboxes: list[str], turns: int) -> None:
-    """Measure the CPU time per frame of a write that two nodes miss, a read, and a round. The sandboxes take turns."""
-    pages = {address: browser.new_page(viewport=DESKTOP) for address in sandboxes}
-    costs = defaultdict[tuple[str, str], list[float]](list)
-    for address, page in pages.items():
-        open_room(page, address)
-
-    def play(page: Page, move: dict[str, str]) -> None:
+def record_moves(page: Page, address: str) -> dict[str, list[int]]:
+    """Run ``MOVES`` with a fixed seed, and return when each one's messages begin and end."""
+    open_room(page, address)
+    page.evaluate("quorumscope.connection.join('open', { scenario: 'five-nodes', seed: 1 })")
+    page.wait_for_function("quorumscope.joined?.seed === 1")
+    command(page, type="set_speed", speed=0.05)
+    spans = {}
+    for move in MOVES:
         before = page.evaluate("quorumscope.timeline.flights.length")
         command(page, **move)
-        page.wait_for_function(
-            "i => quorumscope.timeline.flights[i]?.until_us <= quorumscope.view.at_us", arg=before, polling=100
-        )
-        page.wait_for_function(IS_QUIET, polling=100)
+        if move["type"] in ("write", "read", "gossip"):
+            page.wait_for_function(f"Number.isFinite(({SPAN})({before})[1])")
+            spans[move["type"]] = page.evaluate(SPAN, before)
+    command(page, type="pause")
+    return spans
 
-    def measure(address: str, **move: str) -> None:
-        page = pages[address]
-        events = trace(page.context.new_cdp_session(page), partial(play, page, move))
-        # The thread's own clock stands still while other programs run.
-        on_cpu = [event | {"ts": event["tts"], "dur": event["tdur"]} for event in events if "tdur" in event]
-        costs[move["type"], address] += per_frame(on_cpu)
 
-    for turn in range(turns):
+def replay_costs(page: Page, span: list[int]) -> list[float]:
+    """Replay a span, and return the ms of CPU time for each frame."""
+    events = trace(page.context.new_cdp_session(page), lambda: page.evaluate(REPLAY, span))
+    # The thread's own clock stands still while other programs run.
+    return per_frame([event | {"ts": event["tts"], "dur": event["tdur"]} for event in events if "tdur" in event])
+
+
+def five_nodes(browser: Browser, sandboxes: list[str], turns: int) -> None:
+    """Measure the frames of a write that two nodes miss, a read, and a round. The sandboxes take turns."""
+    pages = {address: browser.new_page(viewport=DESKTOP) for address in sandboxes}
+    spans = {address: record_moves(page, address) for address, page in pages.items()}
+    costs = defaultdict[tuple[str, str], list[float]](list)
+    for move in ["write", "read", "gossip"] * turns:
         for address, page in pages.items():
-            for node in ("n1", "n4"):
-                command(page, type="crash", node=node)
-            measure(address, type="write", client="A", key="x", value=("apple", "plum")[turn % 2])
-            command(page, type="restart_all")
-            measure(address, type="read", client="B", key="x")
-            measure(address, type="gossip")
-            # A page keeps drawing for a while, which must not count for the next one.
-            page.wait_for_timeout(2000)
+            costs[move, address] += replay_costs(page, spans[address][move])
     for (move, address), frame_ms in sorted(costs.items()):
         version = "this version" if address == sandboxes[0] else "baseline"
         figures = f"mean {statistics.mean(frame_ms):.2f} ms, p50 {percentile(frame_ms, 50):.2f}"
