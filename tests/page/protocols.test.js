@@ -12,7 +12,7 @@ test("the page only offers what a protocol has", async () => {
   await chain.shows("#means-strategy", "Writes pass from the head");
   await chain.shows("#nodes-note", "nodes can’t join or leave");
   await chain.press("details.setting-group > summary");
-  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #add-node, #remove-node");
+  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #catch-up, #add-node, #remove-node");
   assert.deepEqual(
     chain.all("#settings-list :is(input, select)").map(({ id, type }) => id || type),
     ["setting-strategy", "setting-resend_us", "range", "setting-timeout_us", "setting-retries", "setting-latency"],
