@@ -55,7 +55,7 @@ export class Actions {
   fork(command = null) {
     if (this.forking) return this.forking;
     const at_us = Math.floor(this.playhead.now());
-    const running = this.playhead.isMoving || command !== null;
+    const running = this.playhead.isMoving || (command !== null && !this.playhead.keepsPause);
     const forked = this.connection.join("fork", { at_us, running, ...(command && { command }) }).then((answer) => {
       this.forking = null;
       if (answer && "room" in answer) this.playhead.goLive();

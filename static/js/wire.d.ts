@@ -1580,7 +1580,7 @@ export interface JoinRequest {
 }
 
 /**
- * The answer to `open`, `join`, `resync`, `fork`, `rewind`, `copy`, `unpack`, and `lesson`.
+ * The answer to `open`, `join`, `resync`, `fork`, `rewind`, `start_over`, `copy`, `unpack`, and `lesson`.
  *
  * A run from another engine version has `notes`.
  */
@@ -3067,6 +3067,12 @@ export interface StartLive {
   readonly type: "start_live";
   readonly chapter?: string | null;
   readonly room?: string | null;
+}
+
+/**
+ * Event `start_over`: join a new run with the current room's settings, nodes, clients, speed, and comparison.
+ */
+export interface StartOverRequest {
 }
 
 /**

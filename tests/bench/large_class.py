@@ -229,6 +229,7 @@ class Benchmark:
             "copy": room,
             "unpack": {"packed": pack(row_of("five-nodes", 1, 0), [])},
             "lesson": {"slug": self.large.slug, "step": "puzzle"},
+            "start_over": {},
             "rewind": {"at_us": 0, "running": True},
         }
         others = {event: {} for feature in FEATURES for event in feature.requests if event not in arguments}

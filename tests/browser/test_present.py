@@ -94,3 +94,23 @@ def test_a_clicker_steps_through_a_run(server: Server, open_page: Open) -> None:
     page.wait_for_function("quorumscope.view.at_us > 0")
     page.keyboard.press("PageUp")
     page.wait_for_function("quorumscope.view.at_us === 0")
+
+
+def test_a_presenter_changes_the_quorums_and_starts_over(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}sandbox", OLD_PROJECTOR)
+    write = page.locator(".stage-actions[data-client=A] [data-do=write]")
+    page.click("#present")
+    page.wait_for_function("document.fullscreenElement !== null")
+    expect(page.locator("#set-w")).to_be_hidden()
+    page.press("#present-quorum", "Enter")
+    page.press("#set-w", "ArrowLeft")
+    expect(page.locator("#presented")).to_contain_text("w = 2")
+    page.click("#set-r", position={"x": 3, "y": 10})
+    expect(page.locator("#overlap")).to_contain_text("2 + 1 ≤ 5")
+
+    write.click()
+    expect(page.locator("#set-w")).to_be_hidden()
+    expect(write).to_contain_text("plum")
+    page.click("#again")
+    expect(write).to_contain_text("apple")
+    expect(page.locator("#presented")).to_contain_text("n = 5 · w = 2 · r = 1")

@@ -202,7 +202,7 @@ test("going back from the puzzle copies the learner's run, except in a class", (
   }
 });
 
-test("the learner's pause lasts until their next move or step, but doesn't end a stop", () => {
+test("after a look at the past, time waits until the next move or step, which doesn't end a stop", () => {
   const coach = start();
   coach.tell({ type: "paused" }, { step: RESULT });
   assert.deepEqual(coach.tell(CHANGED, { step: RESULT, stopsLeft: 0 }), []);
@@ -211,4 +211,15 @@ test("the learner's pause lasts until their next move or step, but doesn't end a
   assert.deepEqual(move(coach, 1), ["send", "run"]);
   coach.tell({ type: "paused" });
   assert.deepEqual(coach.tell(NEXT, { step: STOPPED, isHeld: true }), []);
+});
+
+test("a pause that the learner asked for outlasts moves and steps, and a closest try waits for Play", () => {
+  const { tell } = start();
+  const paused = { keepsPause: true };
+  tell({ type: "paused" }, paused);
+  assert.deepEqual(tell({ type: "acted", command: CRASH, isExpected: true }, paused), ["send"]);
+  assert.deepEqual(tell(NEXT, { ...paused, step: RESULT }), []);
+  assert.deepEqual(tell(CHANGED, { ...paused, step: RESULT, closestTry: CRASH }), []);
+  tell({ type: "ran" }, { step: RESULT });
+  assert.deepEqual(tell(CHANGED, { step: RESULT, closestTry: CRASH, isRunning: true }), ["demonstrate"]);
 });

@@ -253,7 +253,7 @@ test("after Back, time still waits for a move that has to come while messages ar
   assert.deepEqual([playhead.pace.running, down(page), lastOperation(page).outcome], [false, "", "pending"]);
 });
 
-test("a move or the next step ends the learner's pause, and nothing else does", async () => {
+test("the learner's pause outlasts steps, moves, Undo, and a reload, until they press Play", async () => {
   const page = await openAt("five-masters", "guess");
   const { playhead } = page.app;
   await page.command({ type: "set_speed", speed: 0.0001 });
@@ -261,17 +261,26 @@ test("a move or the next step ends the learner's pause, and nothing else does", 
   await until(() => playhead.pace.running);
   toggle(page);
   await until(() => !playhead.pace.running);
+  await page.reads("#lesson-waiting", "Paused. Press Play to continue.");
   await page.command({ type: "set_speed", speed: 0.001 });
-  await pass(page.app, 4);
+  while (lastOperation(page).outcome === "pending") {
+    const { seq } = await page.app.connection.command({ type: "step" });
+    await until(() => page.app.run.seq >= seq && !page.app.run.waiting);
+  }
   await page.shows("[data-number=acks]", "3");
   assert(!playhead.pace.running);
   await open(page, "change");
-  await until(() => playhead.pace.running);
-  await page.app.actions.send(write("pear"));
-  toggle(page);
-  await until(() => !playhead.pace.running);
-  await page.app.actions.send({ type: "restart", node: "n1" });
-  await until(() => playhead.pace.running);
+  const answers = await Promise.all(
+    [write("pear"), crash("n3"), crash("n4")].map((move) => page.app.actions.send(move)),
+  );
+  assert.equal(new Set(answers.map(({ at_us }) => at_us)).size, 1);
+  await coachOf(page).undo();
+  await settled(page);
+  assert.deepEqual([down(page), playhead.isPaused], ["n1,n2,n3", true]);
+
+  await page.goto("lessons/five-masters");
+  await page.press("#run.primary", "Play");
+  await until(() => lastOperation(page).outcome === "fail");
 });
 
 test("Play after a pause continues time with one request", async () => {

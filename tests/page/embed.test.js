@@ -54,6 +54,15 @@ test("a command in the past replaces the later ones", async () => {
   assert.equal(page.one(N1).getAttribute("aria-checked"), "true");
 });
 
+test("a reader's pause outlasts their move", async () => {
+  const page = await openEmbed({ controls: "time write crash", speed: "0.0001" });
+  await page.press("[data-client=A] [data-do=write]");
+  await page.press("#run", "Pause");
+  await page.press(N1);
+  await page.shows(`${N1}[aria-checked=false]`, "");
+  await page.reads("#run.primary", "Play");
+});
+
 test("without a stage, the buttons are below the diagram", async () => {
   const page = await openEmbed({ view: "spacetime", controls: "write read crash" });
   assert.deepEqual(page.texts("#controls button"), ["Write “apple” as Ada", "Read as Ben", "Crash"]);

@@ -210,7 +210,23 @@ test("at a goal, only an operation has a card, because the others would be empty
     await page.shows("#inspector-summary", "op1");
     page.app.selection.select(kind, id);
     await page.gone("#inspector");
+    assert.equal(page.one("#main").dataset.pane, "text");
   }
+});
+
+test("a tap on a node leaves the goal or the task in sight", async () => {
+  for (const step of ["fuse", "phone"]) {
+    const page = await openAt(step, "fail-is-not-undone");
+    page.app.selection.select("node", "n1");
+    assert.equal(page.one("#main").dataset.pane, "text");
+  }
+});
+
+test("a lesson shows n, w, and r, also for a question, unless the learner has yet to discover them", async () => {
+  await (await openAt("guess", "fail-is-not-undone")).reads(".controls .sizes", "n = 3 w = 2 r = 3");
+  await (await openAt("puzzle", "one-leader")).reads(".controls .sizes", "w = 2");
+  await (await openAt("puzzle", "one-random-node")).shows(".controls .sizes", "r = 1");
+  await (await openAt("guess", "one-leader")).gone(".sizes");
 });
 
 test("without a map, hints lead along the script", async () => {

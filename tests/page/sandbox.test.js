@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, runAt, SERVER, showsRoom, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -27,6 +28,46 @@ test("the starting point with a ring opens as a ring, and the next one as a clus
   await page.gone("#ring");
   await page.shows("#strategy-means", "Cassandra");
   assert.equal(page.one("#strategy :checked").value, "coordinator");
+});
+
+test("Start over clears the run and its verdict, keeps the settings, and begins with apple", async () => {
+  const page = await openPage();
+  const write = ".stage-actions[data-client=A] [data-do=write]";
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "configure", w: 1, r: 1 });
+  await page.command({
+    type: "partition",
+    groups: [
+      ["A", "n1"],
+      ["B", "n2", "n3", "n4", "n5"],
+    ],
+  });
+  await page.press(write);
+  await until(() => page.scene.operations[0]?.[1].outcome === "ok");
+  await pass(page.app, 1);
+  await page.command({ type: "read", client: "B", key: "x" });
+  await page.command({ type: "run" });
+  await page.reads("#verdict", "⚠ Not linearizable");
+  await page.reads("[data-guarantee=fresh_reads] .guarantee-sign", "⚠");
+  await page.shows(write, "plum");
+
+  await page.press("#again", "Start over");
+  await page.shows("#verdict", "Consistent so far");
+  await page.shows(write, "apple");
+  assert.deepEqual([page.scene.cluster.w, page.scene.records.length, page.scene.links.length], [1, 0, 0]);
+});
+
+test("after Pause, a move in the past starts a branch that waits for Play", async () => {
+  const page = await openPage();
+  const { playhead, actions } = page.app;
+  await page.press("#run", "Pause");
+  await page.shows("#run.primary", "Play");
+  playhead.seek(0);
+  const { room } = await actions.write("A", "x", "pear");
+  await until(() => page.app.run.room === room);
+  assert(playhead.isPaused);
+  await page.press("#run", "Play");
+  await page.shows("#run:not(.primary)", "Pause");
 });
 
 test("two buttons change the number of nodes, and n only follows if it has to", async () => {

@@ -20,7 +20,7 @@ test("a sticky client that switches goes back, and no other client does", async 
   const page = await openPage(await runAt(30, [], { scenario: "sticky-client" }));
   await page.shows("#sessions", /Went back/);
   assert.deepEqual(page.texts(marks("A")), ["✓ Read own writes", "✓ Never went back"]);
-  assert.deepEqual(page.texts(marks("B")), ["✓ Read own writes", "✗ Went back from plum"]);
+  assert.deepEqual(page.texts(marks("B")), ["✓ Read own writes", "⚠ Went back from plum"]);
   await page.shows("#caption", /Ben switches from n1 to n\d, which may be behind/);
 });
 

@@ -97,7 +97,7 @@ TABLE: dict[str, Rules] = {
     **_each("", "share", YES, _export_log),
     **_each("", "download", YES, _export_log, _export_log),
     **_each("", "open lesson copy unpack", YES, lambda situation: YES if situation.mode == "solo" else "watch_only"),
-    **_each("", "fork rewind rename", _change, _try),
+    **_each("", "fork rewind start_over rename", _change, _try),
     **_each("command.", " ".join(OPERATION_TYPES), _change, _try),
     **_each("command.", _OPERATIONS, _change, _operate),
     **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _change, _try),

@@ -1,4 +1,4 @@
-"""The guarantees card of a real cluster: its rows, the tables behind each ✗, and what helps."""
+"""The guarantees card of a real cluster: its rows, the tables behind each ⚠, and what helps."""
 
 from collections.abc import Callable, Iterator
 

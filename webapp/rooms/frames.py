@@ -9,7 +9,7 @@ from webapp.rooms.commands import Pace
 
 
 class Joined(Struct, frozen=True):
-    """The answer to `open`, `join`, `resync`, `fork`, `rewind`, `copy`, `unpack`, and `lesson`.
+    """The answer to `open`, `join`, `resync`, `fork`, `rewind`, `start_over`, `copy`, `unpack`, and `lesson`.
 
     A run from another engine version has `notes`.
     """

@@ -1,4 +1,4 @@
-"""What helps against a ✗ in a real database: only the settings that it has, in its own words, or another remedy.
+"""What helps against a ⚠ in a real database: only the settings that it has, in its own words, or another remedy.
 
 Sources: the documentation of Cassandra (“Read repair”, “Tombstones”), ScyllaDB (“Tombstones GC options”), and Riak KV
 (“Replication properties”), and DeCandia et al. 2007, section 4.

@@ -95,6 +95,10 @@ class Rewind(SocketRequest, frozen=True):
     seq: Annotated[int, Meta(ge=0, le=2**31)] | None = None
 
 
+class StartOver(SocketRequest, frozen=True):
+    """Event `start_over`: join a new run with the current room's settings, nodes, clients, speed, and comparison."""
+
+
 class ListBranches(SocketRequest, frozen=True):
     """Event `branches`: list all branches of the current room's tree."""
 
@@ -143,6 +147,7 @@ ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "seen": Seen,
     "fork": Fork,
     "rewind": Rewind,
+    "start_over": StartOver,
     "branches": ListBranches,
     "rename": Rename,
     "peek": Peek,
@@ -167,7 +172,7 @@ class Peeked(Struct, frozen=True):
 RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest
 
 # Requests that always add a room or a recording.
-CREATING = (Open, Copy, Unpack, Fork, Share)
+CREATING = (Open, Copy, Unpack, Fork, StartOver, Share)
 
 
 class Requester:
@@ -289,6 +294,8 @@ class RoomRequests(ABC, Generic[V]):
             case Rewind(at_us, running, seq):
                 create = partial(self._sharing.rewind, room, viewer.actor, at_us, seq, running=running)
                 return self._move_to_new_room(viewer, create, replaces=True)
+            case StartOver():
+                return self.watch(viewer, self._sharing.start_over(room, viewer.actor), is_new=True)
             case ListBranches():
                 return self._sharing.branches(room)
             case Rename(other, name):

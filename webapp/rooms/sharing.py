@@ -1,11 +1,15 @@
 """Rooms that continue from other rooms: branches, copies, and runs that are shared in a link or as a recording."""
 
+from collections.abc import Iterator
+from contextlib import suppress
+
 from msgspec import Struct, structs
 
 from engine.kernel.copying import fork
+from engine.model.commands import AddClient, AddNode, Configure, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.units import Us
-from webapp.rooms.commands import Pause, RoomCommand, RunClock
+from webapp.rooms.commands import COMMAND_DECODER, Pause, RoomCommand, RunClock, SetSpeed
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import LINK_MAX, adopted, pack, replay_stored, replay_strictly, unpack
@@ -15,6 +19,9 @@ from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # A lower limit than for unpacking, because that counts the cost a little differently.
 PACKED_WORK_MAX = WORK_MAX * 9 // 10
+
+# The commands that starting over keeps.
+SETUP = (Configure, AddNode, RemoveNode, AddClient, SetSpeed)
 
 
 def detached(row: RoomRow) -> RoomRow:
@@ -133,6 +140,29 @@ class Sharing:
         if run.pace.running != running:
             entries = [*entries, run.apply(actor, RunClock() if running else Pause())]
         return self._create(row, entries, run, room_id)
+
+    def start_over(self, room_id: str, actor: str) -> str:
+        """Create a room with another one's setup, but without its operations and faults. Raises Refused."""
+        with self._rooms.quotas.turn():
+            row, entries = self._rooms.log(room_id)
+            row = detached(row)
+            run = replay_stored(row, [], self._rooms.yield_control, 0)
+            row, _ = adopted(row, [], run)
+            log = []
+            for command in self._setup_in(entries):
+                # It may only fit the old run, such as removing the first leader after a promotion.
+                with suppress(Refused):
+                    log.append(self._run_command(run, actor, command))
+        return self._create(row, log, run, room_id)
+
+    def _setup_in(self, entries: list[Entry]) -> Iterator[RoomCommand]:
+        for entry in entries:
+            self._rooms.yield_control()
+            command = COMMAND_DECODER.decode(entry.command)
+            if isinstance(command, SETUP):
+                yield command
+        if comparison := last_comparison(entries):
+            yield comparison
 
     def checkpoint(self, room_id: str, at_us: Us, seq: int | None, realm: str) -> Checkpoint:
         """Return the state of a room at a time and log entry, as a start for a realm's rooms. Raises Refused."""

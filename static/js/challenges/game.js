@@ -249,7 +249,7 @@ export class Game {
   outcome(attempt) {
     const { won, feedback } = attempt.result;
     return html`<p class="feedback challenge-result" tabindex="-1" data-won=${won}>
-      <strong><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${this.outcomeTitle(attempt)}</strong>
+      <strong><span aria-hidden="true">${won ? "✓ " : ""}</span>${this.outcomeTitle(attempt)}</strong>
       ${(won && textOf(this.challenge, "takeaway")) || sentenceText(feedback)}
     </p>`;
   }

@@ -10,6 +10,7 @@ import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { Progress } from "../lessons/progress.js";
+import { Sizes } from "../lessons/sizes.js";
 import { startTerms } from "../lessons/terms.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
@@ -132,7 +133,12 @@ export class LiveLesson {
     startTerms(byId("prose"));
     if (isStudent) labelTasks(byId("prose"));
     else byId("live-next").before(this.card.back);
-    const parts = [new Results(app, course), this.card.coach, new ClassStepView(app, course)];
+    const parts = [
+      new Results(app, course),
+      this.card.coach,
+      new ClassStepView(app, course),
+      new Sizes(course, app.boot.lesson),
+    ];
     for (const part of parts) app.add(part);
   }
 
@@ -152,7 +158,8 @@ export class LiveLesson {
     if (!card) return undefined;
     const { coach } = card;
     const isTrying = classroom.classView?.mode !== "watch";
-    const watch = { label: t("lesson.watch"), go: null };
+    const play = { label: t("time.play"), go: () => byId("run", HTMLButtonElement).click() };
+    const watch = this.app.playhead.isPaused ? play : { label: t("lesson.watch"), go: null };
     if (course.step.kind === "puzzle") {
       if (course.isDone && !isTrying) return undefined;
       if (["beginning", "showing"].includes(coach.state.phase.name)) return watch;
@@ -166,14 +173,13 @@ export class LiveLesson {
     if (!isTrying && card.isWaiting) return watch;
     if (!isTrying && course.step.is_goal && !course.isDone && coach.advice.type !== "closest") {
       const { type } = coach.advice;
-      if (type === "wait") return coach.state.isPaused ? { label: t("lesson.paused"), go: null } : watch;
+      if (type === "wait") return coach.state.isPaused ? play : watch;
       return { label: t(ADVICE_LABELS[type]), go: () => coach.followAdvice() };
     }
-    if (!isTrying && !coach.button.hidden)
-      return {
-        label: coach.label,
-        go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
-      };
+    if (!isTrying && !coach.button.hidden) {
+      if (coach.button.getAttribute("aria-disabled") !== "true") return { label: coach.label, go: () => coach.press() };
+      return coach.state.isPaused ? play : { label: coach.label, go: null };
+    }
     return this.toStep(course.place + 1);
   }
 

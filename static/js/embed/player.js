@@ -92,7 +92,7 @@ export class Player {
   }
 
   /**
-   * Run a command at the moment on screen, in place of the reader's later ones, and play what follows.
+   * Run a command at the moment on screen, in place of the reader's later ones, and play on unless they've paused.
    * @param {RoomCommand} command
    * @returns {Promise<unknown>} an answer like a room's; null: it failed, and the reader has seen why
    */
@@ -113,7 +113,7 @@ export class Player {
         this.app.redraw();
         return null;
       }
-      if (at_us < this.to_us) playhead.play();
+      if (at_us < this.to_us && !playhead.keepsPause) playhead.play();
       return { accepted: true };
     });
   }

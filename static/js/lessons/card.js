@@ -196,7 +196,7 @@ export class Card {
   showWaiting() {
     const { steps, place } = this.course;
     const result = claimedBefore(steps, place) ? "lesson.closest" : "lesson.watch";
-    setText(this.waiting, t(this.app.joined ? result : "lesson.starting"));
+    setText(this.waiting, this.coach.whyWait(result));
   }
 
   showNote() {

@@ -36,7 +36,8 @@
  * @property {SentCommand[]} sent the learner's commands since then
  * @property {{ step: string, at: RewindRequest }[]} starts where the learner entered each step of this run, in order
  * @property {{ room: string, starts: CoachState["starts"] } | null} story the run that the learner has left for the puzzle
- * @property {boolean} isPaused whether the learner has paused time. Their next move or step continues it
+ * @property {boolean} isPaused whether time waits for the learner. If they've only gone back in time, their next move
+ *   or step continues it. If they've asked for the pause (`facts.keepsPause`), only Play does
  * @property {boolean} hasStrayed whether the room has had a command that the lesson didn't ask for
  * @property {boolean} wasReset whether the step began with a new room because of that
  * @property {string} counted the room for which `sent` has all of a puzzle's actions
@@ -156,6 +157,8 @@ function watch(next, facts) {
   // The moves that led there were made in another tab, so there's nothing to undo.
   if (facts.isDeadEnd && facts.isOver && state.sent.length === 0 && !facts.isInClass) return begin(next);
   const { closestTry } = facts;
+  // Each of its moves needs time to finish.
+  if (closestTry && state.isPaused) return;
   // If the learner has run the clock past a stop, the result may never come.
   const isOutOfReach = closestTry ? closestTry === "script" : facts.awaitsResult && facts.isOver;
   if (isOutOfReach && leads) return begin(next);
@@ -184,10 +187,13 @@ function noteRun({ state }, facts) {
   state.paced = { id: ++state.lastId, what: nameOf(facts, "run") };
 }
 
-/** End the learner's pause. Time continues, unless the lesson holds it. @param {Transition} next @param {CoachFacts} facts */
+/**
+ * Continue time, unless the learner or the lesson holds it.
+ * @param {Transition} next @param {CoachFacts} facts
+ */
 function play(next, facts) {
   const { state } = next;
-  if (!state.isPaused) return;
+  if (!state.isPaused || facts.keepsPause) return;
   state.isPaused = false;
   state.paced = null;
   if (!facts.isHeld) pace(next, facts, "run");
@@ -272,6 +278,7 @@ function act(next, facts, { command, isExpected, isUnchecked, continuesMove }) {
   ];
   next.commands.push({ type: "send", id: state.lastId });
 
+  if (state.isPaused && facts.keepsPause) return;
   const wasWaiting = wasHolding || state.isPaused;
   if (state.isPaused) state.paced = null;
   state.isPaused = false;
@@ -289,7 +296,8 @@ function undo(next, facts) {
   const { seq, at_us, wasHolding } = state.sent[kept] ?? {};
   if (seq === undefined || at_us === undefined || "id" in state.phase || !mayRewind(state, facts)) return;
   const wasHeld = wasHolding || (facts.step.stopped && kept === 0);
-  rewind(next, { at_us, seq: seq - 1, running: !wasHeld && !state.isPaused }, kept, state.isPaused);
+  const isPaused = facts.keepsPause || state.isPaused;
+  rewind(next, { at_us, seq: seq - 1, running: !wasHeld && !isPaused }, kept, isPaused);
 }
 
 /**
@@ -306,7 +314,7 @@ function returnTo(next, facts, at_us) {
  * Request a copy of the room as it was earlier.
  * @param {Transition} next @param {RewindRequest} to
  * @param {number} kept how many of the learner's commands it has
- * @param {boolean} isPaused whether the learner's next move continues time there
+ * @param {boolean} isPaused whether time waits for the learner there
  */
 function rewind({ state, commands }, to, kept, isPaused) {
   state.phase = { name: "rewinding", id: ++state.lastId, before: activityOf(state), kept, isPaused };

@@ -68,6 +68,7 @@ export class CoachView {
     this.onDraw = onDraw;
     /** @type {CoachState} */
     this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
+    app.playhead.keepsPause = this.state.isPaused;
     if (course.step.kind === "puzzle") this.state.story = loadStory(course.slug);
     this.button = byId("lesson-do", HTMLButtonElement);
     this.movePlace = /** @type {HTMLElement} */ (this.button.parentElement);
@@ -247,6 +248,8 @@ export class CoachView {
   async begin({ id, show, isNeeded, start }) {
     const { app, course } = this;
     app.leave();
+    // The pause belongs to the run that the learner leaves.
+    app.playhead.keepsPause = false;
     this.turns.clear();
     // The log of a solution may not have been handed in yet, and Back returns to the story.
     const replaces = ![this.puzzle.solution.room, this.state.story?.room].includes(app.run.room);
@@ -299,10 +302,11 @@ export class CoachView {
     const { playhead, run } = app;
     const { timeline, comparison, room } = run;
     const { running, stops_left } = playhead.pace;
-    if (!this.state.isPaused) turns.move();
+    if (!this.state.isPaused || turns.hasMoveInPause) turns.move();
     // A replay doesn't end where the learner had paused.
     const hasCaughtUp = this.wasReplaying && playhead.isLive;
     this.wasReplaying = !playhead.isLive && playhead.isMoving;
+    if (this.wasReplaying || hasCaughtUp) playhead.keepsPause = false;
     if (hasCaughtUp) void this.dispatch({ type: "played" });
 
     const pastChanges = playhead.isLive ? null : timeline.changesBy(playhead.now());
@@ -379,10 +383,16 @@ export class CoachView {
     const { state, moment_us } = this;
     const queued = moment_us < Infinity ? 0 : this.turns.queued.length;
     if (step.kind === "puzzle" && state.phase.name === "counting") return t("puzzle.busy");
-    if (isWaiting && this.leads()) return t(this.app.joined ? "lesson.watch_first" : "lesson.starting");
+    if (isWaiting && this.leads()) return this.whyWait("lesson.watch_first");
     if (step.is_goal) return this.goalRefusal(command, sentBy(state, moment_us).length + queued);
     const isStop = step.kind === "predict" ? step.stopped : step.stops && !this.factsOnScreen.task;
     return isStop && !this.app.playhead.pace.running ? t("lesson.stopped") : "";
+  }
+
+  /** Say why a result isn't there yet. @param {string} code the text for while time runs */
+  whyWait(code) {
+    if (!this.app.joined) return t("lesson.starting");
+    return t(this.state.isPaused ? "lesson.paused" : code);
   }
 
   /** Return why a goal's rules forbid a command, or "". @param {LessonCommand} command @param {number} used */

@@ -147,6 +147,7 @@ export function factsOf(page, sent, at_us = Infinity) {
     leads: leads(),
     isOver: turns.isOver,
     isRunning: running,
+    keepsPause: app.playhead.keepsPause,
     stopsLeft: stops_left,
     isInClass: app.classroom !== null,
     isLessonRoom: app.joined?.scenario === `lesson-${course.slug}`,

@@ -12,6 +12,7 @@ import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { offerWayBack } from "./milestones.js";
 import { Progress } from "./progress.js";
+import { Sizes } from "./sizes.js";
 import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
@@ -36,4 +37,4 @@ new Controls(app, course);
 const usual = parts(app);
 const { coach } = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-app.start([...usual, new Results(app, course), coach, new StepView(app, course)]);
+app.start([...usual, new Results(app, course), coach, new StepView(app, course), new Sizes(course, boot.lesson)]);

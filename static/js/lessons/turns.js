@@ -31,7 +31,7 @@ export class Turns {
   constructor(app, onChange) {
     this.app = app;
     this.onChange = onChange;
-    /** @type {{ move: LessonCommand[], send: () => Promise<any>, done: (answer: any) => void }[]} */
+    /** @type {{ move: LessonCommand[], send: () => Promise<any>, done: (answer: any) => void, isInPause: boolean }[]} */
     this.waiting = [];
     /** The last move's place in its room's log; Infinity: the server hasn't answered yet. */
     this.last = { room: "", seq: 0 };
@@ -40,6 +40,11 @@ export class Turns {
   /** The commands that are waiting for their turn. */
   get queued() {
     return this.waiting.flatMap(({ move }) => move);
+  }
+
+  /** Whether a move that was made during a pause is waiting. It only has to wait for the server, not for Play. */
+  get hasMoveInPause() {
+    return this.waiting.some(({ isInPause }) => isInPause);
   }
 
   /** Whether the last move has had all its effects. */
@@ -64,7 +69,7 @@ export class Turns {
    */
   take(move, send) {
     return new Promise((done) => {
-      this.waiting.push({ move, send, done });
+      this.waiting.push({ move, send, done, isInPause: this.app.playhead.keepsPause });
       this.move();
       this.onChange();
     });

@@ -132,7 +132,7 @@ const asSentence = (text) => (!text || /[.!?:…。！？：][”)）]?$/.test(t
 export function inWords(text) {
   const word = (/** @type {string} */ symbol) => t(`spoken.${SYMBOLS[symbol]}`);
   return text
-    .replace(/^[✓✗] |(?<=[.!?。] ?)[✓✗] /g, "")
+    .replace(/^[✓✗⚠] |(?<=[.!?。] ?)[✓✗⚠] /g, "")
     .replace(/(?<=[(（])∅[,，、] ?/g, "")
     .replace(/∅|(?<= )[→⇄>≤](?= )/g, word)
     .replace(/\bv(\d+)\b/g, (_, number) => t("spoken.version", { number }))

@@ -87,6 +87,12 @@ export function readQuorumOf(cluster) {
   return cluster.read_from === "one" && uses(cluster, "read_from") ? 1 : cluster.r;
 }
 
+/** Return n, w, and r as they apply, without those that the protocol doesn't use. @param {ClusterState} cluster */
+export function sizesOf(cluster) {
+  const sizes = { ...cluster, r: readQuorumOf(cluster) };
+  return quorumsOf(cluster).map((name) => /** @type {const} */ ([name, sizes[name]]));
+}
+
 /** Return true if a leader waits until w nodes have a write, including itself. @param {SomeSettings} cluster */
 export function hasLeaderQuorum(cluster) {
   return protocolOf(cluster).has_leader && uses(cluster, "w");

@@ -52,6 +52,8 @@ export class Playhead {
     this.range = null;
     /** How fast the past plays; null: at one speed. @type {Pacing | null} */
     this.pacing = null;
+    /** Whether the user has asked for a pause. Unlike a look at the past, or a run's end, it outlasts their moves. */
+    this.keepsPause = false;
     /** Called when the moment changes in another way than by playing. */
     this.moved = () => {};
   }
@@ -62,6 +64,7 @@ export class Playhead {
     if (frame.is_keyframe) this.shown_us = frame.pace.running ? -Infinity : frame.now_us;
     const shown_us = frame.is_keyframe ? frame.now_us : this.present();
     const { running, speed } = frame.pace;
+    if (running && !this.pace.running) this.keepsPause = false;
     if (!running) {
       const distance_ms = (frame.now_us - shown_us) / (speed * 1000);
       this.glide = { from_us: shown_us, wall_ms, lasts_ms: Math.min(distance_ms, STEP_MS) };
@@ -158,6 +161,11 @@ export class Playhead {
     return this.past ? this.past.playing : this.pace.running;
   }
 
+  /** Whether time waits until the user presses Play. */
+  get isPaused() {
+    return this.keepsPause && !this.isMoving;
+  }
+
   /** Virtual seconds per second of wall-clock time, for what's on screen. */
   get speed() {
     return this.past ? this.past.speed : this.pace.speed;
@@ -180,6 +188,8 @@ export class Playhead {
     const now_us = this.now();
     const at_us = range && now_us >= range.to_us ? range.from_us : now_us;
     this.past = { wall_ms: this.clock(), at_us, playing: true, speed, pacing, ...how };
+    // A replay doesn't start the clock of a paused room.
+    if (range || this.pace.running) this.keepsPause = false;
     this.moved();
   }
 
@@ -197,6 +207,7 @@ export class Playhead {
   /** Follow the room again, or go to the end of a finished run. */
   goLive() {
     if (this.range) return this.seek(this.range.to_us);
+    if (this.past && this.pace.running) this.keepsPause = false;
     this.past = null;
     this.moved();
   }

@@ -41,6 +41,8 @@ export class ClientControls {
     this.seen = new Map();
     /** The last operation of each client whose value was offered again. @type {Map<string, string | undefined>} */
     this.retried = new Map();
+    /** The room that these values are for. */
+    this.room = "";
     this.hadButtons = true;
     /** What the user typed last. It must not be translated under their fingers. */
     this.typed = "";
@@ -231,6 +233,17 @@ export class ClientControls {
     options(this.r, quorumOptions(readQuorumOf(cluster), cluster.n));
   }
 
+  /** In a new run, begin with the first values again. A branch in the middle of a run continues with the next ones. */
+  followRoom() {
+    const { run, view, boot } = this.app;
+    if (run.room === this.room || view?.timeline !== run.timeline) return;
+    const isNewRun = this.room !== "" && view.scene.operations.length === 0;
+    this.room = run.room;
+    if (!isNewRun || boot.lesson) return;
+    this.values.clear();
+    this.retried.clear();
+  }
+
   /** In a new step of a lesson, or if it starts over, fill in what it asks for. */
   followLesson() {
     const { suggestions, run } = this.app;
@@ -247,6 +260,7 @@ export class ClientControls {
    */
   valueOf(client) {
     const { app, values } = this;
+    this.followRoom();
     this.followLesson();
     const [latestId, latest] = app.view?.scene.clients.find(({ id }) => id === client)?.latest ?? [];
     const isNewOperation = latestId !== this.seen.get(client);

@@ -145,10 +145,13 @@ export class Frame {
 }
 
 /** Show the inspector of a room in the frame's details, while the user has selected something. @param {Frame} frame @param {App} app */
-export function showDetailsIn(frame, { selection }) {
-  selection.onChange((thing) => {
-    if (thing && !thing.isOffered) frame.open("details");
-    else if (!thing && frame.pane === "details") frame.open("text");
+export function showDetailsIn(frame, app) {
+  app.selection.onChange((thing) => {
+    if (thing?.isOffered) return;
+    // A stray tap must not hide a lesson's task. The stage already shows what a node stores.
+    const hasDetails = !app.boot.lesson || thing?.kind === "operation" || app.introduced?.has("inspector");
+    if (thing && hasDetails) frame.open("details");
+    else if ((!thing || app.isAtGoal) && frame.pane === "details") frame.open("text");
   });
   document.addEventListener("inspect", () => frame.open("details"), { capture: true });
 }

@@ -7,7 +7,7 @@
  * @import { ClusterState } from "../wire.js"
  * @import { Travel } from "./time/time.js"
  */
-import { quorumsOf, readQuorumOf } from "../lib/protocols.js";
+import { sizesOf } from "../lib/protocols.js";
 import { t, textOr } from "../lib/words.js";
 import { PlaybackCaption } from "./analysis/caption.js";
 import { Frame } from "./frame.js";
@@ -17,9 +17,8 @@ import { Views } from "./views.js";
 
 /** Return a text such as "n = 3, w = 1, r = 1"; "": there are no quorums. @param {ClusterState} cluster */
 export function quorumSizes(cluster) {
-  const sizes = { ...cluster, r: readQuorumOf(cluster) };
-  return quorumsOf(cluster)
-    .map((name) => `${name} = ${sizes[name]}`)
+  return sizesOf(cluster)
+    .map(([name, size]) => `${name} = ${size}`)
     .join(", ");
 }
 

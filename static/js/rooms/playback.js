@@ -82,6 +82,7 @@ export class Playback {
     const { app, playhead } = this;
     const { from_us = playhead.now(), until_us = app.range.to_us, within_ms = Infinity } = passage;
     this.stop();
+    playhead.keepsPause = false;
     this.passage = { ...passage, until_us };
     if (app.reducedMotion.matches || from_us >= until_us) return playhead.seek(until_us);
 

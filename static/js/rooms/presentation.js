@@ -6,13 +6,25 @@
  */
 import { closePops } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
-import { hasLevels, quorumsOf } from "../lib/protocols.js";
-import { textOr } from "../lib/words.js";
+import { hasLevels, sizesOf } from "../lib/protocols.js";
+import { t, textOr } from "../lib/words.js";
 
 /** How long the controls stay after the pointer has stopped. */
 const POINTING_MS = 1800;
 
 export const isPresenting = () => document.documentElement.classList.contains("presenting");
+
+/** A button opens the panel's card with n, w, and r. That covers a node, so doing anything else closes it. */
+function startQuorumMenu() {
+  const opener = document.getElementById("present-quorum");
+  if (!opener) return;
+  const expand = (/** @type {boolean} */ on) => opener.setAttribute("aria-expanded", String(on));
+  opener.addEventListener("click", () => expand(opener.getAttribute("aria-expanded") !== "true"));
+  for (const type of ["pointerdown", "focusin"])
+    document.addEventListener(type, ({ target }) => {
+      if (target instanceof Element && !target.closest("#present-quorum, .quorum-card")) expand(false);
+    });
+}
 
 /** @implements {Part} */
 export class Presentation {
@@ -28,6 +40,7 @@ export class Presentation {
       if (event.key === "Escape" && !document.fullscreenElement && !document.querySelector("dialog[open]"))
         this.show(false);
     });
+    startQuorumMenu();
     let timer = 0;
     for (const type of ["pointermove", "pointerdown"])
       addEventListener(type, () => {
@@ -59,8 +72,9 @@ export class Presentation {
   draw({ scene: { cluster }, hidesThreshold }) {
     const quorums = hasLevels(cluster)
       ? [`${cluster.write_level} + ${cluster.read_level}`]
-      : quorumsOf(cluster).map((name) => `${name} = ${cluster[name]}`);
+      : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);
     const parts = [textOr(`strategy.${cluster.strategy}`, cluster.strategy), ...(hidesThreshold ? [] : quorums)];
+    if (this.app.playhead.isPaused) parts.push(t("link.paused"));
     setText(byId("presented", HTMLElement), parts.join(" · "));
   }
 }

@@ -1,4 +1,4 @@
-"""The guarantees card is true: each ✗ has a run that breaks the promise, and nothing breaks a ✓."""
+"""The guarantees card is true: each ⚠ has a run that breaks the promise, and nothing breaks a ✓."""
 
 import random
 from collections.abc import Iterator

@@ -257,6 +257,15 @@ def test_rewinding_replaces_a_students_copy_but_keeps_the_earlier_class_clusters
     assert code_of(teacher.ask("peek", {"room": copies[0]})) == "unknown_room"
 
 
+def test_the_class_follows_a_teacher_who_starts_over(server: Server, person: Make) -> None:
+    own_class = new_class(server)
+    own_class.go_live()
+    teacher, student = person(own_class.token), person(own_class.join("Anna"))
+    teacher.join(teacher.view["stage"])
+    stage = teacher.enter("start_over")["room"]
+    student.until(lambda: student.own["room"] == stage)
+
+
 def test_branches_move_the_class_or_a_copy(server: Server, person: Make) -> None:
     own_class = new_class(server)
     own_class.go_live()

@@ -63,6 +63,7 @@ INSIDE: dict[str, dict[str, Any]] = {
     "lesson": {"slug": "no-such-lesson", "step": "x"},
     "unpack": {"packed": "eJw"},
     "fork": {"at_us": 0, "command": {"type": "restart", "node": "n1"}},
+    "start_over": {},
     "rewind": {"at_us": 0, "running": False},
     "rename": {"room": "nosuchroom", "name": "x"},
 }
@@ -118,9 +119,9 @@ class Trial:
 
     def inside(self, place: Place, client: str | None) -> None:
         for event, arguments in INSIDE.items():
-            # Nothing else can refuse a rewind, so it would change the situation. test_live.py has the allowed ones.
+            # Nothing else can refuse these, so they would change the situation. test_live.py has the allowed ones.
             is_allowed = why_not(self.role, event, structs.replace(self.now, where=place.where)) == YES
-            if not (event == "rewind" and is_allowed):
+            if not (event in ("rewind", "start_over") and is_allowed):
                 self.check(event, place.person.ask(event, arguments), where=place.where)
         for kind, fields in ROOM_ASKS.items():
             self.check(f"command.{kind}", place.person.command(kind, **fields), where=place.where)

@@ -13,7 +13,7 @@ import { joinSentences, milliseconds, t, withClientNames, withPeriod } from "../
 import { what } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
 
-export const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
+export const SIGNS = { ok: "✓", violated: "⚠", unknown: "?" };
 
 /**
  * Return a verdict's title. Next to a stale read, "consistent" would be misleading.

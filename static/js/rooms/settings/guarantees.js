@@ -14,7 +14,8 @@ import { clientName, joinSentences, t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
 import { typeOf } from "../../model/operations.js";
 
-const SIGNS = { yes: "✓", no: "✗", unproven: "?", broken: "!", was_broken: "!" };
+/** A row that doesn't hold names the risk. Next to that, a ✗ would seem to deny it. */
+const SIGNS = { yes: "✓", no: "⚠", unproven: "?", broken: "⚠", was_broken: "!" };
 
 export class GuaranteesCard {
   /**
@@ -180,7 +181,7 @@ export class GuaranteesCard {
   row(row, cluster) {
     const { guarantee: name, holds, reason, count } = row;
     const search = this.search?.name === name ? this.search : null;
-    // A ✗ already says that it can happen.
+    // A warning already says that it can happen.
     const breach = holds === "no" ? undefined : this.broken.get(name);
     if (breach?.operation) return this.brokenRow(row, breach);
     // After a promotion by hand, a row can be broken before any operation shows it.

@@ -1,9 +1,10 @@
 /**
- * The list of starting points, and the card that explains the current scenario.
+ * The list of starting points, Start over, and the card that explains the current scenario.
  *
  * @import { App, Boot, Part, View } from "../../app.js"
  */
 import { html } from "lit";
+import { announce } from "../../lib/announcer.js";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
 import { renameRecentRoom } from "../../lib/storage.js";
@@ -25,14 +26,25 @@ export class Scenarios {
         byId("scenario-list", HTMLElement),
       ),
     );
+    byId("again", HTMLButtonElement).addEventListener("click", ({ detail }) => detail < 2 && void this.startOver());
+  }
+
+  async startOver() {
+    if (await this.begin("start_over", {})) announce(t("start_over.done"));
+  }
+
+  /** Switch to a new run, and return whether that worked. @param {string} event @param {object} request */
+  async begin(event, request) {
+    this.app.leave();
+    const answer = await this.app.connection.join(event, request);
+    return answer !== null && !answer.error;
   }
 
   /** @param {Boot["scenarios"][number]} scenario */
   item({ name, title, claim }) {
     const open = () => {
       this.dialog.close();
-      this.app.leave();
-      void this.app.connection.join("open", { scenario: name });
+      void this.begin("open", { scenario: name });
     };
     return html`<li><button class="card small scenario-item" type="button" data-scenario=${name}
       aria-current=${String(name === this.app.joined?.scenario)} @click=${open}>

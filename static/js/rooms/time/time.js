@@ -95,6 +95,9 @@ export class TimeControl {
 
   drawButton() {
     const { isPlaying } = this.travel;
+    // A play icon alone is easy to miss when a move seems to do nothing.
+    this.play.classList.toggle("primary", this.app.playhead.isPaused);
+    this.play.classList.toggle("quiet", !this.app.playhead.isPaused);
     const startCode = this.app.playhead.range ? "time.play" : "time.run";
     const code = isPlaying ? "time.pause" : startCode;
     if (code === this.labelCode) return;
@@ -212,9 +215,14 @@ export class Travel {
     const { playhead, lessonClock } = this.app;
     if (playhead.isLive && lessonClock?.isAtEnd) this.playFrom(lessonClock.replay_us);
     else if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
-    else if (playhead.isMoving) playhead.pauseHere();
+    else if (playhead.isMoving) this.pausePicture();
     else if (playhead.isLive) this.playFrom(lessonClock?.replay_us ?? this.app.range.from_us);
     else playhead.play();
+  }
+
+  pausePicture() {
+    this.app.playhead.pauseHere();
+    this.app.playhead.keepsPause = true;
   }
 
   /** @param {number} at_us */
@@ -288,6 +296,7 @@ export class Travel {
     const { app } = this;
     if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.held !== null) return;
     if (command.type === "step" && app.lessonClock?.isHeld) return;
+    if (command.type !== "set_speed") app.playhead.keepsPause = command.type !== "run";
     app.lessonClock?.onCommand(command.type);
     await app.connection.command(command);
   }

@@ -1,0 +1,33 @@
+"""Starting over keeps a room's setup, and nothing that has happened in it."""
+
+import pytest
+
+from engine.model.commands import AddNode, Configure, Crash, RemoveNode, Write
+from tests.support.rooms import Site
+from webapp.rooms.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, SetSpeed
+
+
+@pytest.mark.parametrize(
+    "setup",
+    [
+        [],
+        [Configure(w=1), AddNode(), Configure(n=6), Compare(Configure(r=1))],
+        [Configure(strategy="leader"), AddNode(), AddNode(), RemoveNode("n2")],
+        [Configure(n=3), RemoveNode("n5"), RemoveNode("n4"), Configure(strategy="leader")],
+    ],
+)
+def test_only_the_setup_is_kept(site: Site, setup: list[RoomCommand]) -> None:
+    room = site.rooms.open("five-masters", 1)
+    site.rooms.join(room, lambda frame: None)
+    # Even the run's first moment has a write.
+    for command in (Write("A", "x", "apple"), SetSpeed(1.0), *setup, Crash("n3"), Pause()):
+        site.rooms.submit(room, "t", command)
+        site.pass_time(0.5)
+    before = site.rooms.digest(room)
+
+    again = site.sharing.start_over(room, "t")
+    _, log = site.rooms.log(again)
+    assert [COMMAND_DECODER.decode(entry.command) for entry in log] == [SetSpeed(1.0), *setup]
+    assert site.outcomes(again) == []
+    assert site.rooms.digest(site.sharing.copy(again, None, "t")).digest == site.rooms.digest(again).digest
+    assert site.rooms.digest(room) == before
