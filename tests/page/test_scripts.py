@@ -30,7 +30,8 @@ SITE_LESSON = HERE / "site_lesson.test.js"
 PROTOCOLS = HERE / "protocols.test.js"
 CAPTIONS = HERE / "caption_property.test.js"
 READS = HERE / "reads_property.test.js"
-OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS, READS}
+GOSSIP = HERE / "gossip_property.test.js"
+OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS, READS, GOSSIP}
 # These open pages, which takes half a second each time. The others only call functions.
 SLOW = {script for script in OTHERS if "support/page/page.js" in script.read_text()}
 
@@ -98,6 +99,14 @@ def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
 )
 def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: str) -> None:
     run_node([READS], {"READ_SEEDS": seeds})
+
+
+@pytest.mark.parametrize(
+    "seeds", ["9 5", *(pytest.param(f"{first} 25", marks=pytest.mark.long) for first in range(0, 200, 25))]
+)
+def test_the_picture_of_gossip_agrees_with_the_run(seeds: str) -> None:
+    """Check random runs of five rounds each: the first seed, and how many."""
+    run_node([GOSSIP], {"GOSSIP_SEEDS": seeds})
 
 
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:

@@ -25,6 +25,7 @@
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { t } from "../lib/words.js";
+import { RUMOR_NODES } from "../model/gossip.js";
 import { shortName, valuesText } from "../model/values.js";
 import { center, clamp, overlaps } from "./geometry.js";
 import { routeFrom, runsThrough, thrown } from "./gossip_lines.js";
@@ -49,6 +50,9 @@ const ALMOST = 0.999;
 
 /** Return the color of a record's values. Siblings have none together. @param {Update["values"]} values */
 export const colorOfAll = (values) => colorOf(values.length === 1 ? values[0] : null);
+
+/** @param {NodeCard} node */
+const lacksNews = ({ standing }) => standing === "behind" || standing === "differs";
 
 /** @type {Mark} */
 export function drawGossip({ results, layout }) {
@@ -75,13 +79,14 @@ export function drawGossip({ results, layout }) {
 export const drawGossipTags = ({ results, layout }) =>
   results.map(({ cross, tag }) => [cross ? lostMark(cross, layout) : nothing, tag?.template ?? nothing]);
 
-/** Return what the exchanges that have ended leave behind. @param {Setting} drawing @returns {Result[]} */
+/** Return what the exchanges have left behind so far. @param {Setting} drawing @returns {Result[]} */
 export function resultsOf(drawing) {
   const { picture, layout, lines, isSmall } = drawing;
   // Earlier results choose first, so that their labels stay in place.
-  const ended = picture.gossip.exchanges.filter(({ ended_us }) => ended_us < Infinity);
-  const results = ended
-    .sort((a, b) => a.ended_us - b.ended_us)
+  const shown_us = (/** @type {ExchangeView} */ { updates, ended_us }) => updates[0]?.at_us ?? ended_us;
+  const results = picture.gossip.exchanges
+    .filter((exchange) => shown_us(exchange) < Infinity)
+    .sort((a, b) => shown_us(a) - shown_us(b))
     .flatMap((exchange) => {
       const line = lines.get(exchange.id);
       return line ? resultsOn(line, exchange, drawing) : [];
@@ -97,12 +102,17 @@ export function resultsOf(drawing) {
 }
 
 /** @param {Line} line @param {ExchangeView} exchange @param {Setting} drawing @returns {Result[]} */
-function resultsOn(line, { id, updates, misses, isProminent, message }, { picture, layout }) {
+function resultsOn(line, exchange, { picture, layout }) {
+  const { id, updates, misses, message } = exchange;
+  const { nodes, gossip: { round } } = picture;
   /** @param {{ source: string, target: string }} ends */
   const along = ({ source, target }) => ({ id, line, route: routeFrom(line, source), link: `${source}>${target}` });
   const onStage = updates.filter(({ values }) => values.length);
-  const wasBehind = (/** @type {Miss} */ { node }) => picture.gossip.round?.wereBehind.includes(node);
-  const needs = misses.filter(wasBehind);
+  const isBehind = (/** @type {Miss} */ { node }) => nodes.some((card) => card.id === node && lacksNews(card));
+  const needs = misses.filter((miss) => round?.wereBehind.includes(miss.node) || isBehind(miss));
+  // A node can also fall behind during its round.
+  const isProminent =
+    exchange.isProminent || (nodes.length < RUMOR_NODES && round?.at_us === exchange.round_us && needs.length > 0);
   // Why a node is behind matters more than its other keys.
   const arrows = onStage.length || (isProminent && needs.length) ? onStage : updates;
   if (arrows.length)
@@ -142,7 +152,7 @@ function updateWordings({ values, before, keyCount, isReplaced }) {
  * Put a label near the middle of its line, away from other lines and labels.
  * @param {Result} result @param {Box[]} taken @param {Setting} drawing @returns {Result["tag"]}
  */
-function tagOf({ id, line, route, reach, wordings, color, told }, taken, { layout, lines }) {
+function tagOf({ id, link, line, route, reach, wordings, color, told }, taken, { layout, lines }) {
   const { size, height } = layout.density === "roomy" && route.band === "lane" ? TAGS.large : TAGS.small;
   const { top, bottom } = bandOf(route.band, layout);
   if (bottom - top < height + 2) return undefined;
@@ -164,13 +174,14 @@ function tagOf({ id, line, route, reach, wordings, color, told }, taken, { layou
   }
   if (!best) return undefined;
   const words = best.tag.draw(center(best.box));
-  return { box: best.box, template: svg`<g class="trail-tag" data-exchange=${id} data-color=${color}>${words}</g>` };
+  const template = svg`<g class="trail-tag" data-exchange=${id} data-along=${link} data-color=${color}>${words}</g>`;
+  return { box: best.box, template };
 }
 
 /** Return the update that has brought a node what it stores. @param {NodeCard} node @param {Picture} picture */
 export function updateOf({ id, values }, { gossip }) {
   const updates = gossip.exchanges.flatMap((exchange) => exchange.updates).filter(({ target }) => target === id);
-  return updates.find((update) => update.values.length && valuesText(update.values) === valuesText(values));
+  return updates.find((update) => update.isKept && valuesText(update.values) === valuesText(values));
 }
 
 /** Return what a node says about its part in gossip; null: nothing. @param {NodeCard} node @param {Picture} picture @returns {Tag | null} */
@@ -194,7 +205,7 @@ export function gossipStatus(node, picture) {
   }
 
   const isBehind = standing === "behind";
-  const activity = round && activityOf(id, round, isBehind);
+  const activity = round && activityOf(id, round, lacksNews(node));
   if (!activity) return null;
   if (!isBehind) return { name: "asking", wordings: [activity] };
   const wordings = [t("node.behind_and", { activity }), activity, t("node.behind"), t("node.behind_short")];

@@ -47,7 +47,7 @@ export async function loadDatacenterMarks() {
 
 /** @type {typeof import("./rumor.js") | undefined} */
 let rumorMarks;
-async function loadRumorMarks() {
+export async function loadRumorMarks() {
   rumorMarks = await import("./rumor.js");
 }
 

@@ -69,7 +69,8 @@ export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
   const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
   const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
   const replicas = nodes.filter(({ standing }) => standing !== "aside");
-  const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
+  // Counters and sets can have the same value, but different changes.
+  const distinctValues = new Set(replicas.map(({ values, standing }) => valuesText(values) + standing));
 
   let sentence;
   if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);

@@ -5,20 +5,22 @@
  * This covers the whole timeline and all keys. gossip.js says what that means for one moment and one key. Many things
  * can happen in the same microsecond, so both go by the `order` of changes.
  *
- * @import { MessageState } from "../wire.js"
- * @import { Flight, LogLine, Timeline } from "./timeline.js"
+ * @import { MessageState, RecordState } from "../wire.js"
+ * @import { EntityVersion, Flight, LogLine, Timeline } from "./timeline.js"
  *
  * @typedef {object} Exchange
  * @property {string} id that of the first message that's only its own
+ * @property {string} call the ID of the exchange that it duplicates, or else its own
  * @property {string} caller
  * @property {string} peer
  * @property {number} began_us
+ * @property {boolean} isCatchUp whether its caller has restarted, and asks all the others
  * @property {Round | null} round null: a timer began it
  * @property {Flight[]} flights each one answers the one before it
  *
- * @typedef {{ at_us: number, order: number, isCatchUp: boolean, exchanges: Exchange[] }} Round isCatchUp: its callers
- *   have restarted, and ask all the others
+ * @typedef {{ at_us: number, order: number, exchanges: Exchange[] }} Round
  */
+import { isRefusal, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 
 /** The types of messages that each type can answer. @type {Record<string, string[]>} */
@@ -30,6 +32,10 @@ const ANSWERS = {
   gossip_push: ["gossip_delta"],
   refusal: ["merkle_hashes", "gossip_digest", "gossip_push"],
 };
+/** The notes about storing a message's records, and the type of that message. @type {Record<string, string>} */
+const STORED = { gossip_pulled: "gossip_delta", gossip_received: "gossip_push" };
+/** How many keys a message names at most (engine/kernel/network.py). */
+const NAMED_KEYS_MAX = 16;
 /** How many of a pair's latest exchanges a message can continue. */
 const OPEN_MAX = 64;
 
@@ -39,34 +45,57 @@ export const messageOf = ({ versions }) => versions[0].fields;
 /** Return the version in which a message arrives or is lost, if it has got that far. @param {Flight} flight */
 export const endOf = ({ versions }) => versions.find(({ fields }) => !["in_flight", "held"].includes(fields?.fate));
 
-/** Return the notes of one moment. @param {Timeline} timeline @param {number} at_us */
-export function notesAt({ notes }, at_us) {
-  const [start, end] = [at_us - 1, at_us].map((until_us) => countUntil(notes, until_us, (line) => line.at_us));
-  return notes.slice(start, end);
+/** Return false if a message's keys surely don't include this one. @param {readonly string[] | undefined} keys @param {string} key */
+export const mayInclude = (keys, key) => keys?.includes(key) || keys?.length === NAMED_KEYS_MAX;
+
+/** Return the writes that a record has, and another one doesn't. @param {RecordState | null} record @param {RecordState | null} other */
+export const extraWrites = (record, other) =>
+  record ? writesIn(record).filter((write) => !other || !writesIn(other).includes(write)) : [];
+
+/** Return the note just before a change, unless something came between. @param {Timeline} timeline @param {number} order */
+export function noteBefore({ notes }, order) {
+  const line = notes[countUntil(notes, order - 1, (other) => other.order) - 1];
+  return line?.order === order - 1 ? { ...line.note, at_us: line.at_us } : undefined;
 }
 
 /**
- * Return when a message's target reads it: when it arrives, or when that node thaws; Infinity: not so far.
+ * Return the change with which a message stops waiting: its arrival, or else its frozen target's thaw or crash.
  * @param {Timeline} timeline @param {Flight} flight
  */
-export function readAt(timeline, flight) {
+function turnOf(timeline, flight) {
   const end = endOf(flight);
-  if (end?.fields?.fate !== "delivered") return Infinity;
+  if (!end || end.fields.fate === "lost") return undefined;
   const { target } = end.fields;
-  if (timeline.before("node", target, end.order)?.status !== "frozen") return end.at_us;
-  const thaw = timeline
-    .versions("node", target)
-    .find(({ order, fields }) => order > end.order && fields?.status !== "frozen");
-  return thaw?.fields && thaw.fields.status !== "down" ? thaw.at_us : Infinity;
+  if (timeline.before("node", target, end.order)?.status !== "frozen") return end;
+  return timeline.versions("node", target).find(({ order, fields }) => order > end.order && fields?.status !== "frozen");
 }
+
+/** @param {EntityVersion} turn */
+const isRead = ({ fields }) => fields !== null && fields.fate !== "refused" && fields.status !== "down";
+
+/** Return when a message's target reads it; Infinity: not so far. @param {Timeline} timeline @param {Flight} flight */
+export function readAt(timeline, flight) {
+  const turn = turnOf(timeline, flight);
+  return turn && isRead(turn) ? turn.at_us : Infinity;
+}
+
+/** @param {unknown[]} nodes */
+const pairOf = (...nodes) => nodes.sort().join();
 
 /** The exchanges of a timeline. */
 class Exchanges {
   /** @param {Timeline} timeline */
   constructor(timeline) {
     this.timeline = timeline;
-    /** How many of its flights are sorted in. */
+    /** How many of its flights and notes are sorted in. */
     this.flightCount = 0;
+    this.noteCount = 0;
+    /** The exchanges that began at the same moment as the latest one, except second tries. @type {Exchange[]} */
+    this.together = [];
+    /** Those of the latest catch-up; null: another exchange has begun since. @type {Exchange[] | null} */
+    this.catchUp = null;
+    /** What each message has changed at its target, if anything. @type {Map<Flight, EntityVersion[]>} */
+    this.stored = new Map();
     /** In time order. @type {Round[]} */
     this.rounds = [];
     /** @type {Map<string, Exchange>} */
@@ -77,98 +106,161 @@ class Exchanges {
     this.originals = new Map();
   }
 
+  /** Sort in what's new. This never looks ahead, so it doesn't matter how much arrives at once. */
+  update() {
+    const { flights, notes } = this.timeline;
+    while (this.flightCount < flights.length || this.noteCount < notes.length) {
+      const isNoteNext = notes[this.noteCount]?.order < (flights[this.flightCount]?.versions[0].order ?? Infinity);
+      if (isNoteNext) this.addNote(notes[this.noteCount++]);
+      else this.add(flights[this.flightCount++]);
+    }
+  }
+
+  /** Return the change with which a message was sent, or its original. @param {Flight} flight */
+  departureOf(flight) {
+    return (this.originals.get(flight) ?? flight).versions[0].order;
+  }
+
   /** Return what a message's sender stored for a key when it sent it. @param {Flight} flight @param {string} key */
   senderRecord(flight, key) {
-    const [{ fields, order }] = (this.originals.get(flight) ?? flight).versions;
-    return this.timeline.before("record", `${fields.source}/${key}`, order);
+    return this.timeline.before("record", `${messageOf(flight).source}/${key}`, this.departureOf(flight));
+  }
+
+  /** Return which way an exchange moves records, as of these messages. @param {Exchange} exchange @param {Flight[]} [flights] */
+  modeOf(exchange, flights = exchange.flights) {
+    const question = flights.find((flight) => messageOf(flight).type === "gossip_digest") ?? flights[0];
+    const cluster = this.timeline.before("cluster", "cluster", this.departureOf(question));
+    return exchange.isCatchUp || !cluster ? "pull" : cluster.gossip_mode;
   }
 
   /** Sort a message in. Data that moves to a new replica has the same types, but is in no exchange. @param {Flight} flight */
   add(flight) {
-    const message = messageOf(flight);
-    if (!(message?.type in ANSWERS) || message.operation) return;
-    const pair = [message.source, message.target].sort().join();
-    const earlier = this.byPair.get(pair) ?? [];
-    const exchange = this.begunBy(flight) ?? this.answeredBy(flight, earlier) ?? this.copiedBy(flight, earlier);
+    const [{ fields: message, order }] = flight.versions;
+    if (!(message?.type in ANSWERS) || message.operation || order < this.timeline.fromOrder) return;
+    const exchange = this.begunBy(flight) ?? this.answeredBy(flight) ?? this.copiedBy(flight);
     if (!exchange) return;
 
     exchange.flights.push(flight);
     this.byMessage.set(flight.id, exchange);
     if (exchange.id !== flight.id) return;
     exchange.round?.exchanges.push(exchange);
-    this.byPair.set(pair, [...earlier, exchange].slice(-OPEN_MAX));
+    const pair = pairOf(message.source, message.target);
+    this.byPair.set(pair, [...(this.byPair.get(pair) ?? []), exchange].slice(-OPEN_MAX));
+  }
+
+  /** If a node has stored records, find them, and the message that has brought them. @param {LogLine} line */
+  addNote({ at_us, order, note: { code, facts } }) {
+    if (!(code in STORED)) return;
+    const { timeline } = this;
+    const changes = timeline
+      .ids("record")
+      .filter((id) => id.startsWith(`${facts.node}/`))
+      .map((id) => timeline.versions("record", id).findLast((version) => version.order < order && version.fields))
+      .filter((version) => version !== undefined)
+      .sort((a, b) => b.order - a.order)
+      .slice(0, Number(facts.records));
+    /** @param {Flight} flight @param {EntityVersion} change */
+    const brings = (flight, { fields: record, order }) => {
+      const others = extraWrites(record, this.senderRecord(flight, record.key));
+      const gained = extraWrites(record, timeline.before("record", `${record.node}/${record.key}`, order));
+      return mayInclude(messageOf(flight).carried, record.key) && !gained.some((write) => others.includes(write));
+    };
+    const flight = this.handled(facts.peer, facts.node, [STORED[code]], at_us).find(
+      (candidate) => !this.stored.has(candidate) && changes.every((change) => brings(candidate, change)),
+    );
+    if (flight) this.stored.set(flight, changes);
+  }
+
+  /**
+   * Return the messages on a link whose turn it is at a moment, in order. After a thaw, there can be many.
+   * @param {unknown} source @param {unknown} target @param {string[]} types @param {number} at_us
+   */
+  handled(source, target, types, at_us) {
+    return (this.byPair.get(pairOf(source, target)) ?? [])
+      .flatMap(({ flights }) => flights)
+      .filter((flight) => messageOf(flight).target === target && types.includes(messageOf(flight).type))
+      .filter((flight) => turnOf(this.timeline, flight)?.at_us === at_us)
+      .sort((a, b) => Number(endOf(a)?.order) - Number(endOf(b)?.order));
   }
 
   /** Return a new exchange if a node has just noted that it asks. @param {Flight} flight @returns {Exchange | undefined} */
   begunBy({ id, from_us, versions: [{ fields, order }] }) {
-    const { notes } = this.timeline;
-    const index = countUntil(notes, order, (line) => line.order) - 1;
-    const line = notes[index];
-    if (line?.order !== order - 1 || line.note.code !== "gossip_asks") return undefined;
-    const previous = notes[index - 1];
-    const isRetry = previous?.note.code === "gossip_refused" && previous.order === order - 2;
-    const isSameCaller = previous?.note.facts.node === fields.source && previous.at_us === from_us;
-    const round = isRetry && isSameCaller ? this.refusedRound(previous) : this.roundBegunBy(line);
-    return { id, caller: fields.source, peer: fields.target, began_us: from_us, round, flights: [] };
+    const { timeline } = this;
+    if (noteBefore(timeline, order)?.code !== "gossip_asks") return undefined;
+    const { source: caller, target: peer } = fields;
+    /** @type {Exchange} */
+    const exchange = { id, call: id, caller, peer, began_us: from_us, isCatchUp: false, round: null, flights: [] };
+    const cause = noteBefore(timeline, order - 1);
+    if (cause?.code === "gossip_refused" && cause.facts.node === caller && cause.at_us === from_us) {
+      const refused = this.byPair.get(pairOf(caller, cause.facts.peer))?.findLast((other) => other.caller === caller);
+      if (!refused?.isCatchUp) return { ...exchange, round: refused?.round ?? null };
+    }
+
+    if (this.together[0]?.began_us !== from_us) this.together = [];
+    // A catch-up lasts until it has asked each peer once.
+    if (cause?.code === "gossip_catches_up") this.catchUp = [];
+    const isSequel = (/** @type {Exchange} */ other) =>
+      other.caller === caller && other.began_us === from_us && other.peer !== peer;
+    if (this.catchUp?.every(isSequel)) this.catchUp.push(exchange);
+    else this.catchUp = null;
+    exchange.isCatchUp = this.catchUp !== null;
+    exchange.round = this.roundOf(exchange, order);
+    this.together.push(exchange);
+    return exchange;
   }
 
-  /** Return the round in which a node has found its peer down. @param {LogLine} line */
-  refusedRound({ note: { facts } }) {
-    const exchanges = this.byPair.get([facts.node, facts.peer].sort().join());
-    return exchanges?.findLast(({ caller }) => caller === facts.node)?.round ?? null;
-  }
-
-  /** Return the round of a node's first question; null: its timer was due. @param {LogLine} line */
-  roundBegunBy({ at_us, order, note: { facts } }) {
-    const { timeline, rounds } = this;
+  /** Return the round of a first question; null: a timer was due. @param {Exchange} exchange @param {number} order */
+  roundOf({ caller, began_us, isCatchUp }, order) {
+    const { timeline, rounds, together } = this;
     const latest = rounds.at(-1);
-    if (latest?.at_us === at_us && !latest.isCatchUp) return latest;
-    const notes = notesAt(timeline, at_us).map(({ note }) => note);
-    const isCatchUp = notes.some((note) => note.code === "gossip_catches_up" && note.facts.node === facts.node);
+    if (latest?.at_us === began_us) return latest;
     if (!isCatchUp && timeline.before("cluster", "cluster", order)?.gossip_every_us) {
       // Timers are due at different times. Only a command makes all running nodes ask together.
-      const callers = new Set(notes.filter(({ code }) => code === "gossip_asks").map((note) => note.facts.node));
-      const running = timeline.ids("node").filter((id) => timeline.before("node", id, order)?.status === "up");
-      if (callers.size < 2 || !running.every((id) => callers.has(id))) return null;
+      const callers = new Set([caller, ...together.map((other) => other.caller)]);
+      const isMissing = (/** @type {string} */ id) =>
+        !callers.has(id) && timeline.before("node", id, order)?.status === "up";
+      if (callers.size < 2 || timeline.ids("node").some(isMissing)) return null;
     }
-    if (latest?.at_us !== at_us) rounds.push({ at_us, order, isCatchUp, exchanges: [] });
-    const round = rounds[rounds.length - 1];
-    round.isCatchUp &&= isCatchUp;
+    const round = { at_us: began_us, order, exchanges: [...together] };
+    for (const other of together) other.round = round;
+    rounds.push(round);
     return round;
   }
 
-  /** Return the exchange whose last message this one answers. @param {Flight} flight @param {Exchange[]} exchanges */
-  answeredBy({ from_us, versions: [{ fields: answer, order }] }, exchanges) {
-    const lastOf = (/** @type {Exchange} */ { flights }) => flights[flights.length - 1];
-    const arrivalOf = (/** @type {Exchange} */ exchange) => endOf(lastOf(exchange))?.order ?? Infinity;
-    const waiting = exchanges.filter((exchange) => {
-      const last = lastOf(exchange);
-      const { type, target, count, requested } = messageOf(last);
-      if (target !== answer.source || !ANSWERS[answer.type].includes(type) || arrivalOf(exchange) > order) return false;
-      if (answer.type === "refusal") return arrivalOf(exchange) === order - 1;
+  /** Return the exchange whose last message this one answers. @param {Flight} flight */
+  answeredBy({ from_us, versions: [{ fields: answer, order }] }) {
+    const question = this.handled(answer.target, answer.source, ANSWERS[answer.type], from_us).find((flight) => {
+      const { type, count, requested } = messageOf(flight);
+      const turn = /** @type {EntityVersion} */ (turnOf(this.timeline, flight));
       const isFinal = (type === "gossip_delta" && !requested) || (type === "merkle_differs" && !count);
-      return !isFinal && readAt(this.timeline, last) === from_us;
+      const isOpen = !isFinal && this.byMessage.get(flight.id)?.flights.at(-1) === flight;
+      return isOpen && turn.order < order && isRead(turn) !== isRefusal(answer);
     });
-    return waiting.sort((a, b) => arrivalOf(a) - arrivalOf(b)).at(0);
+    return question && this.byMessage.get(question.id);
   }
 
-  /**
-   * Return a new exchange if a message is a duplicate, because that gets its own answers.
-   * @param {Flight} flight @param {Exchange[]} exchanges @returns {Exchange | undefined}
-   */
-  copiedBy(flight, exchanges) {
-    const [{ fields: copy, order }] = flight.versions;
-    const isOriginal = (/** @type {Flight} */ other) => {
-      const { type, source, bytes } = messageOf(other);
-      const isSame = type === copy.type && source === copy.source && bytes === copy.bytes;
-      return isSame && type !== "refusal" && (endOf(other)?.order ?? Infinity) > order;
-    };
-    const candidates = exchanges.flatMap(({ flights }) => flights.filter(isOriginal));
-    const original = candidates.sort((a, b) => a.versions[0].order - b.versions[0].order).at(-1);
-    const exchange = original && this.byMessage.get(original.id);
-    if (!exchange) return undefined;
+  /** Return the message that a user or a link has just duplicated, if any. @param {Flight} flight */
+  originalOf({ from_us, versions: [{ fields: copy, order }] }) {
+    const { timeline } = this;
+    const note = noteBefore(timeline, order);
+    if (note?.code === "duplicated") return timeline.flights[timeline.flightOf.get(String(note.facts.message)) ?? -1];
+    if (!timeline.before("link", `${copy.source}>${copy.target}`, order)?.duplicate) return undefined;
+    const previous = timeline.flights[this.flightCount - 2];
+    if (previous?.versions[0].order !== order - 1 || previous.from_us !== from_us) return undefined;
+    const isSame = ["type", "source", "target", "bytes"].every((name) => previous.versions[0].fields[name] === copy[name]);
+    return isSame ? previous : undefined;
+  }
+
+  /** Return a new exchange if a message is a duplicate, because that gets its own answers. @param {Flight} flight */
+  copiedBy(flight) {
+    const original = this.originalOf(flight);
+    if (!original) return undefined;
     this.originals.set(flight, this.originals.get(original) ?? original);
-    return { ...exchange, id: flight.id, began_us: flight.from_us, flights: exchange.flights.slice(0, -1) };
+    const exchange = this.byMessage.get(original.id);
+    if (!exchange) return undefined;
+    const copy = { ...exchange, id: flight.id, began_us: flight.from_us, flights: exchange.flights.slice(0, -1) };
+    if (this.together.includes(exchange)) this.together.push(copy);
+    return copy;
   }
 }
 
@@ -180,6 +272,6 @@ export function exchangesIn(timeline) {
   const { flights } = timeline;
   const exchanges = cache.get(flights) ?? new Exchanges(timeline);
   cache.set(flights, exchanges);
-  for (; exchanges.flightCount < flights.length; exchanges.flightCount++) exchanges.add(flights[exchanges.flightCount]);
+  exchanges.update();
   return exchanges;
 }

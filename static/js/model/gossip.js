@@ -2,7 +2,7 @@
  * The part of the picture about gossip: who asks whom, who has learned what, and why an exchange didn't help. It's
  * about the key on the stage, and only uses what has happened so far. So a live run looks the same as its replay.
  *
- * @import { RecordState } from "../wire.js"
+ * @import { ClusterState, RecordState } from "../wire.js"
  * @import { Exchange, Round } from "./exchanges.js"
  * @import { ExchangeView, Gossip, Miss, Picture, Shown, Update } from "./picture_types.js"
  * @import { Flight } from "./timeline.js"
@@ -10,19 +10,18 @@
  * @typedef {Pick<Shown, "scene" | "timeline" | "prepared_us"> & Pick<Picture, "toValue">} Moment
  */
 import { hasSiblings } from "../lib/protocols.js";
-import { endOf, exchangesIn, messageOf, notesAt, readAt } from "./exchanges.js";
+import { endOf, exchangesIn, extraWrites, mayInclude, messageOf, noteBefore, readAt } from "./exchanges.js";
 import { COMMANDED } from "./moves.js";
 import { reads } from "./operations.js";
 import { compare, isRefusal, lastProgress, writesIn } from "./scene.js";
-import { countUntil } from "./timeline.js";
 import { valuesOf } from "./values.js";
 
 /** From this many nodes on, a round is about how far a value has spread, and not about each node. */
 export const RUMOR_NODES = 10;
 /** If no node is behind, up to this many exchanges are still worth following. */
 const FOLLOWED_MAX = 5;
-/** What a node notes if it has stored something from a message of a type. @type {Record<string, string>} */
-const STORED = { gossip_delta: "gossip_pulled", gossip_push: "gossip_received" };
+/** These moves decide how a round ends, so its result stays. */
+const ENDINGS = ["dropped", "node_thawed"];
 /** How many notes to search for the last move. */
 const NOTES_MAX = 2000;
 
@@ -40,8 +39,8 @@ export function gossipAt(moment) {
   const round = isLastAction && lastActivity(latest, scene.at_us) >= since_us ? latest : null;
 
   // An earlier round's exchange, or a timer's, can also be on its way, or have brought news.
-  const from_us = Math.min(round?.at_us ?? since_us, scene.at_us);
-  const recent = timeline.flightsBetween(from_us, scene.at_us).flatMap(({ id }) => byMessage.get(id) ?? []);
+  const from_us = round?.at_us ?? since_us - 1;
+  const recent = timeline.flightsBetween(Math.min(from_us, scene.at_us), scene.at_us).flatMap(({ id }) => byMessage.get(id) ?? []);
   // A line's place depends on the rest of its round.
   const groups = new Set(recent.map((exchange) => exchange.round ?? exchange));
   const exchanges = [...groups].flatMap((group) => {
@@ -80,7 +79,7 @@ function hasOperationDuring({ scene, timeline }, { order }) {
 
 /** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */
 function newsSince({ scene: { at_us, operations, cluster }, timeline, prepared_us = 0 }) {
-  const command = timeline.notesBy(at_us, NOTES_MAX).findLast(({ note }) => COMMANDED.has(note.code));
+  const command = timeline.notesBy(at_us, NOTES_MAX).findLast(({ note }) => COMMANDED.has(note.code) && !ENDINGS.includes(note.code));
   const moved_us = Math.max(command?.at_us ?? -1, operations[0]?.[1].invoked_us ?? -1);
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
@@ -94,10 +93,11 @@ function lastActivity({ exchanges }, at_us) {
   return until_us > at_us ? Infinity : until_us;
 }
 
-/** Return the rounds since the key was last written. @param {Moment} moment */
+/** Return the rounds since the key was last written; []: the timeline may lack some. @param {Moment} moment */
 export function roundsSinceWrite({ scene: { operations, key, at_us }, timeline, prepared_us = 0 }) {
   const [write = ""] = operations.find(([, state]) => state.key === key && !reads(state.type)) ?? [];
   const order = timeline.versions("operation", write)[0]?.order ?? 0;
+  if (order < timeline.fromOrder && prepared_us < timeline.from_us) return [];
   const { rounds } = exchangesIn(timeline);
   return rounds.filter((round) => round.order > order && round.at_us <= at_us && round.at_us >= prepared_us);
 }
@@ -110,28 +110,23 @@ function describeRound(moment, round, exchanges) {
     at_us: round.at_us,
     ended_us: lastActivity(round, scene.at_us),
     number: roundsSinceWrite(moment).length,
-    mode: modeOf(moment, round.exchanges[0]),
-    isCatchUp: round.isCatchUp,
+    mode: own.every(({ mode }) => mode === own[0].mode) ? own[0].mode : null,
+    isCatchUp: own.every(({ isCatchUp }) => isCatchUp),
+    hasTrees: messageOf(round.exchanges[0].flights[0]).type === "merkle_hashes",
     isRunning: own.some(({ message }) => timeline.at("message", message, scene.at_us)?.fate === "in_flight"),
     exchanges: own,
     wereBehind: scene.nodes.map(({ id }) => id).filter((id) => wasBehind(moment, id, round.order)),
   };
 }
 
-/** Return which way an exchange is meant to move records. @param {Moment} moment @param {Exchange} exchange */
-function modeOf({ timeline, scene }, { round, flights: [question] }) {
-  const cluster = timeline.before("cluster", "cluster", question.versions[0].order) ?? scene.cluster;
-  return round?.isCatchUp ? "pull" : cluster.gossip_mode;
-}
-
 /**
  * Return true if a record has something that another one lacks. With vectors, that may be a write that it has replaced.
- * @param {Moment} moment @param {RecordState | null} record @param {RecordState | null} other
+ * @param {ClusterState} cluster @param {RecordState | null} record @param {RecordState | null} other
  */
-function isAhead({ scene }, record, other) {
+export function isAhead(cluster, record, other) {
   if (!record || !other) return record !== null;
-  if (!hasSiblings(scene.cluster)) return compare(record.version, other.version) > 0;
-  return writesIn(record).some((write) => !writesIn(other).includes(write));
+  if (!hasSiblings(cluster)) return compare(record.version, other.version) > 0;
+  return extraWrites(record, other).length > 0;
 }
 
 /** Return a node's record just before a change. @param {Moment} moment @param {string} node @param {number} order */
@@ -143,22 +138,23 @@ function wasBehind(moment, node, order) {
   const { nodes } = moment.scene;
   if (nodes.find(({ id }) => id === node)?.replica === false) return false;
   const record = recordBefore(moment, node, order);
-  return nodes.some(({ id }) => isAhead(moment, recordBefore(moment, id, order), record));
+  return nodes.some(({ id }) => isAhead(moment.scene.cluster, recordBefore(moment, id, order), record));
 }
 
 /** @param {Moment} moment @param {Exchange} exchange @returns {Omit<ExchangeView, "hasLane" | "isProminent">} */
 function describeExchange(moment, exchange) {
-  const { id, caller, peer, began_us, round } = exchange;
+  const { id, call, caller, peer, began_us, round, isCatchUp } = exchange;
   const { at_us, nodes } = moment.scene;
   const sent = exchange.flights.filter(({ from_us }) => from_us <= at_us);
   const flights = sent.filter((flight) => !isRefusal(messageOf(flight)));
   const last = flights[flights.length - 1];
   const { order } = flights[0].versions[0];
 
-  const receivers = { pull: [caller], push: [peer], push_pull: [caller, peer] }[modeOf(moment, exchange)];
+  const mode = exchangesIn(moment.timeline).modeOf(exchange, flights);
+  const receivers = { pull: [caller], push: [peer], push_pull: [caller, peer] }[mode];
   const partnerOf = (/** @type {string} */ node) => (node === caller ? peer : caller);
   const canLearn = (/** @type {string} */ node) =>
-    isAhead(moment, recordBefore(moment, partnerOf(node), order), recordBefore(moment, node, order));
+    isAhead(moment.scene.cluster, recordBefore(moment, partnerOf(node), order), recordBefore(moment, node, order));
   const isNeedy = (/** @type {string} */ node) => round !== null && wasBehind(moment, node, order);
   const updates = updatesBy(moment, exchange);
   const isOver = last.until_us <= at_us;
@@ -167,12 +163,15 @@ function describeExchange(moment, exchange) {
     id,
     caller,
     peer,
+    call,
+    mode,
+    isCatchUp,
     receivers,
     began_us,
     ended_us: isOver ? last.until_us : Infinity,
     round_us: round?.at_us ?? null,
     // At the start of a rumor, almost every node is behind.
-    matters: receivers.some(nodes.length < RUMOR_NODES || round?.isCatchUp ? isNeedy : canLearn),
+    matters: receivers.some(nodes.length < RUMOR_NODES || isCatchUp ? isNeedy : canLearn),
     message: sent.find(({ until_us }) => until_us > at_us)?.id ?? "",
     offer: isOver ? null : offerIn(moment, flights),
     updates,
@@ -191,30 +190,31 @@ function offerIn(moment, flights) {
   const [previous, last] = flights.slice(-2);
   if (!last || !messageOf(last).carried?.includes(moment.scene.key)) return null;
   const { source, target } = messageOf(last);
-  const [values, before] = [last, previous].map((flight) => valuesIn(moment, senderRecord(moment, flight)));
-  return { source, target, values, before, isHigher: before.length > 0 && !hasSiblings(moment.scene.cluster) };
+  const [record, other] = [last, previous].map((flight) => senderRecord(moment, flight));
+  const isHigher = other !== null && !hasSiblings(moment.scene.cluster) && isAhead(moment.scene.cluster, record, other);
+  return { source, target, values: valuesIn(moment, record), before: valuesIn(moment, other), isHigher };
 }
 
 /** Return what an exchange's messages have changed so far. @param {Moment} moment @param {Exchange} exchange @returns {Update[]} */
 export function updatesBy(moment, { id, flights }) {
   const { timeline, scene } = moment;
   return flights.slice(flights.findIndex((flight) => flight.id === id)).flatMap((flight) => {
-    const { source, target, type, count } = messageOf(flight);
-    const at_us = type in STORED && count ? readAt(timeline, flight) : Infinity;
-    const span = at_us <= scene.at_us && storingOf(moment, flight, at_us);
-    if (!span) return [];
-    const before = recordBefore(moment, target, span.start);
-    const after = recordBefore(moment, target, span.end);
-    const brought = before === after ? null : senderRecord(moment, flight);
+    const { source, target } = messageOf(flight);
+    const changes = exchangesIn(timeline).stored.get(flight);
+    if (!changes || changes[0].at_us > scene.at_us) return [];
+    const change = changes.find(({ fields }) => fields.key === scene.key);
+    const before = change ? recordBefore(moment, target, change.order) : null;
+    const after = change?.fields ?? null;
     return {
       source,
       target,
-      at_us,
-      values: valuesIn(moment, brought),
-      writes: brought ? writesIn(brought) : [],
+      at_us: changes[0].at_us,
+      values: valuesIn(moment, after && senderRecord(moment, flight)),
+      writes: extraWrites(after, before),
+      isKept: after !== null && after === timeline.at("record", `${target}/${scene.key}`, scene.at_us),
       before: valuesIn(moment, before),
-      isReplaced: before !== null && after !== null && isReplacedBy(before, after),
-      keyCount: span.keyCount,
+      isReplaced: before !== null && isReplacedBy(before, after),
+      keyCount: changes.length,
     };
   });
 }
@@ -222,26 +222,6 @@ export function updatesBy(moment, { id, flights }) {
 /** Return true if nothing of a record is left. The parts of a CRDT only merge. @param {RecordState} before @param {RecordState} after */
 const isReplacedBy = (before, after) =>
   !after.parts && !writesIn(before).some((write) => writesIn(after).includes(write));
-
-/**
- * Return between which changes a node stored a message's records, and for how many keys; null: it needed none of them.
- * @param {Moment} moment @param {Flight} flight @param {number} at_us when it read the message
- */
-function storingOf({ timeline }, flight, at_us) {
-  const { source, target, type } = messageOf(flight);
-  const arrival = Number(endOf(flight)?.order);
-  const lines = notesAt(timeline, at_us).filter(({ order, note }) => order > arrival && note.facts.node === target);
-  const line = lines.find(({ note }) => note.code === STORED[type] && note.facts.peer === source);
-  if (!line) return null;
-  // A node that thaws reads several messages in a row, and ends each with a note.
-  const earlier = lines.slice(
-    0,
-    countUntil(lines, line.order - 1, ({ order }) => order),
-  );
-  const start = earlier.findLast(({ note }) => /^(gossip_(pulled|received|same)|node_thawed)$/.test(note.code));
-  if (start && flight.until_us === at_us) return null;
-  return { start: start?.order ?? arrival, end: line.order, keyCount: Number(line.note.facts.records) };
-}
 
 /**
  * Say why an exchange has ended without changing a node's record.
@@ -259,17 +239,15 @@ function missOf(moment, flights, node, partner) {
 
 /** Return what has kept a message from being read, if anything. @param {Moment} moment @param {Flight} flight */
 function faultOf({ timeline, scene }, flight) {
-  const [{ fields: message, order: departure }] = flight.versions;
   const { fields, order: arrival } = endOf(flight) ?? flight.versions[0];
   if (fields.fate === "delivered") return readAt(timeline, flight) > scene.at_us ? "frozen" : null;
   if (fields.fate === "refused") return "down";
-  // It was dropped by hand.
-  if (flight.until_us < fields.due_us) return "lost";
+  if (flight.until_us < fields.due_us || noteBefore(timeline, arrival)?.code === "dropped") return "lost";
 
-  const link = `${message.source}>${message.target}`;
-  const changes = timeline.versions("link", link).filter(({ order }) => order > departure && order < arrival);
-  if (timeline.before("link", link, departure)?.cut || changes.some((change) => change.fields?.cut)) return "cut";
-  return timeline.before("node", message.target, arrival)?.status === "down" ? "down" : "lost";
+  const link = `${fields.source}>${fields.target}`;
+  const changes = timeline.versions("link", link).filter(({ at_us, order }) => at_us > fields.sent_us && order < arrival);
+  if (timeline.at("link", link, fields.sent_us)?.cut || changes.some((change) => change.fields?.cut)) return "cut";
+  return timeline.before("node", fields.target, arrival)?.status === "down" ? "down" : "lost";
 }
 
 /**
@@ -286,7 +264,14 @@ function whyNoNews(moment, flights, node, partner) {
     return index < 0 ? null : senderRecord(moment, flights[index]);
   });
   const [ownNow, theirsNow] = [node, partner].map((id) => timeline.at("record", `${id}/${scene.key}`, scene.at_us));
-  // Nodes only compare the keys that both are replicas of, and only where their Merkle trees have differed.
-  if (isAhead(moment, theirs, own)) return isAhead(moment, theirs, ownNow) ? "skipped" : "known";
-  return isAhead(moment, theirsNow, ownNow) && theirsNow !== theirs ? "early" : "nothing";
+  // The partner has lost it before it could push it.
+  if (messages.some(({ source, requested }) => source === node && requested?.includes(scene.key))) return "nothing";
+  if (isAhead(scene.cluster, theirs, own)) {
+    const isShared = scene.nodes.every(({ id, replica }) => replica !== false || ![node, partner].includes(id));
+    const isUnnamed = messages.some(({ target, carried }) => target === node && mayInclude(carried, scene.key));
+    // Nodes only compare the keys that both are replicas of, and only where their Merkle trees have differed.
+    return (isShared && isUnnamed) || !isAhead(scene.cluster, theirs, ownNow) ? "known" : "skipped";
+  }
+  // With vectors, what the partner has learned since may be old.
+  return !hasSiblings(scene.cluster) && theirsNow !== theirs && isAhead(scene.cluster, theirsNow, ownNow) ? "early" : "nothing";
 }

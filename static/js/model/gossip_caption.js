@@ -41,17 +41,20 @@ export function gossipCaption(picture, line) {
 }
 
 /** @param {Picture} picture @param {RoundView} round */
-function ruleCaption({ nodes, cluster }, { exchanges, mode, number, isCatchUp }) {
+function ruleCaption({ nodes }, { at_us, exchanges, mode, number, isCatchUp, hasTrees }) {
   const callers = [...new Set(exchanges.map(({ caller }) => caller))];
-  const trees = cluster.gossip_digest === "merkle" && t("caption.round.trees");
+  const trees = hasTrees && t("caption.round.trees");
   if (isCatchUp) return caption(aboutNodes("caption.round.back", callers), [t("caption.round.back.detail"), trees]);
 
   const verb = mode === "pull" ? "asks" : "calls";
-  const peers = Math.min(cluster.gossip_fanout, nodes.length - 1);
-  const isEveryone = callers.length > 1 && idsWhere(nodes, isRunning).every((id) => callers.includes(id));
+  const first = exchanges.filter(({ began_us }) => began_us === at_us);
+  const peerCountOf = (/** @type {string} */ id) =>
+    new Set(first.filter(({ caller }) => caller === id).map(({ peer }) => peer)).size;
+  const peers = peerCountOf(callers[0]);
+  const isEveryone = callers.length > 1 && idsWhere(nodes, isRunning).every((id) => peerCountOf(id) === peers);
   const rule = isEveryone ? t(`caption.round.${verb}`, {}, peers) : aboutNodes(`caption.round.some_${verb}`, callers);
-  const headline = nodes.length < RUMOR_NODES ? rule : t("caption.round.numbered", { number, rule });
-  return caption(headline, [t(`caption.round.${mode}`), trees]);
+  const headline = nodes.length < RUMOR_NODES || !number ? rule : t("caption.round.numbered", { number, rule });
+  return caption(headline, [mode && t(`caption.round.${mode}`), trees]);
 }
 
 /** @param {Picture} picture @param {RoundView} round */
@@ -59,14 +62,13 @@ function resultCaption(picture, round) {
   const { nodes, cluster, gossip, hasKeys, key } = picture;
   const updates = gossip.exchanges.flatMap((exchange) => exchange.updates).sort((a, b) => a.at_us - b.at_us);
   const lastUpdateOf = (/** @type {string} */ id) =>
-    updates.findLast(({ target, values }) => target === id && values.length);
+    updates.find(({ target, isKept }) => target === id && isKept);
   const newest = nodes.filter(({ standing }) => standing === "newest" || standing === "was_deleted");
   const behind = nodes.filter(({ standing }) => standing === "behind");
   const caughtUp = idsWhere(newest, ({ id }) => lastUpdateOf(id));
   // Concurrent versions have no order, so it's only known who has received something.
   if (hasSiblings(cluster) || (!caughtUp.length && !behind.length)) {
-    const misses = round.wereBehind.filter((id) => !lastUpdateOf(id) && !newest.some((node) => node.id === id));
-    const causes = nodes.filter(({ id }) => misses.includes(id)).map((node) => whyBehind(node, round));
+    const causes = behind.filter(({ id }) => !lastUpdateOf(id)).map((node) => whyBehind(node, round));
     return updatesCaption(picture, updates, causes.slice(0, updates.length ? 1 : 2));
   }
 
@@ -77,12 +79,12 @@ function resultCaption(picture, round) {
     return [hasKeys ? t("caption.for_key", { key, sentence }) : sentence];
   };
   const causes = behind.map((node) => whyBehind(node, round, lastUpdateOf(node.id)));
-  if (nodes.length >= RUMOR_NODES && !round.isCatchUp) {
+  if (nodes.length >= RUMOR_NODES && round.number && !round.isCatchUp) {
     const all = nodes.filter(({ standing }) => standing !== "aside").length;
     const facts = { number: round.number, all, value: CHIP };
     const headline = t(newest.length < all ? "caption.round.spread" : "caption.round.spread_all", facts, newest.length);
     const useful = round.exchanges.filter((exchange) => exchange.updates.some((update) => update.values.length));
-    const calls = t("caption.round.useful", { all: round.exchanges.length, useful: useful.length });
+    const calls = t("caption.round.useful", { all: callCount(round.exchanges), useful: callCount(useful) });
     return caption(headline, detail([calls, ...(causes.length < EXPLAINED_MAX ? causes : [])]), values);
   }
 
@@ -91,6 +93,9 @@ function resultCaption(picture, round) {
   const sentences = [...sources.slice(0, causes.length ? sourcesMax : NAMED_MAX), ...causes.slice(0, EXPLAINED_MAX)];
   return caption(resultHeadline(caughtUp, idsWhere(behind, Boolean), round), detail(sentences), values);
 }
+
+/** Count exchanges without their duplicates. @param {RoundView["exchanges"]} exchanges */
+const callCount = (exchanges) => new Set(exchanges.map(({ call }) => call)).size;
 
 /** @param {string[]} caughtUp @param {string[]} behind @param {RoundView} round */
 function resultHeadline(caughtUp, behind, round) {
@@ -111,13 +116,16 @@ function missOf(id, { exchanges }) {
 function whyBehind({ id: node, state }, round, update) {
   if (state.status === "down" || state.status === "frozen") return t(`caption.round.why.is_${state.status}`, { node });
   if (update) return t("caption.round.why.older", { node, source: update.source, older: valueName(update.values[0]) });
-  const isHeld = round.exchanges.some(({ receivers, message }) => message && receivers.includes(node));
-  if (isHeld) return t("caption.round.why.held", { node });
+  const own = round.exchanges.filter(({ receivers }) => receivers.includes(node));
+  const mode = round.mode ?? "";
+  if (!own.length) return t("caption.round.why.left_out", { node, mode });
+  if (own.some(({ message }) => message)) return t("caption.round.why.held", { node });
   const miss = missOf(node, round);
-  if (!miss) return t("caption.round.why.left_out", { node, mode: round.mode });
+  // It has learned something, but its record has changed again.
+  if (!miss) return "";
   const { reason, partner, stop } = miss;
   const ends = { source: stop?.source ?? "", target: stop?.target ?? "" };
-  return t(`caption.round.why.${reason}`, { node, partner, mode: round.mode, ...ends });
+  return t(`caption.round.why.${reason}`, { node, partner, mode, ...ends });
 }
 
 /**
@@ -147,9 +155,10 @@ function captionFromNotes(picture) {
     return caption(headline, [whoIsBehind(picture)]);
   }
   const notes = notesWith(picture, "gossip_pulled", "gossip_received");
-  if (isGossiping || (cluster.gossip_every_us && !notes.length))
+  const isAlone = picture.notes.every(({ code }) => code === "gossip_alone");
+  // Notes don't tell which round they're from, so they can't show that one has changed nothing.
+  if (isGossiping || (!notes.length && !isAlone))
     return caption(t("caption.gossip"), [t(`caption.round.${cluster.gossip_mode}`), whoIsBehind(picture)]);
   const updates = notes.map(({ facts }) => ({ source: facts.peer, target: facts.node }));
-  const isAlone = picture.notes.every(({ code }) => code === "gossip_alone");
   return updatesCaption(picture, updates, isAlone ? [t("caption.gossip.alone")] : []);
 }

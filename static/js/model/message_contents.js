@@ -8,7 +8,8 @@
  */
 import { sendsParts, sendsWhole } from "../lib/protocols.js";
 import { hasText, readable, t } from "../lib/words.js";
-import { exchangesIn } from "./exchanges.js";
+import { exchangesIn, mayInclude } from "./exchanges.js";
+import { isAhead } from "./gossip.js";
 import { signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { shortName, valuesOf } from "./values.js";
 
@@ -28,7 +29,7 @@ export const ACKS = new Set(["put_ack", "commit_ack", "append_reply"]);
 
 /**
  * @param {Timeline} timeline @param {string} id @param {MessageState} message
- * @param {Pick<Picture, "toValue" | "toBallot" | "hasKeys" | "key">} picture @returns {Contents}
+ * @param {Pick<Picture, "toValue" | "toBallot" | "hasKeys" | "key" | "cluster">} picture @returns {Contents}
  */
 export function contentsOf(timeline, id, message, picture) {
   const { type, version, code } = message;
@@ -117,15 +118,15 @@ function versionContents(message, write, { toValue }) {
 /**
  * Describe a message of gossip by what it says about the key on the stage.
  * @param {Timeline} timeline @param {string} id @param {MessageState} message
- * @param {Pick<Picture, "toValue" | "hasKeys" | "key">} picture @returns {Contents}
+ * @param {Pick<Picture, "toValue" | "hasKeys" | "key" | "cluster">} picture @returns {Contents}
  */
-function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
+function gossipContents(timeline, id, message, { toValue, hasKeys, key, cluster }) {
   const { type, count, carried, requested } = message;
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
-  // A snapshot doesn't tell what the sender had back then.
-  if (!flight || flight.from_us < timeline.from_us) return words(message);
   const exchanges = exchangesIn(timeline);
-  const record = exchanges.senderRecord(flight, key);
+  // A snapshot doesn't tell what the sender had back then.
+  const isKnown = flight && exchanges.departureOf(flight) >= timeline.fromOrder;
+  const record = isKnown ? exchanges.senderRecord(flight, key) : null;
   const values = record ? valuesOf(record, toValue) : [];
   const version = record ? shortName(values) : "";
   const about = values.length === 1 ? values[0] : null;
@@ -135,16 +136,19 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   if (type === "merkle_hashes") return { ...says(type), about };
   if (type === "merkle_differs") return { ...words(message), shortText: count ? "≠" : "=" };
   if (type === "gossip_digest") {
+    if (!isKnown || (record && !count)) return words(message);
     if (record) return { ...says("have", { version }), about };
     return says(hasKeys ? "have_no_key" : "have_nothing", { key });
   }
   if (record && carried?.includes(key)) return { value: about, text: version };
   if (requested?.includes(key)) return says("send_it");
   if (count) return count === 1 && carried ? says("other_key", { key: carried[0] }) : words(message);
-  if (requested) return says("send_other");
-  // With push, the peer may well have something newer, but no one has asked for that.
-  const isPush = timeline.at("cluster", "cluster", flight.from_us)?.gossip_mode === "push";
-  return says(isPush && !exchanges.byMessage.get(id)?.round?.isCatchUp ? "not_needed" : "no_news");
+  if (requested) return says(mayInclude(requested, key) ? "send_many" : "send_other");
+  // The peer may well have something newer: with push, or if the two don't compare this key.
+  const exchange = exchanges.byMessage.get(id);
+  if (!exchange || exchanges.modeOf(exchange) === "push") return says("not_needed");
+  const asked = exchanges.senderRecord(exchange.flights[exchange.flights.indexOf(flight) - 1], key);
+  return says(isAhead(cluster, record, asked) ? "not_needed" : "no_news");
 }
 
 /**

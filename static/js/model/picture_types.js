@@ -136,8 +136,9 @@
  * @typedef {object} RoundView
  * @property {number} at_us
  * @property {number} ended_us Infinity: a message is in flight, or held
- * @property {number} number from 1, since the key was last written
- * @property {ClusterState["gossip_mode"]} mode
+ * @property {number} number from 1, since the key was last written; 0: unknown
+ * @property {ClusterState["gossip_mode"] | null} mode null: its exchanges differ
+ * @property {boolean} hasTrees
  * @property {boolean} isCatchUp whether its callers have restarted, and ask all the others
  * @property {boolean} isRunning
  * @property {ExchangeView[]} exchanges
@@ -147,6 +148,9 @@
  * @property {string} id
  * @property {string} caller
  * @property {string} peer
+ * @property {string} call
+ * @property {ClusterState["gossip_mode"]} mode
+ * @property {boolean} isCatchUp
  * @property {string[]} receivers those of the two that it can update
  * @property {number} began_us
  * @property {number} ended_us Infinity: not yet. A refusal that's on its way doesn't count
@@ -160,9 +164,9 @@
  * @property {Miss[]} misses once it has ended, one for each node that it could have updated, but hasn't
  *
  * @typedef {{ source: string, target: string, values: Value[], before: Value[] }} Transfer before: what the target had
- * @typedef {Transfer & { at_us: number, writes: string[], isReplaced: boolean, keyCount: number }} Update a transfer
- *   that its target has stored, with news about `keyCount` keys. It has no values or writes if the key on the stage
- *   isn't one of them; isReplaced: nothing is left of what the target had
+ * @typedef {Transfer & { at_us: number, writes: string[], isReplaced: boolean, isKept: boolean, keyCount: number }} Update
+ *   a transfer that its target has stored, with news about `keyCount` keys. It has no values or new writes if the key on
+ *   the stage isn't one of them; isReplaced: nothing is left of what the target had; isKept: that hasn't changed since
  *
  * @typedef {object} Miss
  * @property {string} node

@@ -2,6 +2,7 @@
  * How the newest value of the key on the stage has spread, round by round.
  *
  * @import { Moment } from "./gossip.js"
+ * @import { Scene, SceneNode } from "./scene.js"
  * @import { Value } from "./values.js"
  *
  * @typedef {object} Rumor
@@ -13,25 +14,35 @@
  *
  * @typedef {{ node: string, round: number, told: Holder[] }} Holder round: the first count that includes it
  */
+import { hasSiblings } from "../lib/protocols.js";
+import { inOrder } from "./quorums.js";
 import { recordBefore, roundsSinceWrite, updatesBy } from "./gossip.js";
 import { writesIn } from "./scene.js";
 
 /** How many rounds to go back. */
 const ROUNDS_MAX = 10;
 
-/** Return the rumor; null: no node has a value. @param {Moment} moment @returns {Rumor | null} */
+/** Return the highest version. Vectors have no order, so there it's the latest write. @param {SceneNode[]} nodes @param {Scene["cluster"]} cluster */
+function newestIn(nodes, cluster) {
+  if (!hasSiblings(cluster)) return nodes.find(({ record, behind }) => record && !behind)?.record;
+  const values = nodes.flatMap(({ record }) => (record ? (record.parts ?? [record, ...record.siblings]) : []));
+  return values.sort((a, b) => inOrder(a.write, b.write)).at(-1);
+}
+
+/** Return the rumor; null: no node has a value, or its rounds are unknown. @param {Moment} moment @returns {Rumor | null} */
 export function rumorAt(moment) {
   const replicas = moment.scene.nodes.filter(({ replica }) => replica !== false);
-  const newest = replicas.find(({ record, behind }) => record && !behind)?.record;
-  if (!newest) return null;
-  const hasIt = (/** @type {typeof newest | null} */ record) => record && writesIn(record).includes(newest.write);
+  const all = roundsSinceWrite(moment);
+  const newest = newestIn(replicas, moment.scene.cluster);
+  if (!newest || !all.length) return null;
+  const hasIt = (/** @type {SceneNode["record"]} */ record) => record && writesIn(record).includes(newest.write);
   const holdersNow = replicas.filter(({ record }) => hasIt(record)).map(({ id }) => id);
   const holdersBefore = (/** @type {{ order: number }} */ { order }) =>
     replicas.map(({ id }) => id).filter((id) => hasIt(recordBefore(moment, id, order)));
 
   // Once all nodes know, more rounds add nothing.
-  const all = roundsSinceWrite(moment);
-  const end = all.findLastIndex((round) => holdersBefore(round).length < replicas.length) + 1;
+  const isSpreading = holdersNow.length < replicas.length;
+  const end = all.findLastIndex((round) => isSpreading || holdersBefore(round).length < replicas.length) + 1;
   const skipped = Math.max(0, end - ROUNDS_MAX);
   const rounds = all.slice(skipped, end);
   const holders = [...rounds.map(holdersBefore), holdersNow];

@@ -31,6 +31,8 @@ export class Timeline {
     this.from_us = 0;
     /** How many changes were added, including those that were dropped. */
     this.added = 0;
+    /** From this change on, it has all of them, in their true order. */
+    this.fromOrder = 0;
     this.clear();
   }
 
@@ -81,6 +83,7 @@ export class Timeline {
     this.clear();
     this.from_us = now_us;
     for (const change of [...changes].sort((a, b) => a.at_us - b.at_us)) this.add(change);
+    this.fromOrder = this.added - this.size + this.changesBy(now_us);
     // A snapshot has an operation at its last change, which may be a late reply.
     const began_us = (/** @type {string} */ id) => this.at("operation", id, Infinity)?.invoked_us ?? 0;
     this.invoked.sort((a, b) => began_us(a) - began_us(b));
@@ -336,6 +339,7 @@ export class Timeline {
     const oldNotes = countUntil(this.notes, at_us, (note) => note.at_us);
     this.notes.splice(0, oldNotes);
     this.moments.splice(0, countUntil(this.moments, at_us, identity));
+    this.fromOrder = Math.max(this.fromOrder, this.added - this.size);
     this.turns.splice(0, countUntil(this.turns, at_us, identity));
     this.flights = this.flights.filter((flight) => flight.until_us > at_us);
     this.flightOf = new Map(this.flights.map((flight, place) => [flight.id, place]));

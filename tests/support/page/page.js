@@ -9,6 +9,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Browser, PropertySymbol, Storage } from "happy-dom";
+import "./svg_style.js";
 import { drawLessOften } from "./frames.js";
 
 /** The server's address. It ends in a slash. */

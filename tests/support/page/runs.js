@@ -8,6 +8,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { dirname, join } from "node:path";
 import { Window } from "happy-dom";
+import "./svg_style.js";
 import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { useWords } from "../../../static/js/lib/words.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
