@@ -15,8 +15,8 @@ import { useDocument } from "../support/page/runs.js";
 
 // Scripts that draw need a document, and their libraries, before they load.
 const document = useDocument();
-const { loadRumorMarks, Stage } = await import("../../static/js/draw/stage.js");
-await loadRumorMarks();
+const { loadMarks, Stage } = await import("../../static/js/draw/stage.js");
+await loadMarks();
 const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");
 
 /** Drawing takes long. So a run only gets this many pictures, besides those of each round's start, trouble, and end. */

@@ -69,7 +69,7 @@ import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { openSpan, routeFrom, thrown } from "./gossip_lines.js";
-import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD } from "./labels.js";
+import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox, WORD, widthOf } from "./labels.js";
 import { bandOf, TARGET_MIN } from "./layout.js";
 import { besidePath, lostMark, lostRoute, reachOf, rejectionTag } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
@@ -511,7 +511,9 @@ function labelOf(placement, at, layout) {
   const width = wordsWidth + (dot.state.fate === "held" ? PAUSE.overhang : 0);
   const { from, to } = dot.route;
   // On a short path, the words would hide where the message is going. So they're next to it.
-  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < 2 * height;
+  // Below feet, a card has only one path, so there's more room for that.
+  const shortPath = height * (layout.footHeight ? 3 : 2);
+  const wouldHidePath = Math.abs(to.x - from.x) < width && room.bottom - room.top < shortPath;
   const isBeside = dot.route.band === "lane" && !dot.line && wouldHidePath;
   const home = isBeside ? { ...at, x: besidePath(at.x, width, layout) } : at;
   return { ...around(home, width, height), home, ...room };
@@ -528,6 +530,8 @@ function showWordsThatFit(placements, drawing, isMoving) {
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
+  // In a circle, the band doesn't keep labels off the nodes.
+  if (layout.circle) obstacles.push(...layout.nodes);
   for (const tag of [rejectionTag(drawing), ...drawing.results.map((result) => result.tag)])
     if (tag) obstacles.push(tag.box);
   for (const placement of placements) {
@@ -693,12 +697,14 @@ function wordsOf(dot, layout) {
     const { shown, ...size } = valueLabel(value, dot, layout);
     return { ...size, draw: () => valueBox(shown, around(ORIGIN, size.width, size.height), letter) };
   }
-  const words = pill("", text, { size: letter, weight, height, path: verdict && ICONS[verdict] });
+  // Short words have narrow margins, so that they fit between two lines.
+  const width = dot.line && dot.isTerse ? (widthOf(text, weight) * 1.12 + 0.4) * letter : undefined;
+  const words = pill("", text, { size: letter, width, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
 }
 
 /**
- * Return what a message shows of its value, and the size of that. It never leaves out a version's number.
+ * Return what a message shows of its value, and the size of that. A short label keeps its version's number.
  * @param {Value} value @param {Dot} dot @param {Layout} layout
  */
 function valueLabel(value, dot, layout) {
@@ -707,7 +713,8 @@ function valueLabel(value, dot, layout) {
   const widthFor = (/** @type {number} */ ems) => Math.min(ems, VALUE_EMS.max) * letter;
   const isNumbered = /\d/.test(value.version);
   const wordless = { ...value, text: "" };
-  if (isTerse && shape && isNumbered)
+  const isTooLong = layout.detail !== "full" && chipWidth(value) > VALUE_EMS.max;
+  if ((isTerse || isTooLong) && shape && isNumbered)
     return { shown: wordless, width: widthFor(chipWidth(wordless) - VALUE_EMS.saved), height: letter + 5 };
   if (layout.detail === "full" || line || !value.version)
     return { shown: value, width: widthFor(chipWidth(value)), height };
