@@ -1,6 +1,11 @@
 """After a restart, a node finds the writes it missed and pulls them."""
 
+import pytest
+from msgspec import UNSET
+
+from engine.model.changes import MessageState
 from engine.model.commands import Configure, Crash, Gossip, Restart, Write
+from engine.protocols.quorum.messages import GossipDelta, GossipPush
 from tests.support.engine import Story
 
 
@@ -68,3 +73,34 @@ def test_a_crash_ends_the_exchange(story: Story) -> None:
     assert story.versions()[1] == 0
     lost = [c for c in story.sim.take_changes() + story.changes if getattr(c.fields, "fate", "") == "lost"]
     assert len(lost) == 1
+
+
+def exchange_many_keys(story: Story) -> list[str]:
+    """Let n1 and n2 exchange 17 keys and 2 keys. Return the digests while the answer is in flight, and at the end."""
+    story.do(Configure(w=1, gossip_mode="push_pull"), *(Crash(f"n{place}") for place in (2, 3, 4, 5)))
+    story.play(*(Write("A", f"a{i}", "apple") for i in range(17)), Crash("n1"), Restart("n2"))
+    story.play(Write("A", "x", "plum"), Write("A", "y", "plum"), Restart("n1"))
+    story.do(Configure(gossip_fanout=4), Gossip("n1"))
+    story.wait(1.5)
+    assert story.flying("gossip_delta")
+    in_flight = story.sim.digest()
+    story.wait(5)
+    return [in_flight, story.sim.digest()]
+
+
+def test_a_batch_names_its_first_16_keys(story: Story) -> None:
+    exchange_many_keys(story)
+    states = (change.fields for change in [*story.changes, *story.sim.take_changes()])
+    named = {one.type: (one.count, one.carried, one.requested) for one in states if isinstance(one, MessageState)}
+    first = tuple(f"a{i}" for i in range(16))
+    assert named["gossip_digest"] == (17, UNSET, UNSET)
+    assert named["gossip_delta"] == (2, ("x", "y"), first)
+    assert named["gossip_push"] == (17, first, UNSET)
+
+
+def test_naming_keys_leaves_the_digest_of_a_run_as_it_was(story: Story, monkeypatch: pytest.MonkeyPatch) -> None:
+    twin = Story(story.sim.fork())
+    digests = exchange_many_keys(story)
+    for batch in (GossipDelta, GossipPush):
+        monkeypatch.delattr(batch, "batch_keys")
+    assert exchange_many_keys(twin) == digests

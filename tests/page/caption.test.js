@@ -118,15 +118,16 @@ test("if an earlier write ends last, the caption stays with the one on the card"
   assert.equal(page.one("#stage g.client[data-client=A]").dataset.outcome, "fail");
 });
 
-test("gossip that carries a value is the point, and a pair that agrees says so", async () => {
+test("a round states its rule while its messages say what they carry", async () => {
   const { page, says } = await openRun(20, [
     [1, crash("n5")],
     [2, write("apple")],
     [9, restart("n5")],
     [10, { type: "gossip" }],
   ]);
-  await says(11.5, /^n\d passes apple v1 on to n5$/, /n\d and n\d already agree\.$/);
-  assert.ok(page.all("#stage .message").some((message) => message.getAttribute("aria-label").endsWith("both v1")));
+  await says(11.5, "Each node asks another: anything newer?", /^Only the node that asks can learn something\.$/);
+  const words = page.all("#stage .message").map((message) => message.getAttribute("aria-label").split(": ").at(-1));
+  assert.deepEqual(words.sort(), ["apple v1", ...Array(4).fill("nothing newer")]);
 });
 
 test("a gossip round ends with a sentence, even if it repairs nothing", async () => {
@@ -139,9 +140,9 @@ test("a gossip round ends with a sentence, even if it repairs nothing", async ()
     [30, { type: "gossip" }],
     ...["n1", "n2", "n3", "n4", "n5"].map((node) => [40, crash(node)]),
   ]);
-  await says(10, "The nodes gossip", /n5 is still behind\.$/);
-  await says(19, "This gossip round changed nothing", /^n5 asked n\d\. n5 is still behind\.$/);
-  await says(39, "Gossip brought n5 up to date", /^n\d updated n5\. No node is behind\.$/);
+  await says(10, "Each node asks another: anything newer?", /^Only the node that asks/);
+  await says(19, "The cut kept n5 behind", /^The cut stopped n\d’s message to n5\.$/);
+  await says(39, "n5 caught up to apple v1", /^n5 got it from n\d\.$/);
   await says(49, "n5 is down", /No node is up\.$/);
   await page.press("#gossip");
   await page.shows("#toasts", "No running node could ask");

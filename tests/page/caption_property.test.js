@@ -30,7 +30,7 @@ const ENDINGS = {
   cas: () => /is applied|^Not applied|compare-and-set (fails|is UNKNOWN)|too small|Unavailable/,
   read: () => /^\w+ reads |read fails|read is UNKNOWN/,
   gossip: () =>
-    /^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
+    / caught up|behind after this round|^The cut kept|^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
   crash: ({ node }) => new RegExp(`^${node} is down`),
   restart: ({ node }) => new RegExp(`^${node} is back`),
   restart_all: () => /^Every node is back/,
@@ -68,9 +68,9 @@ function* momentsOf({ mode, changes, actions }) {
     selection.thing = older ? { kind: "operation", id: older[0] } : null;
     const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
     stage.draw(view);
-    // Only two captions are about a message, and drawing them takes long.
-    const { transfer, operation } = stage.drawing.picture;
-    if (transfer || operation?.missed?.inFlightTo.length) stage.move(view);
+    // Only one caption is about a message, and drawing them takes long.
+    const { operation } = stage.drawing.picture;
+    if (operation?.missed?.inFlightTo.length) stage.move(view);
     drawCaption(caption, captionIn(view));
     yield { at_us, caption, stage: readStage(stage.svg) };
   }

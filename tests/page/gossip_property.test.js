@@ -52,9 +52,21 @@ class Screen {
       mark.firstElementChild.getAttribute("d"),
       textOf(mark),
     ];
-    const tags = still.join("").replace(/<!--.*?-->| data-color="\w+"/g, "").split("<");
+    const tags = still
+      .join("")
+      .replace(/<!--.*?-->| data-color="\w+"/g, "")
+      .split("<");
     // A reused element may have its attributes in another order.
-    return [textOf(this.caption), ...tags.map((tag) => tag.split(/[\s>]+/).sort().join(" ")), ...marks.map(describe).map(String).sort()];
+    return [
+      textOf(this.caption),
+      ...tags.map((tag) =>
+        tag
+          .split(/[\s>]+/)
+          .sort()
+          .join(" "),
+      ),
+      ...marks.map(describe).map(String).sort(),
+    ];
   }
 }
 
@@ -105,7 +117,8 @@ function play(run, report) {
     const next_us = steps[step + 1]?.at_us ?? at_us + 1;
     const later_us = Math.floor((at_us + next_us) / 2);
     report.judge(truth, screen.show({ ...view, at_us: later_us }));
-    if (next_us > at_us) pictures.push({ truth, at_us: later_us, played: (!isRunning || step % 2) && screen.describe() });
+    if (next_us > at_us)
+      pictures.push({ truth, at_us: later_us, played: (!isRunning || step % 2) && screen.describe() });
   }
   return pictures;
 }
@@ -114,10 +127,16 @@ function play(run, report) {
 function scrub(run, pictures, report) {
   const timeline = Timeline.of(run.steps.flatMap(({ changes }) => changes));
   let screen;
-  for (const [i, { truth, at_us, played }] of pictures.filter(({ played }) => played).reverse().entries()) {
+  for (const [i, { truth, at_us, played }] of pictures
+    .filter(({ played }) => played)
+    .reverse()
+    .entries()) {
     if (i % 16 === 0) screen = new Screen();
     const scrubbed = screen.show(viewOf(timeline, at_us)).describe();
-    const difference = [played.find((mark) => !scrubbed.includes(mark)), scrubbed.find((mark) => !played.includes(mark))];
+    const difference = [
+      played.find((mark) => !scrubbed.includes(mark)),
+      scrubbed.find((mark) => !played.includes(mark)),
+    ];
     report.expect(played.join() === scrubbed.join(), "scrubbing: the same picture", truth, difference.join(" ≠ "));
   }
 }

@@ -188,7 +188,7 @@ test("messages say what they carry, and two rounds look different", async () => 
   assert.deepEqual(await says(1.5, missed.slice(0, 2)), ["stored"]);
   assert.deepEqual(await says(6.5, missed), ["apple v1"]);
   const page = await openStage(6.5, [[0, { type: "configure", latency: "EVEN" }], ...missed]);
-  await page.shows("#caption", /^n\d passes apple v1 on to n5/);
+  await page.shows("#caption", /^n5 asks: anything newer\?/);
 });
 
 test("simultaneous writes carry only shapes and versions, and a short label keeps its version", async () => {

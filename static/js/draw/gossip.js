@@ -106,7 +106,10 @@ export function resultsOf(drawing) {
 /** @param {Line} line @param {ExchangeView} exchange @param {Setting} drawing @returns {Result[]} */
 function resultsOn(line, exchange, { picture, layout }) {
   const { id, updates, misses, message } = exchange;
-  const { nodes, gossip: { round } } = picture;
+  const {
+    nodes,
+    gossip: { round },
+  } = picture;
   /** @param {{ source: string, target: string }} ends */
   const along = ({ source, target }) => ({ id, line, route: routeFrom(line, source), link: `${source}>${target}` });
   const onStage = updates.filter(({ values }) => values.length);

@@ -67,7 +67,9 @@ function turnOf(timeline, flight) {
   if (!end || end.fields.fate === "lost") return undefined;
   const { target } = end.fields;
   if (timeline.before("node", target, end.order)?.status !== "frozen") return end;
-  return timeline.versions("node", target).find(({ order, fields }) => order > end.order && fields?.status !== "frozen");
+  return timeline
+    .versions("node", target)
+    .find(({ order, fields }) => order > end.order && fields?.status !== "frozen");
 }
 
 /** @param {EntityVersion} turn */
@@ -247,7 +249,9 @@ class Exchanges {
     if (!timeline.before("link", `${copy.source}>${copy.target}`, order)?.duplicate) return undefined;
     const previous = timeline.flights[this.flightCount - 2];
     if (previous?.versions[0].order !== order - 1 || previous.from_us !== from_us) return undefined;
-    const isSame = ["type", "source", "target", "bytes"].every((name) => previous.versions[0].fields[name] === copy[name]);
+    const isSame = ["type", "source", "target", "bytes"].every(
+      (name) => previous.versions[0].fields[name] === copy[name],
+    );
     return isSame ? previous : undefined;
   }
 

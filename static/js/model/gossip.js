@@ -40,7 +40,9 @@ export function gossipAt(moment) {
 
   // An earlier round's exchange, or a timer's, can also be on its way, or have brought news.
   const from_us = round?.at_us ?? since_us - 1;
-  const recent = timeline.flightsBetween(Math.min(from_us, scene.at_us), scene.at_us).flatMap(({ id }) => byMessage.get(id) ?? []);
+  const recent = timeline
+    .flightsBetween(Math.min(from_us, scene.at_us), scene.at_us)
+    .flatMap(({ id }) => byMessage.get(id) ?? []);
   // A line's place depends on the rest of its round.
   const groups = new Set(recent.map((exchange) => exchange.round ?? exchange));
   const exchanges = [...groups].flatMap((group) => {
@@ -79,7 +81,9 @@ function hasOperationDuring({ scene, timeline }, { order }) {
 
 /** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */
 function newsSince({ scene: { at_us, operations, cluster }, timeline, prepared_us = 0 }) {
-  const command = timeline.notesBy(at_us, NOTES_MAX).findLast(({ note }) => COMMANDED.has(note.code) && !ENDINGS.includes(note.code));
+  const command = timeline
+    .notesBy(at_us, NOTES_MAX)
+    .findLast(({ note }) => COMMANDED.has(note.code) && !ENDINGS.includes(note.code));
   const moved_us = Math.max(command?.at_us ?? -1, operations[0]?.[1].invoked_us ?? -1);
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
@@ -245,7 +249,9 @@ function faultOf({ timeline, scene }, flight) {
   if (flight.until_us < fields.due_us || noteBefore(timeline, arrival)?.code === "dropped") return "lost";
 
   const link = `${fields.source}>${fields.target}`;
-  const changes = timeline.versions("link", link).filter(({ at_us, order }) => at_us > fields.sent_us && order < arrival);
+  const changes = timeline
+    .versions("link", link)
+    .filter(({ at_us, order }) => at_us > fields.sent_us && order < arrival);
   if (timeline.at("link", link, fields.sent_us)?.cut || changes.some((change) => change.fields?.cut)) return "cut";
   return timeline.before("node", fields.target, arrival)?.status === "down" ? "down" : "lost";
 }
@@ -273,5 +279,7 @@ function whyNoNews(moment, flights, node, partner) {
     return (isShared && isUnnamed) || !isAhead(scene.cluster, theirs, ownNow) ? "known" : "skipped";
   }
   // With vectors, what the partner has learned since may be old.
-  return !hasSiblings(scene.cluster) && theirsNow !== theirs && isAhead(scene.cluster, theirsNow, ownNow) ? "early" : "nothing";
+  return !hasSiblings(scene.cluster) && theirsNow !== theirs && isAhead(scene.cluster, theirsNow, ownNow)
+    ? "early"
+    : "nothing";
 }

@@ -61,8 +61,7 @@ function ruleCaption({ nodes }, { at_us, exchanges, mode, number, isCatchUp, has
 function resultCaption(picture, round) {
   const { nodes, cluster, gossip, hasKeys, key } = picture;
   const updates = gossip.exchanges.flatMap((exchange) => exchange.updates).sort((a, b) => a.at_us - b.at_us);
-  const lastUpdateOf = (/** @type {string} */ id) =>
-    updates.find(({ target, isKept }) => target === id && isKept);
+  const lastUpdateOf = (/** @type {string} */ id) => updates.find(({ target, isKept }) => target === id && isKept);
   const newest = nodes.filter(({ standing }) => standing === "newest" || standing === "was_deleted");
   const behind = nodes.filter(({ standing }) => standing === "behind");
   const caughtUp = idsWhere(newest, ({ id }) => lastUpdateOf(id));

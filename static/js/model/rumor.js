@@ -15,8 +15,8 @@
  * @typedef {{ node: string, round: number, told: Holder[] }} Holder round: the first count that includes it
  */
 import { hasSiblings } from "../lib/protocols.js";
-import { inOrder } from "./quorums.js";
 import { recordBefore, roundsSinceWrite, updatesBy } from "./gossip.js";
+import { inOrder } from "./quorums.js";
 import { writesIn } from "./scene.js";
 
 /** How many rounds to go back. */

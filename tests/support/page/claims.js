@@ -103,6 +103,7 @@ export function readStage(svg) {
       isCutOff: textOf(place).includes("cut off"),
     })),
     messages: all(svg, ".message").map((message) => message.getAttribute("aria-label")),
+    arrows: all(svg, ".exchange[data-told]").map(({ dataset }) => dataset.trail),
     cuts: all(svg, ".cut-line").length,
   };
 }
@@ -223,6 +224,7 @@ class Evidence {
 const status = (wanted) => (node) => node.status === wanted;
 const isRunning = (node) => !["down", "frozen"].includes(node.status);
 const isBehind = (node) => node.standing === "behind";
+const areBehind = ({ nodes }, seen) => seen.are(nodes, seen.ids(isBehind));
 /** A node with many values has no room for their versions. */
 const isValue = (drawn, value) => `${value} `.startsWith(`${drawn} `);
 const tombstone = (text) => text.replace("the tombstone", "tombstone");
@@ -507,17 +509,29 @@ const CLAIMS = {
   "caption.why.outranked": missed,
   "caption.why.expired": (_, seen) => seen.card.reason.includes("expired too early"),
   "caption.why.inversion": (facts, seen) => missed(facts, seen) && seen.card.reason.includes(`${facts.other} had`),
-  "caption.gossip.fixed": ({ nodes }, seen) =>
+  // gossip_judge.js checks the rules and causes of a round, against the run itself.
+  "caption.round.caught_up": ({ nodes, value }, seen) =>
     seen.among(
       nodes,
-      seen.ids((node) => node.standing === "newest"),
+      seen.ids((node) => !isBehind(node) && node.values.includes(value)),
+    ) && !seen.ids(isBehind).length,
+  "caption.round.partly": (facts, seen) =>
+    areBehind(facts, seen) &&
+    seen.among(
+      facts.others,
+      seen.ids((node) => !isBehind(node)),
     ),
-  "caption.gossip.passes": ({ source, target, value }, seen) =>
-    seen.messages.some((name) => name.includes(`, ${source} to ${target}`) && name.endsWith(`: ${value}`)),
-  "caption.gossip.same": ({ nodes }, seen) => same(...nodes.match(/n\d+/g).map((id) => seen.node(id).values)),
+  "caption.round.behind": areBehind,
+  "caption.round.cut": areBehind,
+  "caption.round.got": ({ node, source }, seen) => seen.arrows.includes(`${source}>${node}`) || !seen.node(source),
+  "caption.round.why.older": (facts, seen) =>
+    isBehind(seen.node(facts.node)) && CLAIMS["caption.round.got"](facts, seen),
+  "caption.round.why.is_down": has("down"),
+  "caption.round.why.is_frozen": has("frozen"),
+  "caption.round.asks": ({ count }, seen) => count < seen.nodes.length,
+  "caption.round.calls": ({ count }, seen) => count < seen.nodes.length,
   "caption.gossip.brought": exist,
   "caption.gossip.got": exist,
-  "caption.gossip.asked": exist,
   "caption.crash": has("down"),
   "caption.up": up,
   "caption.up.enough": up,
@@ -567,6 +581,12 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
   note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
+for (const rule of ["some_asks", "some_calls", "back"]) CLAIMS[`caption.round.${rule}`] = exist;
+for (const fault of ["cut", "lost", "down", "frozen"])
+  CLAIMS[`caption.round.why.${fault}`] = ({ source, target }, seen) =>
+    [source, target].some((id) => seen.ids(isBehind).includes(id));
+for (const cause of ["held", "left_out", "nothing", "early", "known", "skipped"])
+  CLAIMS[`caption.round.why.${cause}`] = ({ node }, seen) => isBehind(seen.node(node));
 const NOT_DRAWN = "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped switched";
 for (const code of NOT_DRAWN.split(" ")) CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
@@ -575,12 +595,12 @@ const NODE = "n\\d+";
 const CLIENT = "Ada|Ben|Cleo|Dev";
 const NODES = `\\d+ nodes|(?:(?:${NODE}|${CLIENT}|itself)(?:, and |, | and )?)+`;
 const FACTS = [
-  [/^(node|via|peer|silent|leader|candidate)$/, NODE],
+  [/^(node|via|peer|partner|silent|leader|candidate)$/, NODE],
   [/^(count|have|needed|w|r|n|sum|term|factor|up|all)$/, "-?\\d+"],
   [/^other$/, CLIENT],
   [/^(level|place)$/, "\\w+"],
   [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],
-  [/^nodes$/, NODES],
+  [/^(nodes|others)$/, NODES],
   [/^targets$/, `all \\d+ nodes|${NODES}`],
   [/^what$/, "read|delete|clear|(?:write|change|increment|compare-and-set)(?: of [+-]?\\w+)?"],
   [/^(value|newer)$/, "\\{.*?\\}[^,]*?|[^,]+?"],
@@ -597,8 +617,10 @@ const PATTERNS = Object.entries(WORDS)
     const sentences = text.split(SENTENCE_END).filter((sentence) => !/^({\w+})?$/.test(sentence));
     return sentences.map((sentence) => {
       const source = sentence
-        .replace(/[.+()|]/g, "\\$&")
-        .replace(/{(\w+)}/g, (_, name) => `(?<${name}>${FACTS.find(([names]) => names.test(name))[1]})`);
+        .replace(/[.+?()|]/g, "\\$&")
+        .replace(/{(\w+)}/g, (fact, name, at, whole) =>
+          whole.indexOf(fact) < at ? `\\k<${name}>` : `(?<${name}>${FACTS.find(([names]) => names.test(name))[1]})`,
+        );
       const hasFacts = /{|\d|OK|FAIL|UNKNOWN/.test(sentence);
       return { code, count, hasFacts, isFirst: sentence === sentences[0], pattern: new RegExp(`^${source}$`, "i") };
     });
@@ -633,9 +655,9 @@ export function checkCaption(box, stage) {
   const wrong = [];
   const checked = [];
   const [, key] = detail.match(/Key (\w+):/) ?? [];
-  const isOfNodes = /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(
-    detail.slice(detail.indexOf("Key ")),
-  );
+  const isOfNodes =
+    (/caught up|behind/.test(headline) && !seen.card) ||
+    /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(detail.slice(detail.indexOf("Key ")));
   // A sentence about a ballot only names the nodes that propose.
   const cards = seen.card ? [seen.card] : seen.cards.filter(({ sockets }) => headline.match(/n\d+/)?.[0] in sockets);
   const hasKey = isOfNodes
@@ -649,7 +671,7 @@ export function checkCaption(box, stage) {
       .split(SENTENCE_END)
       .filter(Boolean),
   ];
-  const isPairs = (sentence) => /^n\d+ (asked|updated) n/.test(sentence);
+  const isPairs = (sentence) => /^n\d+ updated n/.test(sentence);
   for (const sentence of sentences.flatMap((text) => (isPairs(text) ? text.match(/n\d+ \w+ n\d+/g) : text))) {
     const holding = claimsIn(sentence).find(({ check, facts }) => {
       try {

@@ -18,7 +18,13 @@ const are = (text, ids) => (/^\d/.test(text) ? parseInt(text, 10) === ids.length
 /** Return the elements with one of these classes. That's much faster than happy-dom's selectors. */
 function withClass(root, names, found = []) {
   for (let child = root.firstElementChild; child; child = child.nextElementSibling) {
-    if (child.getAttribute("class")?.split(" ").some((name) => names.includes(name))) found.push(child);
+    if (
+      child
+        .getAttribute("class")
+        ?.split(" ")
+        .some((name) => names.includes(name))
+    )
+      found.push(child);
     else withClass(child, names, found);
   }
   return found;
@@ -49,7 +55,6 @@ export class Truth {
     this.underWay = this.sent.filter(({ ended }) => !(ended <= step));
     this.news = this.sent.filter(({ read, changed }) => read <= step && changed.length);
     this.learned = this.news.filter(({ changed }) => changed.includes(KEY)).sort((a, b) => a.read - b.read);
-
 
     const starts = this.sent.filter((message) => this.isByHand(message)).map(({ start }) => start);
     /** The first step of each round. Those of one microsecond are one round. */
@@ -95,7 +100,8 @@ export class Truth {
     const ids = this.round.map(({ id }) => id);
     const steps = this.steps.slice(this.start, this.step + 1);
     const hasOperation = ({ changes }) => changes.some(({ kind }) => kind === "operation" || kind === "coordination");
-    const isOwn = (step, i) => (!i || !step.command) && !hasOperation(step) && step.flying.every((id) => ids.includes(id));
+    const isOwn = (step, i) =>
+      (!i || !step.command) && !hasOperation(step) && step.flying.every((id) => ids.includes(id));
     return ids.length > 0 && steps.every(isOwn);
   }
 
@@ -181,7 +187,12 @@ export class Judge {
     const layers = new Map([...svg.children].map((layer) => [layer.getAttribute("class"), layer]));
     this.find = (layer, name) => withClass(layers.get(layer), [name]);
     this.cards = new Map(this.find("nodes", "node").map((card) => [card.dataset.node, card]));
-    this.lines = this.find("gossip", "exchange").map(({ dataset: { path, trail, told }, classList }) => ({ path, trail, told, isArch: classList.contains("arches") }));
+    this.lines = this.find("gossip", "exchange").map(({ dataset: { path, trail, told }, classList }) => ({
+      path,
+      trail,
+      told,
+      isArch: classList.contains("arches"),
+    }));
     this.tags = this.find("gossip-tags", "trail-tag");
     this.checkMessages();
     this.checkLines();
@@ -204,7 +215,9 @@ export class Judge {
   get replicas() {
     const { nodes, now, steps, step } = this.truth;
     const isGuess = steps.some(({ command }, i) => i <= step && ["add_node", "remove_node"].includes(command?.type));
-    return nodes.filter((id) => this.cards.get(id).dataset.standing !== "aside" || (!isGuess && now.replicas.includes(id)));
+    return nodes.filter(
+      (id) => this.cards.get(id).dataset.standing !== "aside" || (!isGuess && now.replicas.includes(id)),
+    );
   }
 
   checkMessages() {
@@ -288,7 +301,9 @@ export class Judge {
       const calls = open.map(({ call }) => truth.messages[call]).filter(({ source }) => source === node);
       const beats = (name, older) => (offer) => {
         const { senderHad } = truth.messages[offer.answers] ?? { senderHad: 0 };
-        return truth.names(name, offer.carries) && truth.names(older, senderHad) && truth.lacks(senderHad, offer.carries);
+        return (
+          truth.names(name, offer.carries) && truth.names(older, senderHad) && truth.lacks(senderHad, offer.carries)
+        );
       };
       const claims = {
         "(got it )?from N": (source) => truth.sourceOf(node)?.source === source,
@@ -329,7 +344,8 @@ export class Judge {
         own.some((message) => truth.underWay.includes(message) || !isOnStage(message)) ||
         ownLines.some(hasLabel);
       const isCrowded = lines.length > LABELED_MAX || ownLines.every(({ isArch }) => isArch);
-      if (!hasReason && isCrowded) this.expect(ownLines.length, "complete: a crowded node that's behind has its line", node);
+      if (!hasReason && isCrowded)
+        this.expect(ownLines.length, "complete: a crowded node that's behind has its line", node);
       else this.expect(hasReason, "complete: a node that's behind has its reason", node);
     }
   }
@@ -384,7 +400,8 @@ export class Judge {
     const inRound = (message) => truth.round.includes(message);
     /** Whether a text has all the nodes that it must have, and only those that it may have. */
     const isBetween = (text, must, may) => {
-      if (/^\d/.test(text)) return parseInt(text, 10) >= distinct(must).length && parseInt(text, 10) <= distinct(may).length;
+      if (/^\d/.test(text))
+        return parseInt(text, 10) >= distinct(must).length && parseInt(text, 10) <= distinct(may).length;
       const named = text.match(/n\d+/g);
       return must.every((id) => named.includes(id)) && named.every((id) => may.includes(id));
     };
@@ -405,7 +422,8 @@ export class Judge {
         this.isNumber(number) && +count === fresh.length && +total === replicas.length && isNewest(name),
       "After round C, all C nodes have V": (number, count, name) =>
         this.isNumber(number) && +count === fresh.length && !behind.length && isNewest(name),
-      "Gossip brought NS newer records": (nodes) => isBetween(nodes, targets(due), targets(truth.news.filter(isRecent))),
+      "Gossip brought NS newer records": (nodes) =>
+        isBetween(nodes, targets(due), targets(truth.news.filter(isRecent))),
       "This gossip round changed nothing": () => !targets(truth.news.filter(inRound)).length && !truth.isRunning,
     };
   }
@@ -489,7 +507,8 @@ export class Judge {
     };
     const fitsTree = (write) => {
       const told = truth.learned.filter(({ before, after }) => !has(before, write) && has(after, write));
-      const isFirst = ({ target, read }) => truth.steps.every((_, i) => i >= read || !writesAt(i, target).includes(write));
+      const isFirst = ({ target, read }) =>
+        truth.steps.every((_, i) => i >= read || !writesAt(i, target).includes(write));
       const due = told.filter((news) => inRounds.includes(news) && isFirst(news)).map(linkOf);
       return branches.every((link) => told.map(linkOf).includes(link)) && due.every((link) => branches.includes(link));
     };
