@@ -91,7 +91,8 @@ def exchange_many_keys(story: Story) -> list[str]:
 def test_a_batch_names_its_first_16_keys(story: Story) -> None:
     exchange_many_keys(story)
     states = (change.fields for change in [*story.changes, *story.sim.take_changes()])
-    named = {one.type: (one.count, one.carried, one.requested) for one in states if isinstance(one, MessageState)}
+    messages = (state for state in states if isinstance(state, MessageState))
+    named = {message.type: (message.count, message.carried, message.requested) for message in messages}
     first = tuple(f"a{i}" for i in range(16))
     assert named["gossip_digest"] == (17, UNSET, UNSET)
     assert named["gossip_delta"] == (2, ("x", "y"), first)

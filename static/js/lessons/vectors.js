@@ -6,7 +6,7 @@
  * @import { ValueVector } from "../wire.js"
  */
 import { clientName, t } from "../lib/words.js";
-import { caption } from "../model/caption.js";
+import { caption } from "../model/caption_parts.js";
 
 /** Add the table while no message needs the lane. @param {Picture} picture @param {Shown} shown @returns {Picture} */
 export function withVectorTable(picture, { scene, timeline }) {

@@ -47,7 +47,7 @@ export function gossipAt(moment) {
   const groups = new Set(recent.map((exchange) => exchange.round ?? exchange));
   const exchanges = [...groups].flatMap((group) => {
     const members = "exchanges" in group ? group.exchanges : [group];
-    const views = members.filter(({ began_us }) => began_us <= scene.at_us).map((one) => describeExchange(moment, one));
+    const views = members.filter(({ began_us }) => began_us <= scene.at_us).map((member) => describeExchange(moment, member));
     const first = views.filter(({ began_us, round_us }) => began_us === round_us);
     const areEqual = first.length > 0 && first.length <= FOLLOWED_MAX && !first.some(({ matters }) => matters);
     const hasLane = "exchanges" in group && !hasOperationDuring(moment, group);
@@ -125,7 +125,7 @@ function describeRound(moment, round, exchanges) {
 
 /**
  * Return true if a record has something that another one lacks. With vectors, that may be a write that it has replaced.
- * @param {ClusterState} cluster @param {RecordState | null} record @param {RecordState | null} other
+ * @param {ClusterState | null} cluster @param {RecordState | null} record @param {RecordState | null} other
  */
 export function isAhead(cluster, record, other) {
   if (!record || !other) return record !== null;

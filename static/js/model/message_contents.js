@@ -29,7 +29,7 @@ export const ACKS = new Set(["put_ack", "commit_ack", "append_reply"]);
 
 /**
  * @param {Timeline} timeline @param {string} id @param {MessageState} message
- * @param {Pick<Picture, "toValue" | "toBallot" | "hasKeys" | "key" | "cluster">} picture @returns {Contents}
+ * @param {Pick<Picture, "toValue" | "toBallot" | "hasKeys" | "key">} picture @returns {Contents}
  */
 export function contentsOf(timeline, id, message, picture) {
   const { type, version, code } = message;
@@ -118,9 +118,9 @@ function versionContents(message, write, { toValue }) {
 /**
  * Describe a message of gossip by what it says about the key on the stage.
  * @param {Timeline} timeline @param {string} id @param {MessageState} message
- * @param {Pick<Picture, "toValue" | "hasKeys" | "key" | "cluster">} picture @returns {Contents}
+ * @param {Pick<Picture, "toValue" | "hasKeys" | "key">} picture @returns {Contents}
  */
-function gossipContents(timeline, id, message, { toValue, hasKeys, key, cluster }) {
+function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   const { type, count, carried, requested } = message;
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
   const exchanges = exchangesIn(timeline);
@@ -148,6 +148,7 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key, cluster 
   const exchange = exchanges.byMessage.get(id);
   if (!exchange || exchanges.modeOf(exchange) === "push") return says("not_needed");
   const asked = exchanges.senderRecord(exchange.flights[exchange.flights.indexOf(flight) - 1], key);
+  const cluster = timeline.at("cluster", "cluster", flight.from_us);
   return says(isAhead(cluster, record, asked) ? "not_needed" : "no_news");
 }
 
