@@ -21,6 +21,7 @@ const isPressed = (element) => element.getAttribute("aria-pressed") === "true";
 /** Open a run on a stage with room for all texts. @param {Parameters<typeof runAt>} run */
 async function openStage(...run) {
   const page = await openPage(await runAt(...run));
+  await until(() => page.app.view.timeline.from_us === 0);
   const { first } = page.app.parts.find((part) => part.first);
   Object.assign(first, { size: { width: 900, height: 640 }, roster: "" });
   page.app.redraw();

@@ -1,7 +1,7 @@
 /**
  * Export a drawing as an SVG that needs no style sheet or font, or as a PNG. What isn't in the page is drawn in a hidden box.
  *
- * @import { Caption } from "../model/caption.js"
+ * @import { Caption } from "../model/caption_parts.js"
  * @import { Shown } from "../model/picture_types.js"
  * @import { Selection } from "../model/selection.js"
  * @import { Timeline } from "../model/timeline.js"

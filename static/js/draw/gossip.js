@@ -25,6 +25,7 @@
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { t } from "../lib/words.js";
+import { lacksNews } from "../model/caption_parts.js";
 import { RUMOR_NODES } from "../model/gossip.js";
 import { shortName, valuesText } from "../model/values.js";
 import { center, clamp, overlaps } from "./geometry.js";
@@ -50,9 +51,6 @@ const ALMOST = 0.999;
 
 /** Return the color of a record's values. Siblings have none together. @param {Update["values"]} values */
 export const colorOfAll = (values) => colorOf(values.length === 1 ? values[0] : null);
-
-/** @param {NodeCard} node */
-const lacksNews = ({ standing }) => standing === "behind" || standing === "differs";
 
 /** @type {Mark} */
 export function drawGossip({ results, layout }) {

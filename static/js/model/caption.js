@@ -8,14 +8,10 @@
  *
  * @import { Facts } from "../lib/words.js"
  * @import { NoteState } from "../wire.js"
+ * @import { Caption } from "./caption_parts.js"
  * @import { NodeCard, Operation, Picture, Reply } from "./picture_types.js"
  * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
- *
- * @typedef {object} Caption
- * @property {(string | Value)[]} headline
- * @property {string} detail
- * @property {string | null} staleRead the stale read that it describes
  *
  * @typedef {object} Draft what to say about an operation, before it's cut to length
  * @property {string} code of the headline

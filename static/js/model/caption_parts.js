@@ -2,9 +2,13 @@
  * The phrases that all captions share (caption.js).
  *
  * @import { Facts } from "../lib/words.js"
- * @import { Caption } from "./caption.js"
  * @import { NodeCard, Picture } from "./picture_types.js"
  * @import { Value } from "./values.js"
+ *
+ * @typedef {object} Caption
+ * @property {(string | Value)[]} headline
+ * @property {string} detail
+ * @property {string | null} staleRead the stale read that it describes
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { joinSentences, listed, t } from "../lib/words.js";
@@ -55,6 +59,8 @@ export const isDown = ({ state }) => state.status === "down";
 /** @param {NodeCard} node */
 export const isRunning = ({ state }) => !["down", "frozen"].includes(state.status);
 /** @param {NodeCard} node */
+export const lacksNews = ({ standing }) => standing === "behind" || standing === "differs";
+/** @param {NodeCard} node */
 export const hasData = ({ values, otherKeys }) => values.length > 0 || Boolean(otherKeys);
 /** @param {NodeCard[]} nodes */
 export const whoIsDown = (nodes) => aboutNodes("caption.down", idsWhere(nodes, isDown));
@@ -69,13 +75,14 @@ export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
   const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
   const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
   const replicas = nodes.filter(({ standing }) => standing !== "aside");
+  const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
   // Counters and sets can have the same value, but different changes.
-  const distinctValues = new Set(replicas.map(({ values, standing }) => valuesText(values) + standing));
+  const areDifferent = distinctValues.size > 1 || replicas.some(lacksNews);
 
   let sentence;
   if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);
   // Concurrent versions have no order, so no one can tell from them which node is behind.
-  else if (hasSiblings(cluster)) sentence = t(distinctValues.size > 1 ? "caption.differ" : "caption.agree");
+  else if (hasSiblings(cluster)) sentence = t(areDifferent ? "caption.differ" : "caption.agree");
   else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");
 
   return hasKeys ? t("caption.for_key", { key, sentence }) : joinSentences([sentence, tie && aboutTie(tie)]);

@@ -1,7 +1,7 @@
 /**
  * The captions of gossip. A round has two: its rule while it runs, and then its result with the cause.
  *
- * @import { Caption } from "./caption.js"
+ * @import { Caption } from "./caption_parts.js"
  * @import { NodeCard, Picture, RoundView, Update } from "./picture_types.js"
  * @import { LogLine } from "./timeline.js"
  */

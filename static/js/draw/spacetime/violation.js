@@ -1,7 +1,7 @@
 /**
  * What the space-time diagram says about a violation.
  *
- * @import { Caption } from "../../model/caption.js"
+ * @import { Caption } from "../../model/caption_parts.js"
  * @import { Shown } from "../../model/picture_types.js"
  * @import { OperationState, VerdictState } from "../../wire.js"
  */

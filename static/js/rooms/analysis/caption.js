@@ -2,7 +2,8 @@
  * The caption above the stage.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Caption, CaptionOptions } from "../../model/caption.js"
+ * @import { CaptionOptions } from "../../model/caption.js"
+ * @import { Caption } from "../../model/caption_parts.js"
  */
 import { html } from "lit";
 import { valueChip } from "../../draw/values.js";
