@@ -47,7 +47,9 @@ export function gossipAt(moment) {
   const groups = new Set(recent.map((exchange) => exchange.round ?? exchange));
   const exchanges = [...groups].flatMap((group) => {
     const members = "exchanges" in group ? group.exchanges : [group];
-    const views = members.filter(({ began_us }) => began_us <= scene.at_us).map((member) => describeExchange(moment, member));
+    const views = members
+      .filter(({ began_us }) => began_us <= scene.at_us)
+      .map((member) => describeExchange(moment, member));
     const first = views.filter(({ began_us, round_us }) => began_us === round_us);
     const areEqual = first.length > 0 && first.length <= FOLLOWED_MAX && !first.some(({ matters }) => matters);
     const hasLane = "exchanges" in group && !hasOperationDuring(moment, group);
