@@ -1,19 +1,21 @@
 """Measure what the page costs in Chromium with a CPU slowed down four times. The docs quote these figures.
 
-``python -m tests.bench.browser`` prints all of them; ``--minutes 0`` skips the long run.
+``python -m tests.bench.browser`` prints all of them; ``--minutes 0`` skips the long run. ``--baseline`` only
+compares the frames of five nodes with those of another version.
 """
 
 import argparse
 import statistics
 import tempfile
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 from msgspec import Struct
-from playwright.sync_api import CDPSession, Page, sync_playwright
+from playwright.sync_api import Browser, CDPSession, Page, sync_playwright
 
 from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, live
 from tests.support.browser.waiting import poll_without_eval
@@ -31,6 +33,34 @@ WORK = {
 }
 IDLE_PAGES = ("sandbox", "lessons/five-masters")
 
+MOVES = (
+    {"type": "write", "client": "A", "key": "x", "value": "apple"},
+    {"type": "crash", "node": "n1"},
+    {"type": "crash", "node": "n4"},
+    {"type": "write", "client": "A", "key": "x", "value": "plum"},
+    {"type": "restart_all"},
+    {"type": "read", "client": "B", "key": "x"},
+    {"type": "gossip"},
+)
+# When the messages from an index on begin and end.
+SPAN = """(index) => {
+  const flights = quorumscope.timeline.flights.slice(index);
+  return [flights[0]?.from_us, Math.max(...flights.map(({ until_us }) => until_us))];
+}"""
+# The page's clock moves on by one frame at a time, so that a busy computer draws the same frames as an idle one.
+REPLAY = """([from_us, until_us]) => new Promise((done) => {
+  const app = quorumscope;
+  let wall_ms = app.playhead.clock() + 1000;
+  app.playhead.clock = () => wall_ms;
+  app.drawFrame = () => {
+    wall_ms += app.playhead.isMoving ? 1000 / 60 : 1000;
+    app.constructor.prototype.drawFrame.call(app);
+    if (!app.playhead.isMoving) done();
+  };
+  app.playhead.seek(from_us - 50);
+  app.playhead.play(0.001, { until_us, pacing: null });
+})"""
+
 
 class Sizes(Struct):
     """How much to measure. ``wait_ms`` is the unit of all waits, and ``sample_ms`` the time between two heap sizes."""
@@ -39,17 +69,19 @@ class Sizes(Struct):
     in_flight: int = 200
     messages: int = 10_000
     steps: int = 120
+    turns: int = 8
     wait_ms: int = 1_000
     sample_ms: int = 60_000
 
 
-SHORT = Sizes(clicks=2, in_flight=1, messages=100, steps=3, wait_ms=100, sample_ms=100)
+SHORT = Sizes(clicks=2, in_flight=1, messages=100, steps=3, turns=1, wait_ms=100, sample_ms=100)
 
 
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--minutes", type=float, default=10, help="how long the memory is watched [10]")
     options.add_argument("--short", action="store_true", help="only check that the benchmark works")
+    options.add_argument("--baseline", help="the address of another version's server")
     args = options.parse_args()
     sizes = SHORT if args.short else Sizes()
     poll_without_eval()
@@ -63,6 +95,10 @@ def main() -> None:
             yield page, context.new_cdp_session(page)
             context.close()
 
+        sandboxes = [server.sandbox, *([urljoin(args.baseline, "sandbox")] if args.baseline else [])]
+        five_nodes(browser, sandboxes, sizes.turns)
+        if args.baseline:
+            return
         for path in IDLE_PAGES:
             with opened(server.address + path) as (page, cdp):
                 idle(page, cdp, server.address + path, sizes.wait_ms)
@@ -96,6 +132,46 @@ def idle(page: Page, cdp: CDPSession, address: str, wait_ms: int) -> None:
     share = (busy_s() - busy_before_s) / (5 * wait_ms / 1000)
     count = page.evaluate("frameCount") - frames_before
     print(f"idle {urlsplit(address).path}: {count} frames in {5 * wait_ms / 1000:g} s (aim 0), {share:.1%} of a core")
+
+
+def record_moves(page: Page, address: str) -> dict[str, list[int]]:
+    """Run ``MOVES`` with a fixed seed, and return when each one's messages begin and end."""
+    open_room(page, address)
+    page.evaluate("quorumscope.connection.join('open', { scenario: 'five-nodes', seed: 1 })")
+    page.wait_for_function("quorumscope.joined?.seed === 1")
+    command(page, type="set_speed", speed=0.05)
+    spans = {}
+    for move in MOVES:
+        before = page.evaluate("quorumscope.timeline.flights.length")
+        command(page, **move)
+        if move["type"] in ("write", "read", "gossip"):
+            page.wait_for_function(f"Number.isFinite(({SPAN})({before})[1])")
+            spans[move["type"]] = page.evaluate(SPAN, before)
+    command(page, type="pause")
+    return spans
+
+
+def replay_costs(page: Page, span: list[int]) -> list[float]:
+    """Replay a span, and return the ms of CPU time for each frame."""
+    events = trace(page.context.new_cdp_session(page), lambda: page.evaluate(REPLAY, span))
+    # The thread's own clock stands still while other programs run.
+    return per_frame([event | {"ts": event["tts"], "dur": event["tdur"]} for event in events if "tdur" in event])
+
+
+def five_nodes(browser: Browser, sandboxes: list[str], turns: int) -> None:
+    """Measure the frames of a write that two nodes miss, a read, and a round. The sandboxes take turns."""
+    pages = {address: browser.new_page(viewport=DESKTOP) for address in sandboxes}
+    spans = {address: record_moves(page, address) for address, page in pages.items()}
+    costs = defaultdict[tuple[str, str], list[float]](list)
+    for move in ["write", "read", "gossip"] * turns:
+        for address, page in pages.items():
+            costs[move, address] += replay_costs(page, spans[address][move])
+    for (move, address), frame_ms in sorted(costs.items()):
+        version = "this version" if address == sandboxes[0] else "baseline"
+        figures = f"mean {statistics.mean(frame_ms):.2f} ms, p50 {percentile(frame_ms, 50):.2f}"
+        print(f"5 nodes, {move}, {version}: {len(frame_ms)} frames, {figures}, p95 {percentile(frame_ms, 95):.2f}")
+    for page in pages.values():
+        page.close()
 
 
 def click_to_dot(page: Page, clicks: int) -> None:
