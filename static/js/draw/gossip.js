@@ -3,25 +3,11 @@
  * hasn't. A node's status says the same in words. Messages in flight are in messages.js.
  *
  * @import { ExchangeView, Miss, NodeCard, Picture, Update } from "../model/picture_types.js"
- * @import { Box, Point } from "./geometry.js"
+ * @import { Box } from "./geometry.js"
  * @import { Line } from "./gossip_lines.js"
- * @import { Tag } from "./nodes.js"
- * @import { Route } from "./routes.js"
- * @import { Drawing, Mark } from "./stage_types.js"
+ * @import { Drawing, Mark, Result, Tag } from "./stage_types.js"
  *
  * @typedef {Pick<Drawing, "picture" | "layout" | "lines" | "isSmall">} Setting
- *
- * @typedef {object} Result
- * @property {string} id of its exchange
- * @property {Line} line
- * @property {Route} route
- * @property {string} link its direction, as `source>target`
- * @property {string} told the node that has learned something; "": none
- * @property {string} color
- * @property {string[]} wordings of its label, from long to short
- * @property {number} reach how far its line is solid, from 0 to 1
- * @property {Point} [cross] where a fault has stopped it
- * @property {{ box: Box, template: unknown }} [tag] its label, if there's room
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { t } from "../lib/words.js";

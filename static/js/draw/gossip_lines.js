@@ -61,7 +61,9 @@ export function linesOf(layout, picture) {
   const exchanges = picture.gossip.exchanges.filter(({ caller, peer }) =>
     [caller, peer].every((node) => layout.places.has(node)),
   );
-  const signature = exchanges.map((one) => [one.id, one.caller, one.peer, one.matters, one.isProminent]).join();
+  const signature = exchanges
+    .map(({ id, caller, peer, matters, isProminent }) => [id, caller, peer, matters, isProminent])
+    .join();
   const cached = cache.get(layout);
   if (cached?.signature === signature) return cached.lines;
 

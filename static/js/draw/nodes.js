@@ -5,10 +5,7 @@
  * @import { NodeCard, Picture, Update } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
  * @import { Layout, Place } from "./layout.js"
- * @import { Drawing, Mark } from "./stage_types.js"
- *
- * @typedef {{ name: string, wordings: string[], path?: string, color?: string }} Tag a small label; name: its CSS class; wordings: the
- *   first one that fits is drawn; path: its icon
+ * @import { Drawing, Mark, Tag } from "./stage_types.js"
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { highestName, leads, sendsParts } from "../lib/protocols.js";

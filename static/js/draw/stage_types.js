@@ -3,10 +3,10 @@
  *
  * @import { Picture, Shown } from "../model/picture_types.js"
  * @import { Kind } from "../model/selection.js"
- * @import { Point } from "./geometry.js"
- * @import { Result } from "./gossip.js"
- * @import { Lines } from "./gossip_lines.js"
+ * @import { Box, Point } from "./geometry.js"
+ * @import { Line, Lines } from "./gossip_lines.js"
  * @import { Layout } from "./layout.js"
+ * @import { Route } from "./routes.js"
  *
  * @typedef {object} Extras
  * @property {Picture} picture what to show
@@ -25,6 +25,21 @@
  *
  * @typedef {Shown & Extras} Drawing all that a mark may depend on
  * @typedef {(drawing: Drawing) => unknown} Mark returns the SVG template of its layer
+ *
+ * @typedef {object} Result what a gossip exchange has left on its line
+ * @property {string} id of its exchange
+ * @property {Line} line
+ * @property {Route} route
+ * @property {string} link its direction, as `source>target`
+ * @property {string} told the node that has learned something; "": none
+ * @property {string} color
+ * @property {string[]} wordings of its label, from long to short
+ * @property {number} reach how far its line is solid, from 0 to 1
+ * @property {Point} [cross] where a fault has stopped it
+ * @property {{ box: Box, template: unknown }} [tag] its label, if there's room
+ *
+ * @typedef {{ name: string, wordings: string[], path?: string, color?: string }} Tag a small label; name: its CSS class; wordings: the
+ *   first one that fits is drawn; path: its icon
  *
  * @typedef {object} Action a button on a client's card
  * @property {string} name its `data-do`
