@@ -154,7 +154,7 @@ def _without_keys(change: Change) -> Change:
     return structs.replace(change, fields=structs.replace(message, carried=msgspec.UNSET, requested=msgspec.UNSET))
 
 
-def without_vectors(change: Change) -> Change:
+def _without_vectors(change: Change) -> Change:
     """Return a change as the digest sees it. Vectors follow from earlier reads and writes, so it doesn't need them."""
     assert change.fields is not None
     return structs.replace(change, fields=structs.replace(change.fields, vectors=msgspec.UNSET))
@@ -222,7 +222,7 @@ class Journal:
                 if type(state) is ClusterState:
                     hashed.append(without_defaults(change, self._own_defaults))
                 elif getattr(state, "vectors", None):
-                    hashed.append(without_vectors(change))
+                    hashed.append(_without_vectors(change))
                 else:
                     hashed.append(change)
             changes.append(change)

@@ -154,7 +154,7 @@ def record_moves(page: Page, address: str) -> dict[str, list[int]]:
 def replay_costs(page: Page, span: list[int]) -> list[float]:
     """Replay a span, and return the ms of CPU time for each frame."""
     events = trace(page.context.new_cdp_session(page), lambda: page.evaluate(REPLAY, span))
-    # The thread's own clock stands still while other programs run.
+    # The thread's own clock is paused while other programs run.
     return per_frame([event | {"ts": event["tts"], "dur": event["tdur"]} for event in events if "tdur" in event])
 
 

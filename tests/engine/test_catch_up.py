@@ -78,3 +78,9 @@ def test_a_follower_asks_its_leader_either_way() -> None:
     )
     assert without == with_it
     assert any("catches_up node=n2" in line for line in without)
+
+
+def test_it_does_not_cancel_a_round() -> None:
+    cluster = TracedCluster(nodes=2, catch_up_on_restart=True, gossip_mode="push", gossip_digest="merkle")
+    cluster.run(stored("n1", PEAR), stored("n2", APPLE), Crash("n1"))
+    assert updates(cluster, Restart("n1"), 5, Gossip("n1")) == ["n2/f: pear@2"]

@@ -75,21 +75,21 @@ test("a smaller box leaves things out", () => {
   assert.equal(summary(360, 160), "least compact");
 });
 
-test("the lane gets a third of the height, however much the nodes gossip", () => {
+test("the lane gets a third of the height, also with rounds of gossip", () => {
   for (const [width, height] of [
     [940, 461],
     [375, 319],
     [1170, 540],
   ])
-    for (const arches of ["rarely", "often"]) {
+    for (const arches of ["rarely", "rounds"]) {
       const { top, bottom, cards } = layOut(width, height, names(5, "n"), ["A", "B"], { actionCount: 3, arches });
       assert.ok(cards[0].y - bottom >= 0.32 * height, `${width} ${arches}`);
       assert.ok(top >= 40 && top < 50, `${width} ${arches}`);
     }
 });
 
-test("feet and data centers have higher arches", () => {
-  for (const plan of [{ foot: "plain" }, { ceiling: 29, arches: "often" }]) {
+test("feet, data centers, and a timer's gossip have higher arches", () => {
+  for (const plan of [{ foot: "plain" }, { ceiling: 29, arches: "often" }, { arches: "often" }]) {
     const { top, ceiling } = layOut(940, 461, names(5, "n"), ["A", "B"], plan);
     assert.ok(top - ceiling > 60, JSON.stringify(plan));
   }

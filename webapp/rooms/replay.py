@@ -97,7 +97,7 @@ def replay_stored(
         return replay(room, entries, until_us, yield_control, run=run)
     except (Refused, msgspec.ValidationError) as error:
         refused = error if isinstance(error, Refused) else invalid(error)
-        if refused.code in _OF_THE_SERVER:
+        if refused.code in OF_THE_SERVER:
             raise
         raise Refused("log_outdated", seq=run.seq + 1, reason=explain(refused, with_field=False)) from None
 
@@ -320,7 +320,7 @@ _REASON_MAX = 200
 # These refusals concern the whole log. All others are about one of its lines.
 _OF_THE_WHOLE = frozenset({"unknown_scenario", "too_long"})
 # These are about the server.
-_OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
+OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
 
 
 def pack(room: RoomRow, entries: Iterable[Entry], yield_control: Callable[[], None] = never_yield) -> str | None:
@@ -413,7 +413,7 @@ def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
     except (msgspec.DecodeError, RecursionError) as error:
         raise _bad_log(line, f"{error}.") from None
     except Refused as refused:
-        if refused.code in _OF_THE_SERVER:
+        if refused.code in OF_THE_SERVER:
             raise
         if refused.code in _OF_THE_WHOLE:
             raise Refused(refused.code, "packed", **refused.facts) from None

@@ -295,7 +295,9 @@ class RoomRequests(ABC, Generic[V]):
                 create = partial(self._sharing.rewind, room, viewer.actor, at_us, seq, running=running)
                 return self._move_to_new_room(viewer, create, replaces=True)
             case StartOver():
-                return self.watch(viewer, self._sharing.start_over(room, viewer.actor), is_new=True)
+                new_room, notes = self._sharing.start_over(room, viewer.actor)
+                joined = self.watch(viewer, new_room, is_new=True)
+                return structs.replace(joined, notes=[*joined.notes, *notes])
             case ListBranches():
                 return self._sharing.branches(room)
             case Rename(other, name):

@@ -1,18 +1,19 @@
 """Rooms that continue from other rooms: branches, copies, and runs that are shared in a link or as a recording."""
 
 from collections.abc import Iterator
-from contextlib import suppress
 
+import msgspec
 from msgspec import Struct, structs
 
+from engine.checks.history import Note
 from engine.kernel.copying import fork
 from engine.model.commands import AddClient, AddNode, Configure, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.units import Us
-from webapp.rooms.commands import COMMAND_DECODER, Pause, RoomCommand, RunClock, SetSpeed
+from webapp.rooms.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, RunClock, SetSpeed
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.replay import LINK_MAX, adopted, pack, replay_stored, replay_strictly, unpack
+from webapp.rooms.replay import LINK_MAX, OF_THE_SERVER, adopted, pack, replay_stored, replay_strictly, unpack
 from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
 from webapp.rooms.scenarios import is_from_other_engine
 from webapp.store.log_store import NOBODY, Entry, RoomRow
@@ -141,27 +142,42 @@ class Sharing:
             entries = [*entries, run.apply(actor, RunClock() if running else Pause())]
         return self._create(row, entries, run, room_id)
 
-    def start_over(self, room_id: str, actor: str) -> str:
-        """Create a room with another one's setup, but without its operations and faults. Raises Refused."""
+    def start_over(self, room_id: str, actor: str) -> tuple[str, list[Note]]:
+        """Create a room with another one's setup, but without its operations and faults. Raises Refused.
+
+        Returns:
+            Its ID, and a note if a part of the setup only fits the old run, such as removing a former leader.
+        """
         with self._rooms.quotas.turn():
             row, entries = self._rooms.log(room_id)
             row = detached(row)
             run = replay_stored(row, [], self._rooms.yield_control, 0)
             row, _ = adopted(row, [], run)
+            setup = list(self._setup_in(entries))
             log = []
-            for command in self._setup_in(entries):
-                # It may only fit the old run, such as removing the first leader after a promotion.
-                with suppress(Refused):
+            for command in filter(None, setup):
+                try:
                     log.append(self._run_command(run, actor, command))
-        return self._create(row, log, run, room_id)
+                except Refused as refused:
+                    if refused.code in OF_THE_SERVER:
+                        raise
+        notes = [Note("setup_incomplete")] if len(log) < len(setup) else []
+        return self._create(row, log, run, room_id), notes
 
-    def _setup_in(self, entries: list[Entry]) -> Iterator[RoomCommand]:
+    def _setup_in(self, entries: list[Entry]) -> Iterator[RoomCommand | None]:
+        """Yield the commands to keep, and None for each that only another version can read."""
+        comparison = Compare()
         for entry in entries:
             self._rooms.yield_control()
-            command = COMMAND_DECODER.decode(entry.command)
-            if isinstance(command, SETUP):
+            try:
+                command = COMMAND_DECODER.decode(entry.command)
+            except msgspec.ValidationError:
+                command = None
+            if isinstance(command, Compare):
+                comparison = command
+            elif command is None or isinstance(command, SETUP):
                 yield command
-        if comparison := last_comparison(entries):
+        if comparison.settings is not None:
             yield comparison
 
     def checkpoint(self, room_id: str, at_us: Us, seq: int | None, realm: str) -> Checkpoint:

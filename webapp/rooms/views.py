@@ -1,6 +1,7 @@
 """Pages with a cluster: sandboxes, rooms, recordings, and the player for other pages."""
 
 import time
+from collections.abc import Iterable
 from functools import cache, partial
 from typing import Annotated, Any, cast, get_args
 
@@ -32,7 +33,7 @@ from webapp.rooms.room import Quotas
 from webapp.rooms.scenarios import RoomStart, built_in
 from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
-from webapp.server.http.responses import page
+from webapp.server.http.responses import SERVERLESS, page
 from webapp.server.limits.retention import RetentionRule
 from webapp.server.limits.scheduling import visitor_address, visitor_holder
 from webapp.server.site import Site, arguments, site
@@ -105,7 +106,9 @@ class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
 @feature.get("/sandbox")
 def sandbox() -> str:
     """Show a private sandbox. Its room is created when the visitor acts, and the URL then changes to the room's."""
-    return _sandbox(first_frame=_first_frame())
+    # From here, only starting points can be opened. But without a server, this page also shows all other runs.
+    scenarios = SCENARIOS.values() if request.environ.get(SERVERLESS) else [start.scenario for start in STARTS]
+    return _sandbox(first_frame=_first_frame(), scenarios=_described(scenarios))
 
 
 @cache
@@ -150,8 +153,11 @@ def _sandbox(**boot: Any) -> str:
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
     """Return the initial data for the sandbox's scripts."""
     defaults = {"room": None, "scenario": next(iter(SCENARIOS)), "seed": None, "run": None}
-    scenarios = [scenario_summary(scenario) | _setup(scenario) for scenario in SCENARIOS.values()]
-    return {**defaults, "scenarios": scenarios, "settings": settings(), **boot}
+    return {**defaults, "scenarios": _described(SCENARIOS.values()), "settings": settings(), **boot}
+
+
+def _described(scenarios: Iterable[Scenario]) -> list[dict[str, Any]]:
+    return [scenario_summary(scenario) | _setup(scenario) for scenario in scenarios]
 
 
 def _setup(scenario: Scenario) -> dict[str, Any]:

@@ -85,6 +85,7 @@ class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
     missed: dict[str, Siblings]
     requested: tuple[str, ...] = ()
     change: int = 0
+    is_catch_up: Flag = UNSET
 
     def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
         return self.missed, self.requested

@@ -28,7 +28,7 @@ const TABLE = { widthMin: 150, widthMax: 330, heightMin: 106, title: 25 };
 export function drawDatacenters(drawing) {
   const { picture, layout } = drawing;
   const datacenters = layout.columns.map((column, i) => drawDatacenter(picture.datacenters[i], column, drawing));
-  return [datacenters, drawRacks(drawing), drawLevels(drawing)];
+  return [datacenters, drawRacks(drawing), layout.isFolded ? nothing : drawLevels(drawing)];
 }
 
 /**

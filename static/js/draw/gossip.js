@@ -50,7 +50,7 @@ export function drawGossip({ results, layout }) {
       data-trail=${link} data-told=${told || nothing} data-color=${color}>
       ${told ? svg`<path class="casing" d=${solid}></path>` : nothing}
       <path class="wire ahead" d=${reach < 1 ? pathOf(route) : solid}></path><path class="wire" d=${solid}></path>
-      ${told || reach < 1 ? head : nothing}</g>`;
+      ${!cross || reach < 1 ? head : nothing}</g>`;
   };
   const arrowsLast = results.toSorted((a, b) => Number(!b.told) - Number(!a.told));
   return repeat(
@@ -109,7 +109,7 @@ function resultsOn(line, exchange, { picture, layout }) {
       ...along(update),
       told: update.target,
       color: colorOfAll(update.values),
-      wordings: updateWordings(update),
+      wordings: updateWordings(update, exchange.caller, hasLargeLabels(line.route.band, layout)),
       reach: 1,
     }));
 
@@ -120,7 +120,15 @@ function resultsOn(line, exchange, { picture, layout }) {
   const facts = { node, partner, target: stop?.target ?? "" };
   const wordings = isProminent ? [t(`gossip.miss.${reason}`, facts), t(`gossip.miss.${reason}_short`, facts)] : [];
   if (!stop) {
-    const result = { ...along({ source: node, target: partner }), told: "", color: "none", wordings, reach: 1 };
+    // Like the line of a question that a fault has stopped, it points from the caller to its peer.
+    const result = {
+      ...along({ source: node, target: partner }),
+      route: line.route,
+      told: "",
+      color: "none",
+      wordings,
+      reach: 1,
+    };
     return layout.circle ? [] : [result];
   }
   const way = along(stop);
@@ -129,12 +137,17 @@ function resultsOn(line, exchange, { picture, layout }) {
   return [{ ...way, told: "", color: isProminent ? "fail" : "none", wordings, reach, cross }];
 }
 
-/** Label an arrow in the past tense, so that no one takes it for a message in flight. @param {Update} update */
-function updateWordings({ values, before, keyCount, isReplaced }) {
+/**
+ * Label an arrow in the past tense, so that no one takes it for a message in flight.
+ * @param {Update} update @param {string} caller @param {boolean} isLarge
+ */
+function updateWordings({ target, values, before, keyCount, isReplaced }, caller, isLarge) {
   if (!values.length) return [t("gossip.brought_keys", {}, keyCount), t("carries.gossip_delta", {}, keyCount)];
   const version = shortName(values, before);
-  const replaced = isReplaced ? [t("gossip.replaced", { version, older: shortName(before, values) })] : [];
-  return [...replaced, t("gossip.brought", { version }), version];
+  const verb = target === caller ? "asked" : "pushed";
+  const wordings = [t(`gossip.${verb}`, { caller, version }), t("gossip.brought", { version }), version];
+  if (!isReplaced || !isLarge) return wordings;
+  return [t(`gossip.${verb}_replaced`, { caller, version, older: shortName(before, values) }), ...wordings];
 }
 
 /**
@@ -208,8 +221,9 @@ export function gossipStatus(node, picture) {
 function activityOf(node, { exchanges, mode, isCatchUp, isRunning }, isBehind) {
   const peers = exchanges.filter(({ caller, message }) => caller === node && message).map(({ peer }) => peer);
   if (peers.length && isCatchUp) return t("node.asks_all");
+  const isLeftOut = isBehind && !exchanges.some(({ receivers }) => receivers.includes(node));
+  // With push, a node gains nothing from its own call.
+  if (isLeftOut && (mode === "push" || !isRunning)) return t(mode === "pull" ? "node.did_not_ask" : "node.not_called");
   const verb = mode === "pull" ? "asks" : "calls";
-  if (peers.length) return t(`node.${verb}`, { peers: [...new Set(peers)].join(", ") });
-  if (!isBehind || isRunning || exchanges.some(({ receivers }) => receivers.includes(node))) return "";
-  return t(mode === "pull" ? "node.did_not_ask" : "node.not_called");
+  return peers.length ? t(`node.${verb}`, { peers: [...new Set(peers)].join(", ") }) : "";
 }

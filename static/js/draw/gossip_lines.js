@@ -145,8 +145,8 @@ const crossings = (track, others) =>
 
 /** @param {ExchangeView[]} exchanges of one round, in time order @param {Layout} layout @returns {Track[]} */
 function tracksOf(exchanges, layout) {
-  // Feet and data centers are in the way of the lane, and their arches have more room.
-  const hasLane = exchanges[0].hasLane && !layout.footHeight && !layout.columns.length;
+  // Feet are in the way of the lane, and their arches have more room.
+  const hasLane = exchanges[0].hasLane && !layout.footHeight;
   const levelsMax = Math.min(LEVEL.max, Math.floor((layout.top - layout.ceiling) / LEVEL.height));
   /** @type {Track[]} */
   const tracks = exchanges.map((exchange) => {

@@ -25,7 +25,7 @@
  * @property {string} color
  * @property {string} shape that of the value which it carries or is about; "": none
  * @property {"ok" | "no" | undefined} verdict whether it agrees
- * @property {boolean} isTerse whether it shares the lane with another client's write, which leaves no room for words
+ * @property {boolean} isTerse whether its words have to be short, as next to another client's write
  * @property {Line} [line] that of its gossip exchange
  * @property {boolean} isFaint whether it's gossip that stays in the background
  * @property {Route} route
@@ -98,6 +98,8 @@ const WORDS_ROOM = 75 * 75;
 const STACKED = { band: 70, height: 31 };
 /** The width of a value in ems: at most, and what a short one saves on its margins. */
 const VALUE_EMS = { max: 11, saved: 0.5 };
+/** The width of gossip's short words. Their margins are narrow, so that they fit between two lines. */
+const SHORT_EMS = { perEm: 1.12, margin: 0.4 };
 /** With less height than this, arches are low. */
 const LOW_ARCHES = 70;
 /** The space that labels try to keep from each other, and that they keep from the sides of the stage. */
@@ -412,6 +414,8 @@ export class Messages {
       const way = this.routeFor(drawing, flight.id, state);
       // The cross of an exchange that matters doesn't fade.
       if (!way || drawing.results.some(({ line, cross }) => cross && line === way.line)) return nothing;
+      // Without its faint line, a cross on a cut would only puzzle.
+      if (way.line && way.reach < 1) return nothing;
       const age = (at_us - flight.until_us) / fade_us;
       const part = Math.min(way.reach, lastProgress(flight));
       const at = pointAt(lostRoute(way.route, part, state.target, drawing.layout), part);
@@ -698,8 +702,8 @@ function wordsOf(dot, layout) {
     const { shown, ...size } = valueLabel(value, dot, layout);
     return { ...size, draw: () => valueBox(shown, around(ORIGIN, size.width, size.height), letter) };
   }
-  // Short words have narrow margins, so that they fit between two lines.
-  const width = dot.line && dot.isTerse ? (widthOf(text, weight) * 1.12 + 0.4) * letter : undefined;
+  const width =
+    dot.line && dot.isTerse ? (widthOf(text, weight) * SHORT_EMS.perEm + SHORT_EMS.margin) * letter : undefined;
   const words = pill("", text, { size: letter, width, weight, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };
 }

@@ -30,7 +30,7 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
   const labels = sides.map((side, i) => {
     const verdict = verdictOf(side, coordinators);
-    if (!verdict || areas.length) return nothing;
+    if (!verdict || areas.length || layout.isFolded) return nothing;
     const all = side.nodes.length;
     const facts = { nodes: t(side.up < all ? "side.up" : "side.nodes", { all }, side.up) };
     const wordings = [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""];

@@ -106,6 +106,7 @@ export class Stage {
     this.hasArches = false;
     /** Whether the clients' cards still show the scene before. */
     this.areCardsDue = false;
+    this.isLoading = false;
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     this.controls = createElement("div", "stage-controls");
     this.svg = mark("svg", isSmall ? { class: "small", "aria-hidden": "true" } : { role: "group" });
@@ -179,8 +180,17 @@ export class Stage {
   pictureToDraw(shown) {
     const picture = shown.describe?.(pictureOf(shown), shown) ?? pictureOf(shown);
     const missing = Object.keys(ON_DEMAND).filter((name) => !MARKS[name] && ON_DEMAND[name].isNeeded(picture));
-    if (missing.length) void loadMarks(missing).then(() => this.refresh());
+    if (missing.length && !this.isLoading) void this.load(missing);
     return picture;
+  }
+
+  /** @param {string[]} names of marks */
+  async load(names) {
+    this.isLoading = true;
+    await loadMarks(names).finally(() => {
+      this.isLoading = false;
+    });
+    this.refresh();
   }
 
   /** @param {string} name @param {Drawing} drawing */
@@ -275,9 +285,9 @@ function archesOf({ cluster, hasNoArches }, { hasGossip }) {
 
 /** Return how gossip takes the stage, if it does. @param {Picture} picture @returns {Plan["gossip"]} */
 function gossipRoomOf({ gossip, datacenters, nodes, sides }) {
-  // Data centers keep their arches, and the line of a cut needs the row.
-  if (!gossip.hasStage || datacenters.length) return undefined;
-  return nodes.length >= RUMOR_NODES && !sides.length ? "circle" : "lane";
+  if (!gossip.hasStage) return undefined;
+  // Data centers and the line of a cut need the row.
+  return nodes.length >= RUMOR_NODES && !sides.length && !datacenters.length ? "circle" : "lane";
 }
 
 /**

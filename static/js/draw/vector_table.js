@@ -13,6 +13,7 @@ import { clientName, joinSentences, listed, t, withPeriod } from "../lib/words.j
 import { colorOf, countIn, wordOf } from "../model/values.js";
 import { center, clamp } from "./geometry.js";
 import { around, chipWidth, label, rect, SMALLEST, valueBox, wrap } from "./labels.js";
+import { bandOf } from "./layout.js";
 
 const ROW = { least: 17, most: 30 };
 const LARGEST = 15;
@@ -34,8 +35,9 @@ export function drawVectorTable({ picture: { vectorTable: table }, layout }) {
 }
 
 /** @param {Layout} layout @returns {Box} */
-function laneOf({ width, bottom, cards, socketHeight }) {
-  return { x: MARGIN, y: bottom, width: width - 2 * MARGIN, height: cards[0].y - socketHeight / 2 - bottom };
+function laneOf(layout) {
+  const { top, bottom } = bandOf("lane", layout);
+  return { x: MARGIN, y: top, width: layout.width - 2 * MARGIN, height: bottom - top };
 }
 
 /** @param {VectorTable} table @param {Box} lane */

@@ -20,11 +20,14 @@ export function loadAttempt(slug, step) {
   return stored?.slug === slug && stored.attempt?.step === step ? stored.attempt : null;
 }
 
-/** @param {string} slug @param {CoachState | null} state null: there's nothing to return to */
-export function storeAttempt(slug, state) {
+/** @param {string} slug @param {CoachState | null} state null: there's nothing to return to @param {boolean} [keepsPause] */
+export function storeAttempt(slug, state, keepsPause = false) {
   const hasAttempt = state && (state.sent.length > 0 || state.starts.length > 0 || state.isPaused);
-  writeStored(KEY, hasAttempt ? JSON.stringify({ slug, attempt: attemptOf(state) }) : null, true);
+  writeStored(KEY, hasAttempt ? JSON.stringify({ slug, keepsPause, attempt: attemptOf(state) }) : null, true);
 }
+
+/** Return true if the learner had asked for the pause of the stored attempt. */
+export const hasLastingPause = () => readJson(KEY, true)?.keepsPause === true;
 
 /** Return the run that the learner has left for a lesson's puzzle. @param {string} slug @returns {CoachState["story"]} */
 export function loadStory(slug) {

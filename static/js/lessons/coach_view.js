@@ -15,7 +15,7 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { adviceFor } from "./advice.js";
-import { loadAttempt, loadStory, storeAttempt, storeStory } from "./attempt.js";
+import { hasLastingPause, loadAttempt, loadStory, storeAttempt, storeStory } from "./attempt.js";
 import { Board } from "./board.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
@@ -68,7 +68,7 @@ export class CoachView {
     this.onDraw = onDraw;
     /** @type {CoachState} */
     this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
-    app.playhead.keepsPause = this.state.isPaused;
+    app.playhead.keepsPause = this.state.isPaused && hasLastingPause();
     if (course.step.kind === "puzzle") this.state.story = loadStory(course.slug);
     this.button = byId("lesson-do", HTMLButtonElement);
     this.movePlace = /** @type {HTMLElement} */ (this.button.parentElement);
@@ -193,7 +193,7 @@ export class CoachView {
     const { state, commands } = transition(this.state, { ...event, facts });
     this.state = state;
     this.app.wake();
-    storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null);
+    storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null, this.app.playhead.keepsPause);
     storeStory(this.course.slug, state.story);
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);

@@ -2,6 +2,7 @@
 import { addWords } from "./words.js";
 
 const RETRY_MS = 2000;
+const TRIES = 4;
 const path = document.querySelector("[data-later-words]")?.getAttribute("data-later-words");
 // On a static site, the path is relative to an address that the sandbox soon changes.
 const url = path && new URL(path, location.href).href;
@@ -15,13 +16,15 @@ export async function withWords(module) {
   return loaded;
 }
 
-/** All parts depend on this request, so repeat it until it succeeds. @param {string} address */
+/** All parts depend on this request, so repeat it. After that, the next part tries again. @param {string} address */
 async function load(address) {
-  for (;;) {
+  for (let i = 0; i < TRIES; i++) {
     const words = await fetch(address)
       .then((answer) => answer.ok && answer.json())
       .catch(() => null);
     if (words) return addWords(words);
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
+  loading = undefined;
+  throw new Error(`the texts at ${address} didn't load`);
 }

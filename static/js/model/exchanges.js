@@ -112,8 +112,9 @@ class Exchanges {
   update() {
     const { flights, notes } = this.timeline;
     while (this.flightCount < flights.length || this.noteCount < notes.length) {
-      const isNoteNext = notes[this.noteCount]?.order < (flights[this.flightCount]?.versions[0].order ?? Infinity);
-      if (isNoteNext) this.addNote(notes[this.noteCount++]);
+      const nextNote = notes[this.noteCount]?.order ?? Infinity;
+      const nextFlight = flights[this.flightCount]?.versions[0].order ?? Infinity;
+      if (nextNote < nextFlight) this.addNote(notes[this.noteCount++]);
       else this.add(flights[this.flightCount++]);
     }
   }
@@ -154,9 +155,13 @@ class Exchanges {
   addNote({ at_us, order, note: { code, facts } }) {
     if (!(code in STORED)) return;
     const { timeline } = this;
-    const changes = timeline
-      .ids("record")
-      .filter((id) => id.startsWith(`${facts.node}/`))
+    const candidates = this.handled(facts.peer, facts.node, [STORED[code]], at_us);
+    const keys = candidates.flatMap((flight) => messageOf(flight).carried ?? []);
+    const ids =
+      keys.length < NAMED_KEYS_MAX
+        ? keys.map((key) => `${facts.node}/${key}`)
+        : timeline.ids("record").filter((id) => id.startsWith(`${facts.node}/`));
+    const changes = [...new Set(ids)]
       .map((id) => timeline.versions("record", id).findLast((version) => version.order < order && version.fields))
       .filter((version) => version !== undefined)
       .sort((a, b) => b.order - a.order)
@@ -167,10 +172,10 @@ class Exchanges {
       const gained = extraWrites(record, timeline.before("record", `${record.node}/${record.key}`, order));
       return mayInclude(messageOf(flight).carried, record.key) && !gained.some((write) => others.includes(write));
     };
-    const flight = this.handled(facts.peer, facts.node, [STORED[code]], at_us).find(
+    const flight = candidates.find(
       (candidate) => !this.stored.has(candidate) && changes.every((change) => brings(candidate, change)),
     );
-    if (flight) this.stored.set(flight, changes);
+    if (flight && changes[0]?.at_us === at_us) this.stored.set(flight, changes);
   }
 
   /**

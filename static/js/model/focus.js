@@ -60,7 +60,8 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
     const { code } = line.note;
     if (code === "moves" || isSequel(line, lines)) return false;
     if (HOLDS.has(code)) return !hidesHolds;
-    if (code.startsWith("gossip") && isGossip(code) && !ASKS.has(code) && isDuringOperation(line)) return false;
+    const isGossipResult = code.startsWith("gossip") && isGossip(code) && !ASKS.has(code);
+    if (isGossipResult && isDuringOperation(line)) return false;
     if (!DETAILS.has(code) && !ASKS.has(code)) return true;
     if (!isGossip(code)) return code === "requests";
     // Automatic rounds begin at different times on each node, so several together come from a command.

@@ -89,7 +89,8 @@ function newsSince({ scene: { at_us, operations, cluster }, timeline, prepared_u
   const moved_us = Math.max(command?.at_us ?? -1, operations[0]?.[1].invoked_us ?? -1);
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
-  return Math.max(prepared_us, moved_us + 1, cluster.gossip_every_us && changed_us - cluster.gossip_every_us);
+  const lastPeriod_us = cluster.gossip_every_us ? changed_us - cluster.gossip_every_us : 0;
+  return Math.max(prepared_us, moved_us + 1, lastPeriod_us);
 }
 
 /** Return when a round's last message ended; Infinity: one is on its way. @param {Round} round @param {number} at_us */
@@ -126,13 +127,15 @@ function describeRound(moment, round, exchanges) {
 }
 
 /**
- * Return true if a record has something that another one lacks. With vectors, that may be a write that it has replaced.
+ * Return true if a record has something that another one lacks. Without their vectors, a replaced sibling counts too.
  * @param {ClusterState | null} cluster @param {RecordState | null} record @param {RecordState | null} other
  */
 export function isAhead(cluster, record, other) {
   if (!record || !other) return record !== null;
   if (!hasSiblings(cluster)) return compare(record.version, other.version) > 0;
-  return extraWrites(record, other).length > 0;
+  const [own, theirs] = [record.vectors?.merged, other.vectors?.merged];
+  if (!own || !theirs || theirs.gaps.length) return extraWrites(record, other).length > 0;
+  return Object.entries(own.highest).some(([writer, count]) => count > (theirs.highest[writer] ?? 0));
 }
 
 /** Return a node's record just before a change. @param {Moment} moment @param {string} node @param {number} order */

@@ -133,11 +133,13 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   /** @param {string} code @param {Facts} [facts] */
   const says = (code, facts) => ({ ...words(message, code, facts), shortText: t(`carries.${code}_short`, facts) });
 
+  const exchange = exchanges.byMessage.get(id);
+  const isPush = exchange && exchanges.modeOf(exchange) === "push";
   if (type === "merkle_hashes") return { ...says(type), about };
   if (type === "merkle_differs") return { ...words(message), shortText: count ? "≠" : "=" };
   if (type === "gossip_digest") {
     if (!isKnown || (record && !count)) return words(message);
-    if (record) return { ...says("have", { version }), about };
+    if (record) return { ...says(isPush ? "offer" : "have", { version }), about };
     return says(hasKeys ? "have_no_key" : "have_nothing", { key });
   }
   if (record && carried?.includes(key)) return { value: about, text: version };
@@ -145,8 +147,7 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   if (count) return count === 1 && carried ? says("other_key", { key: carried[0] }) : words(message);
   if (requested) return says(mayInclude(requested, key) ? "send_many" : "send_other");
   // The peer may well have something newer: with push, or if the two don't compare this key.
-  const exchange = exchanges.byMessage.get(id);
-  if (!exchange || exchanges.modeOf(exchange) === "push") return says("not_needed");
+  if (!exchange || isPush) return says("not_needed");
   const asked = exchanges.senderRecord(exchange.flights[exchange.flights.indexOf(flight) - 1], key);
   const cluster = timeline.at("cluster", "cluster", flight.from_us);
   return says(isAhead(cluster, record, asked) ? "not_needed" : "no_news");

@@ -54,6 +54,8 @@ export class Timeline {
     this.kinds = new Map();
     /** All times at which something changed, in order. @type {number[]} */
     this.moments = [];
+    /** The order of each of those changes. @type {number[]} */
+    this.orders = [];
     /** @type {LogLine[]} */
     this.notes = [];
     /** @type {Flight[]} in the order sent */
@@ -86,7 +88,7 @@ export class Timeline {
     this.clear();
     this.from_us = now_us;
     for (const change of [...changes].sort((a, b) => a.at_us - b.at_us)) this.add(change);
-    this.fromOrder = this.added - this.size + this.changesBy(now_us);
+    this.fromOrder = this.orders[this.changesBy(now_us)] ?? this.added;
     // A snapshot has an operation at its last change, which may be a late reply.
     const began_us = (/** @type {string} */ id) => this.at("operation", id, Infinity)?.invoked_us ?? 0;
     this.invoked.sort((a, b) => began_us(a) - began_us(b));
@@ -106,6 +108,7 @@ export class Timeline {
     }
     this.moments.push(change.at_us);
     const order = this.added;
+    this.orders.push(order);
     if (!FINDINGS.has(change.kind)) this.added += 1;
     if (change.kind === "note") {
       if (change.fields) this.notes.push({ id: change.id, at_us: change.at_us, order, note: change.fields });
@@ -342,8 +345,10 @@ export class Timeline {
     this.invoked = this.invoked.filter((id) => operations?.has(id));
     const oldNotes = countUntil(this.notes, at_us, (note) => note.at_us);
     this.notes.splice(0, oldNotes);
-    this.moments.splice(0, countUntil(this.moments, at_us, identity));
-    this.fromOrder = Math.max(this.fromOrder, this.added - this.size);
+    const oldChanges = this.changesBy(at_us);
+    this.moments.splice(0, oldChanges);
+    this.orders.splice(0, oldChanges);
+    this.fromOrder = Math.max(this.fromOrder, this.orders[0] ?? this.added);
     this.turns.splice(0, countUntil(this.turns, at_us, identity));
     this.flights = this.flights.filter((flight) => flight.until_us > at_us);
     this.flightOf = new Map(this.flights.map((flight, place) => [flight.id, place]));

@@ -234,6 +234,7 @@ export class Judge {
       this.expectClaim("message", drawn.get(id).getAttribute("aria-label").split(": ").at(-1), {
         "I have nothing|I don’t have x": () => isDigest && !senderHad,
         "I have V": (name) => isDigest && truth.names(name, senderHad),
+        "want my V\\?": (name) => isDigest && !message.pull && truth.names(name, senderHad),
         "any news\\?": () => isDigest && (!this.isComplete || !count),
         hashes: () => type === "merkle_hashes",
         "C differs?|the same": (number = 0) => type === "merkle_differs" && count === +number,
@@ -266,13 +267,18 @@ export class Judge {
     }
   }
 
-  arrowClaims({ changed = [], carries = 0, before = 0, after = 0 } = {}) {
+  arrowClaims({ changed = [], carries = 0, before = 0, after = 0, call, source, target } = {}) {
     const { truth } = this;
     const brought = (name) => changed.includes(KEY) && truth.names(name, carries);
     const isGone = truth.states[before].writes.every((write) => !truth.states[after].writes.includes(write));
+    const replaced = (name, older) => brought(name) && truth.names(older, before) && isGone;
+    const isCaller = (node, end) => node === end && truth.messages[call].source === node;
     return {
       "brought (another key|C other keys)|C records?": (count = 1) => changed.length === +count && before === after,
-      "V replaced V": (name, older) => brought(name) && truth.names(older, before) && isGone,
+      "N asked: V replaced V": (node, name, older) => isCaller(node, target) && replaced(name, older),
+      "N called: V replaced V": (node, name, older) => isCaller(node, source) && replaced(name, older),
+      "N asked, got V": (node, name) => isCaller(node, target) && brought(name),
+      "N called with V": (node, name) => isCaller(node, source) && brought(name),
       "(brought )?V": brought,
     };
   }

@@ -17,6 +17,7 @@ from werkzeug.test import create_environ, run_wsgi_app
 from engine import SCENARIOS
 from engine.model.settings import Settings
 from engine.protocols import OWN_DEFAULTS
+from engine.scenarios import STARTS
 from engine.simulation import Simulation
 from tests.support import ROOT
 from tests.support.classroom import new_class
@@ -41,7 +42,8 @@ SETTINGS = UNLIMITED
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     data = boot(fetch(server, "/sandbox").text)
     assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-nodes", None, None]
-    assert [scenario["name"] for scenario in data["scenarios"]] == list(SCENARIOS)
+    assert [scenario["name"] for scenario in data["scenarios"]] == [start.scenario.name for start in STARTS]
+    assert [scenario["name"] for scenario in boot(fetch(server, "/run").text)["scenarios"]] == list(SCENARIOS)
     fields = {"name", "title", "claim", "text", "ends_us", "is_start", "relies_on", "view"}
     assert set(data["scenarios"][0]) == fields
     assert "LNKD-DISK" in next(setting["choices"] for setting in data["settings"] if setting["name"] == "latency")
@@ -51,7 +53,7 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
 @pytest.mark.slow
 def test_a_scenario_keeps_the_settings_that_its_texts_rely_on(server: Server) -> None:
     """Otherwise, the sandbox would drop its title, although the user hasn't changed anything."""
-    for summary in boot(fetch(server, "/sandbox").text)["scenarios"]:
+    for summary in boot(fetch(server, "/run").text)["scenarios"]:
         simulation = Simulation(SCENARIOS[summary["name"]], seed=0)
         simulation.run_until(summary["ends_us"])
         cluster = json.loads(msgspec.json.encode(simulation.get("cluster", "cluster")))

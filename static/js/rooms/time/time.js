@@ -296,9 +296,11 @@ export class Travel {
     const { app } = this;
     if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.held !== null) return;
     if (command.type === "step" && app.lessonClock?.isHeld) return;
+    const { keepsPause } = app.playhead;
     if (command.type !== "set_speed") app.playhead.keepsPause = command.type !== "run";
     app.lessonClock?.onCommand(command.type);
-    await app.connection.command(command);
+    const answer = await app.connection.command(command);
+    if (!answer || answer.error) app.playhead.keepsPause = keepsPause;
   }
 }
 
