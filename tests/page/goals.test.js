@@ -109,6 +109,22 @@ for (const [nodes, sleeper] of [
   });
 }
 
+test("a node that crashes while the write is in flight has missed it, too", async () => {
+  const page = await openAt("sleep", "sleeping-node");
+  const { actions, playhead } = page.app;
+  // A message takes ten seconds.
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await actions.send(PEAR);
+  await until(() => playhead.pace.running);
+  await page.command({ type: "pause" });
+  await until(() => !playhead.pace.running);
+  await coachOf(page).dispatch({ type: "paused" });
+  await actions.send(crash("n4"));
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.press("#lesson-next", "Next");
+  await page.shows(".step", "Restart n4.");
+});
+
 test("a wrong claim is answered by where the learner is", async () => {
   const page = await openAt("write");
   await page.press("#lesson-impossible");

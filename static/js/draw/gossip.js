@@ -78,7 +78,7 @@ export function resultsOf(drawing) {
     });
   if (isSmall || layout.circle || results.length > TAGS_MAX) return results;
 
-  const tips = results.flatMap(({ cross, told, route }) => cross ?? (told ? pointAt(route, 1) : []));
+  const tips = results.map(({ cross, route }) => cross ?? pointAt(route, 1));
   const taken = tips.map((tip) => around(tip, TIP, TIP));
   for (const result of results) {
     result.tag = tagOf(result, taken, drawing);

@@ -17,8 +17,12 @@ steps:
       - {type: crash, node: [n1, n2, n3, n4, n5]}
       - &restart {type: restart, node: [n1, n2, n3, n4, n5]}
     tasks:
-      - {id: missed, kind: operation, where: &written {type: write, value: pear, outcome: ok},
+      # The node may also crash while the pears are in flight.
+      - {id: missed, kind: record, where: {value: pear}, together: true, at_least: 4, after: written,
          while: [{kind: node, where: {status: down}, at_most: 1}, {kind: record, where: {value: nut}}]}
+    proofs:
+      - {id: written, kind: operation, where: &written {type: write, value: pear, outcome: ok},
+         while: [{kind: node, where: {status: up}, at_least: 4}, {kind: record, where: {value: nut}}]}
     numbers:
       - {id: sleeper, kind: node, where: {status: down}, together: true, until: missed, what: list, of: id}
       - {id: nuts-left, kind: record, where: {value: nut}, together: true, what: list, of: node}

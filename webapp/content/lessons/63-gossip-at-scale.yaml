@@ -42,7 +42,6 @@ steps:
       - {id: second-round, kind: note, where: {code: gossip_asks, facts.node: n1}, at_least: 2}
       - {id: third-round, kind: note, where: {code: gossip_asks, facts.node: n1}, at_least: 3}
     numbers:
-      - {id: at-first, kind: record, where: {key: x, value: nuts}, until: written, what: count, is: 1}
       - {id: holders, kind: record, where: {key: x, value: nuts}, what: count, is: 16}
       - {id: rounds, kind: note, where: {code: gossip_asks, facts.node: n1}, until: all-have, what: count, is: 3}
     script:
