@@ -57,6 +57,14 @@ def test_the_picture_does_not_wait_for_the_socket_and_early_clicks_count(server:
     assert "/r/" in address_of(page)
 
 
+def test_a_first_lesson_does_not_wait_for_the_search_for_sign_ins(server: Server, open_page: Open) -> None:
+    page = open_page("about:blank", ready=bool)
+    page.add_init_script("""const send = fetch;
+      fetch = (url, ...rest) => (String(url).endsWith("/cookies") ? new Promise(() => {}) : send(url, ...rest));""")
+    page.goto(f"{server.address}lessons/read-by-majority")
+    expect(page.locator("g.node")).to_have_count(5)
+
+
 def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> None:
     # This page isn't watched, because the browser reports the WebSocket that fails.
     with browser.new_context() as context:

@@ -318,7 +318,7 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     page.keyboard.press("Space")
     offers(page, "Let students try the puzzle")
     page.keyboard.press("PageUp")
-    expect(page.locator(".step:visible")).to_have_attribute("data-step", "price")
+    expect(page.locator(".step:visible")).to_have_attribute("data-step", "return")
 
 
 def test_page_up_returns_to_the_step_where_the_class_left_a_lesson(server: Server, open_page: Open) -> None:

@@ -86,7 +86,7 @@ class Report {
   }
 }
 
-/** Feed a run to one stage, as in a live room. Return its pictures, except those that a later step replaces at once. */
+/** Feed a run to one stage, as in a live room. Return its pictures, except those that a later step replaces together. */
 function play(run, report) {
   const { steps } = run;
   const timeline = new Timeline();
@@ -123,7 +123,7 @@ function play(run, report) {
   return pictures;
 }
 
-/** Seek backward through the whole run, and start with a new stage now and then. */
+/** Seek backward through the whole run, and start with a new stage occasionally. */
 function scrub(run, pictures, report) {
   const timeline = Timeline.of(run.steps.flatMap(({ changes }) => changes));
   let screen;

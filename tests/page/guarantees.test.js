@@ -60,7 +60,7 @@ test("a check mark names its exception once a value has a TTL, and shows it", as
   await sandbox.press(`${FRESH} .caveat[data-fine-print=false] button`, "Show me");
   await toEndOfRun(sandbox);
   await sandbox.shows(STORY, "long before its TTL is over");
-  await sandbox.shows("#counterexample g[data-client=B]", "The value expired too early.");
+  await sandbox.shows("#counterexample g[data-client=B][aria-label*='The value expired too early.']", "Stale");
 });
 
 test("if reads ask one replica, r is 1 everywhere, and the cluster keeps its own", async () => {

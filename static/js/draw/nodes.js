@@ -36,6 +36,7 @@ const SLIM = { ...SIZES.tight, header: 21, padding: 2, radius: 9, name: 11.5, tr
 const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
 /** How far a switch reaches beyond the box of a disc. */
 const OVERHANG = 6;
+const DISC_WITH_NAME = 34;
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
@@ -155,7 +156,8 @@ function drawDisc({ id, values }, place, layout) {
   const rise = version ? lettering.size * 0.62 : 0;
   /** @param {string} name @param {number} r */
   const circle = (name, r) => svg`<circle class=${name} cx=${px(x)} cy=${px(y)} r=${px(r)}></circle>`;
-  const name = layout.detail === "bar" ? id.slice(1) : id;
+  // On a small disc, a longer name would reach the switch.
+  const name = place.width < DISC_WITH_NAME ? id.slice(1) : id;
   return svg`${circle("halo", radius + 3)}${circle("body", radius)}${circle("stripes", radius)}
     <g class="value" data-color=${colorOf(values.at(-1))} data-value=${values.at(-1)?.text ?? nothing}>
     ${values.length ? circle("", radius) : nothing}${label("name", name, { x, y: y - rise }, { ...lettering, weight: 600 })}

@@ -20,6 +20,8 @@ import { bandOf, socketX } from "./layout.js";
 
 /** The length of a path's straight ends. A bead is less than twice as high, so it never covers a node or a card. */
 const STUB = 9;
+/** A line keeps this far from the middle of a small disc, so that it doesn't touch its number. */
+const NUMBER_RADIUS = 11;
 /** The room above the highest arch, for half of a message's label. */
 const HEADROOM = 13;
 /** The height of the highest arch at most, and that of the lowest as a part of it. */
@@ -151,7 +153,11 @@ function chord(middle, a, b) {
   const control = { x: bend.x - (q.y - p.y) * aside, y: bend.y + (q.x - p.x) * aside };
   /** @param {Place} place @param {Point} point @param {number} gap */
   const outside = (place, point, gap) =>
-    between(point, control, ((place.isClient ? 0 : diameter / 2) + gap) / distance(point, control));
+    between(
+      point,
+      control,
+      ((place.isClient ? 0 : Math.max(diameter / 2, NUMBER_RADIUS)) + gap) / distance(point, control),
+    );
   const [start, end] = [outside(a, p, STUB * Math.SQRT2), outside(b, q, STUB * Math.SQRT2)];
   return {
     from: outside(a, p, 1),

@@ -216,8 +216,9 @@ export class Stage {
     const drawing = /** @type {Drawing} */ (this.drawing);
     if (this.areCardsDue && drawing === messages.moved) this.drawCards(drawing);
     svg.setAttribute("data-now-us", String(shown.at_us));
-    messages.move(drawing, shown.at_us, this.reducedMotion.matches);
-    messages.markLost(drawing, shown.at_us, fade_us, this.reducedMotion.matches);
+    const isReducedMotion = this.reducedMotion.matches;
+    messages.move(drawing, shown.at_us, isReducedMotion);
+    messages.markLost(drawing, shown.at_us, fade_us, isReducedMotion);
     // Labels give way to paths.
     svg.classList.toggle("arches-used", messages.bands.has("arches"));
     svg.classList.toggle("arches-drawn", this.hasArches);

@@ -3,6 +3,7 @@
 import { openAssignment } from "../assignments/hand_in.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
+import { CLASSES, PROGRESS, readStored } from "../lib/storage.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { loadAttempt } from "./attempt.js";
@@ -17,7 +18,10 @@ import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
 const boot = readBoot();
-await openAssignment();
+// A first visit begins at the first step, where no assignment matters. So it doesn't wait for the server to look.
+const isFirstVisit = !readStored(CLASSES) && !readStored(PROGRESS) && !location.search && !location.hash;
+const opening = openAssignment();
+if (!isFirstVisit) await opening;
 offerWayBack();
 
 const course = new Course(boot.lesson, Progress.load());

@@ -11,7 +11,8 @@
  * @property {boolean} finished whether the learner completed the last step
  * @property {boolean} watched whether they saw the puzzle's solution before that
  */
-const KEY = "quorumscope.progress";
+import { PROGRESS } from "../lib/storage.js";
+
 const VERSION = 1;
 /** More than real progress can have. A file with more isn't a progress file. */
 const LESSONS_MAX = 500;
@@ -32,7 +33,7 @@ export class ProgressError extends Error {
 /** If the browser blocks storage, progress lasts as long as the page. */
 export class Progress {
   /** @param {Storage | null} storage @param {string} [name] the storage key */
-  constructor(storage, name = KEY) {
+  constructor(storage, name = PROGRESS) {
     this.storage = storage;
     this.name = name;
     /** @type {Map<string, LessonProgress>} */
@@ -41,7 +42,7 @@ export class Progress {
   }
 
   /** @param {string} [name] */
-  static load(name = KEY) {
+  static load(name = PROGRESS) {
     try {
       return new Progress(localStorage, name);
     } catch {

@@ -8,6 +8,7 @@
 export const AFTER_SIGN_IN = "quorumscope.after_sign_in";
 /** The classes that this browser is signed in to (sign_ins.js). */
 export const CLASSES = "quorumscope.classes";
+export const PROGRESS = "quorumscope.progress";
 /** Stores the ID of the account that's signed in. */
 export const EXPECTED_ACCOUNT = "quorumscope.expected-account";
 

@@ -108,7 +108,7 @@ class Exchanges {
     this.originals = new Map();
   }
 
-  /** Sort in what's new. This never looks ahead, so it doesn't matter how much arrives at once. */
+  /** Sort in what's new. This never looks ahead, so it doesn't matter how much arrives together. */
   update() {
     const { flights, notes } = this.timeline;
     while (this.flightCount < flights.length || this.noteCount < notes.length) {

@@ -89,7 +89,7 @@ def gone_from(page: Page, address: str) -> None:
 def drawn(page: Page) -> None:
     """Wait until the page has drawn everything. Hidden tabs may be drawn later."""
     # Redrawing may not have started yet.
-    page.wait_for_function("(({ due, drawn }) => !due.size && drawn.changes >= 0)(window.quorumscope)")
+    page.wait_for_function("window.quorumscope?.due.size === 0 && quorumscope.drawn.changes >= 0")
 
 
 def arrived(page: Page) -> None:

@@ -46,7 +46,7 @@ function claimIn(text, claims) {
   return null;
 }
 
-/** What has happened in a run by the end of a step. */
+/** A run up to the end of a step. */
 export class Truth {
   constructor(run, step) {
     Object.assign(this, run, { step, now: run.steps[step] });
@@ -149,7 +149,7 @@ export class Truth {
     return last.ended <= this.step && !(last.read <= this.step) && last.faults.includes(fault) && linkOf(last) === link;
   }
 
-  /** Whether an exchange has left a node without news for this reason, which is no fault. */
+  /** Whether an exchange has left a node without news for this reason, which isn't a fault. */
   isMiss(chain, reason, node, partner) {
     const [own, theirs] = [node, partner].map((id) =>
       chain.findLast(({ source, type }) => source === id && type !== "gossip_push"),

@@ -65,6 +65,11 @@ export class SettingsControls {
     );
   }
 
+  /** The first draw can't wait for its turn: until then, moving one slider would send wrong values for the others. */
+  get everyMs() {
+    return this.cluster ? undefined : 0;
+  }
+
   /**
    * Return the values of the sliders. Lowering n also lowers w and r, which can't be larger.
    * @param {keyof Quorum} [moved]
