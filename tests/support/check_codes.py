@@ -117,6 +117,7 @@ NOTES: dict[str, tuple[str, ...]] = {
     "other_engine": (),
     "left_out": ("names",),
     "stopped_early": (),
+    "setup_incomplete": (),
     "skipped_lines": ("count", "line", "value"),
     "other_encoding": ("count", "line"),
     "no_line_break": ("line", "value"),
