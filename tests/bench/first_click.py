@@ -15,7 +15,7 @@ import threading
 import time
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 from playwright.sync_api import Browser, BrowserType, ViewportSize, sync_playwright
 
@@ -190,7 +190,7 @@ def main() -> None:
         network = SlowNetwork(port)
         browser, _ = launch(stack.enter_context(sync_playwright()).chromium)
         for path, watch in PAGES.items():
-            url = address.replace(str(port), str(network.port)) + (f"{path}/" if path and args.site else path)
+            url = urljoin(address.replace(str(port), str(network.port)), f"{path}/" if path and args.site else path)
             runs = [visit(browser, network, url, _WATCH % watch) for _ in range(count)]
             median = {name: round(statistics.median(run[name] for run in runs)) for name in runs[0]}
             print(
