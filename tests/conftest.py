@@ -53,7 +53,7 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
-    """Mark the tests that get a server or start one. tools/mutations leaves them out.
+    """Mark the tests that get a server or start one.
 
     Also mark the tests that get PostgreSQL, directly or as one of two databases, and those with a browser.
     """

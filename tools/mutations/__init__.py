@@ -1,5 +1,18 @@
-"""Mutation testing: make a small mistake in a rule on purpose, and see whether a test fails.
+"""Mutation testing: make a small mistake in a rule on purpose, and see whether a quick test fails.
 
-The mutations come from mutmut. Its own runner isn't used, because it skips functions with a decorator, and each message
-handler has one. No file is changed: a mutation only exists in a forked process.
+The mutations come from mutmut and Stryker. Their own runners aren't used: mutmut's skips functions with a decorator,
+and each message handler has one. No source file is changed: a mutation only exists in the processes that test it.
 """
+
+from pathlib import Path
+
+from tools import ROOT
+
+# What one run keeps for the next. Building the docs would empty .cache.
+CACHE = ROOT / "dist" / "mutations"
+STARTUP = Path(__file__).with_name("startup")
+
+
+def hang_limit_s(usual_s: float) -> float:
+    """Return the time after which a test counts as endless. The margin is for fixtures that it usually shares."""
+    return 3 * usual_s + 10

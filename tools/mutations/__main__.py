@@ -1,115 +1,134 @@
-"""``python -m tools.mutations``: try a random sample of mutations, and list the ones that no test catches."""
+"""``make mutations``: try a random sample of mutations, and list the ones that no quick test catches."""
 
-import importlib
+import gc
 import json
 import math
+import os
 import random
+import tempfile
 from pathlib import Path
 
 import click
 import pytest
 
 from tools import ROOT
-from tools.mutations.operators import mutations_of
+from tools.mutations import CACHE, javascript
+from tools.mutations.changes import changed_lines
+from tools.mutations.javascript import ScriptMutation
+from tools.mutations.operators import Mutation, mutations_of
 from tools.mutations.runner import MutationRunner
 
-# The rules that decide what's true in a run, and what a student gets for it.
-SOURCES = (
-    "engine/protocols/**/*.py",
-    "engine/checks/**/*.py",
-    "engine/lab/runtime/goals.py",
-    "webapp/assignments/hand_ins.py",
-    "webapp/assignments/lti/grades.py",
-    "webapp/assignments/results.py",
-    "webapp/challenges/rules.py",
-    "webapp/classroom/course_2_0.py",
-    "webapp/classroom/editing.py",
-    "webapp/classroom/state.py",
-    "webapp/lessons/puzzle.py",
-)
-TESTS = (
-    "tests/engine",
-    "tests/webapp/assignments",
-    "tests/webapp/challenges",
-    "tests/webapp/classroom",
-    "tests/webapp/histories",
-    "tests/webapp/lessons",
-)
-# A server is another process, which wouldn't have the mutation.
-MARKERS = "not (slow or long or deploy or server or browser)"
-LAST_SURVIVORS = ROOT / ".cache" / "surviving_mutations.json"
+SOURCES = ("engine/**/*.py", "quorumscope/**/*.py", "webapp/**/*.py", "static/js/**/*.js")
+# The lab reads the exercises as text, and Windows can't run this tool.
+NEVER_IMPORTED = (ROOT / "webapp/content/exercises", ROOT / "webapp/system/windows.py")
+# What a browser computes doesn't have the mutation.
+MARKERS = "not (slow or long or deploy or browser)"
+LAST_SURVIVORS = CACHE / "survivors.json"
+EXISTING_PATH = click.Path(exists=True, resolve_path=True, path_type=Path)
+
+AnyMutation = Mutation | ScriptMutation
 
 
 @click.command(context_settings={"show_default": True})
-@click.argument("sources", nargs=-1, type=click.Path(exists=True, resolve_path=True, path_type=Path))
-@click.option("--count", default=150, type=click.IntRange(1), help="How many mutations to try.")
+@click.argument("sources", nargs=-1, type=EXISTING_PATH)
+@click.option("--since", metavar="COMMIT", help="Only mutate lines that have changed since then, committed or not.")
+@click.option("--count", default=100, type=click.IntRange(1), help="How many mutations to try in each language.")
 @click.option("--seed", type=int, help="Draw the same sample as an earlier run on the same code.")
-@click.option("--tests", multiple=True, default=TESTS, help="A file or folder of tests. You can repeat this.")
-@click.option("--seconds", default=20.0, help="Count a mutation as a survivor after this much CPU time.")
+@click.option("--tests", multiple=True, type=EXISTING_PATH, help="Only use this file or folder. You can repeat this.")
+@click.option("--seconds", default=math.inf, help="Give a mutation in Python only this many seconds of tests.")
 @click.option("--survivors", "only_survivors", is_flag=True, help="Only try the survivors of the last run.")
 def main(
     sources: tuple[Path, ...],
+    since: str | None,
     count: int,
     seed: int | None,
-    tests: tuple[str, ...],
+    tests: tuple[Path, ...],
     seconds: float,
     only_survivors: bool,
 ) -> None:
-    """Mutate the functions in SOURCES, which are files or folders.
-
-    The default is the protocols, the checks, the lab's goals, and the grades.
-    """
-    mutations = [mutation for path in _python_files(sources) for mutation in mutations_of(path)]
-    earlier_survivors = _last_survivors() if only_survivors else set()
-    if only_survivors:
-        mutations = [mutation for mutation in mutations if mutation.describe() in earlier_survivors]
-    if not mutations:
-        raise click.ClickException("There's nothing to mutate.")
-
+    """Mutate the Python and JavaScript in SOURCES, which are files or folders. The default is the whole product."""
+    CACHE.mkdir(parents=True, exist_ok=True)
+    scratch = Path(click.get_current_context().with_resource(tempfile.TemporaryDirectory()))
+    # Tests that are cut off leave their temporary files behind.
+    tempfile.tempdir = os.environ["TMPDIR"] = str(scratch)
+    tests = tests or (ROOT / "tests",)
     if seed is None:
         seed = random.randrange(1_000_000)
-    sample = random.Random(seed).sample(mutations, min(count, len(mutations)))
-    sample.sort(key=lambda mutation: (mutation.path, mutation.line))
-    for mutation in sample:
-        _import(mutation.path)
 
-    runner = MutationRunner(sample, seconds)
-    status = pytest.main([*tests, "-m", MARKERS, "-qq", "--tb=line", "-o", "faulthandler_timeout=0"], plugins=[runner])
-    if status != pytest.ExitCode.OK:
-        raise SystemExit(status)
+    files = [file for file in _product_files() if _is_in(file, sources or (ROOT,))]
+    earlier = _last_survivors() if only_survivors else set()
+    if only_survivors:
+        files = [file for file in files if any(path == str(file) for path, _ in earlier)]
+    mutations = _mutations(files, since, scratch)
+    if only_survivors:
+        mutations = [mutation for mutation in mutations if _key(mutation) in earlier]
+    if not mutations:
+        raise click.ClickException("There's nothing to mutate.")
+    print(f"Drawing from {len(mutations):,} mutations with the seed {seed}.", flush=True)
+    random.Random(seed).shuffle(mutations)
+    in_scripts = [mutation for mutation in mutations if isinstance(mutation, ScriptMutation)][:count]
+    in_python = [mutation for mutation in mutations if isinstance(mutation, Mutation)][:count]
 
-    untried = earlier_survivors - {mutation.describe() for mutation in sample}
-    survivors = untried | {mutation.describe() for mutation in runner.survivors}
-    LAST_SURVIVORS.parent.mkdir(exist_ok=True)
-    LAST_SURVIVORS.write_text(json.dumps(sorted(survivors)), encoding="utf-8", newline="\n")
+    survivors: list[AnyMutation] = []
 
-    caught = len(sample) - len(runner.survivors)
-    print(f"The tests caught {caught} of {len(sample)} mutations, drawn from {len(mutations):,} with the seed {seed}.")
-    if runner.survivors and math.isfinite(seconds):
-        print(f"Each had {seconds:g} s of tests. To give the survivors all tests, add: --survivors --seconds inf")
+    def report(mutation: AnyMutation, remark: str) -> None:
+        survivors.append(mutation)
+        print(f"SURVIVED {os.path.relpath(mutation.path)}:{mutation.line} ({remark})")
+        print(f"    {mutation.describe()}", flush=True)
+
+    if in_scripts:
+        javascript.try_mutations(in_scripts, _quick_script_tests(tests), report, scratch)
+    if in_python:
+        modules = [file for file in _product_files() if file.suffix == ".py"]
+        runner = MutationRunner(in_python, modules, seconds, report, CACHE / "baseline.pickle", scratch)
+        options = ["-m", MARKERS, "-qq", "--tb=no", "-o", "faulthandler_timeout=0"]
+        if status := pytest.main([*(str(test) for test in tests if test.suffix != ".js"), *options], plugins=[runner]):
+            raise SystemExit(status)
+
+    untried = earlier - {_key(mutation) for mutation in (*in_scripts, *in_python)}
+    LAST_SURVIVORS.write_bytes(json.dumps([*untried, *map(_key, survivors)]).encode())
+    for language, sample in (("JavaScript", in_scripts), ("Python", in_python)):
+        if sample:
+            caught = sum(mutation not in survivors for mutation in sample)
+            print(f"The quick tests caught {caught} of {len(sample)} mutations in {language}.")
 
 
-def _python_files(sources: tuple[Path, ...]) -> list[Path]:
-    if not sources:
-        return sorted(path for pattern in SOURCES for path in ROOT.glob(pattern))
-    files: set[Path] = set()
-    for source in sources:
-        if not source.is_relative_to(ROOT) or (source.is_file() and source.suffix != ".py"):
-            raise click.BadParameter(f"{source} isn't Python code of this checkout.", param_hint="SOURCES")
-        files.update(source.rglob("*.py") if source.is_dir() else [source])
-    return sorted(files)
+def _product_files() -> list[Path]:
+    return sorted(file for pattern in SOURCES for file in ROOT.glob(pattern) if not _is_in(file, NEVER_IMPORTED))
 
 
-def _last_survivors() -> set[str]:
+def _quick_script_tests(places: tuple[Path, ...]) -> list[Path]:
+    """Tests that open a page are slow."""
+    tests = [test for test in sorted(ROOT.glob("tests/page/**/*.test.js")) if _is_in(test, places)]
+    return [test for test in tests if "support/page/page.js" not in test.read_text(encoding="utf-8")]
+
+
+def _is_in(file: Path, places: tuple[Path, ...]) -> bool:
+    return any(file.is_relative_to(place) for place in places)
+
+
+def _mutations(files: list[Path], since: str | None, scratch: Path) -> list[AnyMutation]:
+    changes = changed_lines(ROOT, since, scratch) if since else {}
+    if since:
+        files = [file for file in files if file in changes]
+    # Syntax trees have millions of objects, and none is garbage.
+    gc.disable()
+    mutations: list[AnyMutation] = [
+        *javascript.mutations_of([file for file in files if file.suffix == ".js"]),
+        *(mutation for file in files if file.suffix == ".py" for mutation in mutations_of(file)),
+    ]
+    gc.enable()
+    return [mutation for mutation in mutations if not since or mutation.line in changes[mutation.path]]
+
+
+def _key(mutation: AnyMutation) -> tuple[str, str]:
+    return str(mutation.path), mutation.describe()
+
+
+def _last_survivors() -> set[tuple[str, str]]:
     if not LAST_SURVIVORS.exists():
         raise click.UsageError("There's no earlier run. Leave out --survivors.")
-    return set(json.loads(LAST_SURVIVORS.read_text(encoding="utf-8")))
-
-
-def _import(path: Path) -> None:
-    """Load a module now, even if the tests would only do that later, so that its functions can be replaced."""
-    name = ".".join(path.relative_to(ROOT).with_suffix("").parts)
-    importlib.import_module(name.removesuffix(".__init__"))
+    return {(path, description) for path, description in json.loads(LAST_SURVIVORS.read_bytes())}
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """List the mutations of a file, and apply one to the running process."""
 
 import difflib
+import functools
 import gc
 import inspect
 from collections.abc import Iterator
@@ -28,9 +29,11 @@ class Mutation:
     original: cst.CSTNode
     replacement: cst.CSTNode
 
-    def source(self) -> str:
-        """Return the text of the mutated file."""
-        return cst.ensure_type(self.module.deep_replace(self.original, self.replacement), cst.Module).code
+    @functools.cached_property
+    def code(self) -> CodeType:
+        """The mutated file, compiled."""
+        mutated = cst.ensure_type(self.module.deep_replace(self.original, self.replacement), cst.Module)
+        return compile(mutated.code, self.path, "exec")
 
     def describe(self) -> str:
         """Say what changes. This has no line number, so it stays the same while other code is edited."""
@@ -43,35 +46,31 @@ class Mutation:
     def _lines_of(self, node: cst.CSTNode) -> list[str]:
         return [line.strip() for line in self.module.code_for_node(node).splitlines()]
 
-    def apply(self) -> None:
-        """Give the loaded function its mutated code. Raise ``LookupError`` if it isn't loaded.
+    def apply(self, loaded: list[FunctionType]) -> None:
+        """Give the function its mutated code, if it's among the ``loaded`` ones.
 
         What the function has computed already, such as a table at the top of a module, stays as it is.
         """
-        originals = self._compile(self.module.code)
-        mutants = self._compile(self.source())
+        originals = self._versions_in(compile(self.path.read_bytes(), self.path, "exec"))
+        mutants = self._versions_in(self.code)
         # A property's getter and setter have the same name.
         mutant_by_line = {old.co_firstlineno: new for old, new in zip(originals, mutants, strict=True)}
-
-        gc.unfreeze()
-        loaded = [
-            function
-            for function in gc.get_objects()
-            if type(function) is FunctionType
-            and function.__code__.co_qualname == self.function
-            and Path(function.__code__.co_filename) == self.path
-        ]
-        gc.freeze()
-        if not loaded:
-            raise LookupError(f"The tests don't import {self.function} from {self.path}.")
         for function in loaded:
-            mutant = mutant_by_line[function.__code__.co_firstlineno]
-            # A method that has lost its call of super() still has the closure for it.
-            function.__code__ = mutant.replace(co_freevars=function.__code__.co_freevars)
+            code = function.__code__
+            if code.co_qualname == self.function and Path(code.co_filename) == self.path:
+                # A method that has lost its call of super() still has the closure for it.
+                function.__code__ = mutant_by_line[code.co_firstlineno].replace(co_freevars=code.co_freevars)
 
-    def _compile(self, source: str) -> list[CodeType]:
-        module = compile(source, self.path, "exec")
+    def _versions_in(self, module: CodeType) -> list[CodeType]:
         return [code for code in _nested_code(module) if code.co_qualname == self.function]
+
+
+def loaded_functions(folder: Path) -> list[FunctionType]:
+    """Return this process's functions from a folder, including those that a decorator hides."""
+    gc.unfreeze()
+    functions = [function for function in gc.get_objects() if type(function) is FunctionType]
+    gc.freeze()
+    return [function for function in functions if function.__code__.co_filename.startswith(str(folder))]
 
 
 def mutations_of(path: Path) -> list[Mutation]:
