@@ -11,8 +11,6 @@ PYTHON ?= $(shell for python in /usr/bin/python3 python3 $(addprefix python,$(TE
 # Only the command line sets these. Some systems have a NAME in their environment.
 NAME := engine checker search
 ARGS :=
-# `make mutations` mutates the lines that have changed since this commit.
-SINCE := HEAD
 # The tests that `make test-deploy` runs.
 MARKERS := deploy
 # Builds the container image. podman works, too.
@@ -49,7 +47,7 @@ export npm_config_cache ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/npm
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test site install test-deploy test-long mutations check format generate pictures bench lock release clean
+.PHONY: help run test site install test-deploy test-long check format generate pictures bench lock release clean
 
 help:
 	@echo "make run          serve on 127.0.0.1:8000 (change it with PORT; ARGS=--share lets your network in)"
@@ -59,7 +57,6 @@ help:
 	@echo "make install      install everything that the tests need. Then: . .venv/bin/activate; pytest"
 	@echo "make test-deploy  test the static site, WebKit, and what needs Linux, root, PostgreSQL, Redis, a proxy, or systemd"
 	@echo "make test-long    run everything that takes long, and look for new failures with random examples"
-	@echo "make mutations    plant bugs in the lines that changed since a commit, and list those that no test catches: SINCE=main"
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
 	@echo "make generate     update the files that are made from the code, write dist/messages.pot, and check all translations"
@@ -105,9 +102,6 @@ test-long: $(TEST_READY) $(NODE_READY) site
 	$(BIN)/python -m tests.deployment.sigkills --kills 100
 	$(BIN)/python -m tests.engine.properties.verdicts
 	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
-
-mutations: $(TEST_READY) $(NODE_READY)
-	$(BIN)/python -m tools.mutations --since '$(SINCE)' $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)
 	$(BIN)/ruff check

@@ -141,6 +141,14 @@ def test_a_leader_refuses_data_that_it_cannot_keep(
     assert obstacle(story, "leader") == reason
 
 
+@pytest.mark.parametrize(("lacks_x", "lacks_y"), [("n1", "n2"), ("n2", "n3"), ("n3", "n1")])
+def test_two_nodes_have_diverged_even_if_the_third_has_everything(lacks_x: str, lacks_y: str) -> None:
+    story = story_of(3, versions="counter", w=2, r=2)
+    story.play(Crash(lacks_x), Write("A", "x", "fig"), Restart(lacks_x))
+    story.play(Crash(lacks_y), Write("A", "y", "kiwi"), Restart(lacks_y))
+    assert obstacle(story, "leader") == "diverged"
+
+
 def test_a_switch_waits_until_the_data_has_moved() -> None:
     story = story_of(5)
     story.play(Write("A", "x", "apple"), *MAJORITY_DOWN, AddNode())

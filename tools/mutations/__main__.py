@@ -1,4 +1,4 @@
-"""``make mutations``: try a random sample of mutations, and list the ones that no quick test catches."""
+"""``python -m tools.mutations``: try a random sample of mutations, and list the ones that no quick test catches."""
 
 import gc
 import json

@@ -264,6 +264,16 @@ def test_a_hand_in_counts_from_its_arrival_and_a_late_one_if_the_deadline_moves(
     assert [found(hall, student)[ATTACK].points for student in students] == [1, 1]
 
 
+def test_a_solution_counts_from_its_arrival_however_long_it_takes_to_judge(hall: Hall) -> None:
+    students = hall.fill(2)
+    hall.save(ITEMS[1])
+    assign(hall, 10)
+    slow = HandIns(hall.classes, lambda job: (hall.wait(20), run_job(job))[1], b"")
+    for student in students:
+        slow.solve(student, ATTACK, SolutionProof(BREAK[0].best))
+    assert [found(hall, student)[ATTACK].points for student in students] == [1, 0]
+
+
 def test_a_chapter_of_the_course_has_only_the_extras_that_the_teacher_adds(hall: Hall) -> None:
     for extras in ((), (ATTACK, EXERCISE)):
         hall.teach(c.Assign("replication", 2**41, extras))
