@@ -315,6 +315,8 @@ export class StepView {
     this.pendingGoal = step.select;
     this.room = "";
     this.subject = null;
+    // Only the stage covers the values that would give the answer away.
+    byId("views", HTMLElement).style.visibility = step.compares_vectors && step.kind === "predict" ? "hidden" : "";
     this.details.hidden = !step.controls.some((control) => DETAILS.has(control));
   }
 

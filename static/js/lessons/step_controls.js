@@ -111,6 +111,8 @@ export class StepControls {
     const isDown = this.app.run.timeline.at("node", node, Infinity)?.status === "down";
     if (step.kind === "goal")
       return this.commands.some((move) => isAllowed(move) && (move.type === "restart") === isDown);
+    // A step that only gossips counts on whole rounds.
+    if (!isDown && this.commands.length > 0 && this.commands.every(({ type }) => type === "gossip")) return false;
     // A story that only cuts the network has no use for them.
     const types = new Set(steps.flatMap(commandsOf).map(({ type }) => type));
     const isOnlyAboutCuts = types.has("partition") && !types.has("crash") && !types.has("restart");
