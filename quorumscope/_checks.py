@@ -11,6 +11,7 @@ from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
+from engine.model.guarantees import JudgedGuarantee
 from engine.model.spelling import ExplainsAttributes, advice_on, nearest, suggestion
 from quorumscope import _advice
 from quorumscope._errors import explained
@@ -20,7 +21,7 @@ from quorumscope._text import Table, as_text
 from quorumscope._topics import TOPICS
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
-from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
+from webapp.histories.guarantees import GUARANTEES, Evidence, judge_guarantee
 from webapp.histories.verdicts import (
     NO_ANSWERS,
     coverage_of,
@@ -55,7 +56,7 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     in_progress: int = 0
     # The run as it was checked. Its simulation may have continued since.
     _log: RunLog | None = None
-    _guarantee: Guarantee = "linearizability"
+    _guarantee: JudgedGuarantee = "linearizability"
 
     _advice = _advice.VERDICT
 
@@ -95,8 +96,10 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
 
 
 @explained('qs.check(sim), or qs.check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
-def check(subject: Simulation | History | Iterable[Operation], guarantee: Guarantee = "linearizability") -> Verdict:
-    """Check a simulation as it is now, or a history.
+def check(
+    subject: Simulation | History | Iterable[Operation], guarantee: JudgedGuarantee = "linearizability"
+) -> Verdict:
+    """Check a simulation so far, or a history. The guarantees card and ``find`` ask the same judge.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
     effect at any later time, or never. If no operation got an answer, the verdict is unknown.
@@ -107,10 +110,9 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
             - linearizability: a single copy of the data could have given all answers (Herlihy and Wing, 1990).
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
               al., 1994), for each client and key.
-            - convergence: all replicas of each key have the same data.
-            - no_lost_writes: each acknowledged write is on a disk, unless a later one has replaced it. If the run ends
-              with reads of all replicas, each has to return the latest write of its key.
-            - stays_deleted, one_winner, changes_count_once: see docs/reference/guarantees.md.
+            - convergence: all replicas of each key have the same data now. The others are about the whole run.
+            - fresh_reads, no_inversions, no_lost_writes, stays_deleted, one_winner, changes_count_once: see
+              docs/reference/guarantees.md.
 
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
@@ -140,7 +142,8 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
             instead = f"{instead} {advice_on(str(guarantee), TOPICS) or ''}".rstrip()
         raise ValueError(f"guarantee: There's no {guarantee!r}. {instead}")
     history = history_of(subject)
-    judgment = judge_guarantee(guarantee, history, subject._engine if isinstance(subject, Simulation) else None)
+    evidence = Evidence(subject._engine, subject._run.cluster.evidence) if isinstance(subject, Simulation) else None
+    judgment = judge_guarantee(guarantee, history, evidence)
     verdict = judgment.verdict
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""

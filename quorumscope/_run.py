@@ -9,9 +9,10 @@ from typing import NamedTuple
 import engine
 from engine import Scenario, Scripted
 from engine.checks import Operation
+from engine.checks.judge import is_evidence
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
-from engine.model.changes import AnswerState, Change, ClusterState, NoteState, OperationState
+from engine.model.changes import AnswerState, Change, ClusterState, OperationState
 from engine.model.commands import Command, Configure
 from engine.model.units import MS, Us
 from engine.protocols import BUILT_IN
@@ -38,7 +39,7 @@ class ObservedCluster:
         self.pending: dict[str, None] = {}
         self._untaken: list[Change] = []
         # The changes that checks need. Each check catches up with them when someone asks for its result.
-        self._checkable: list[Change] = []
+        self.evidence: list[Change] = []
         self._recorder = Recorder()
         self._recorded = 0
         self._events: list[Event] = []
@@ -62,6 +63,7 @@ class ObservedCluster:
         changes = self.simulation.take_changes()
         if self.has_details:
             self._untaken += changes
+        self.evidence += filter(is_evidence, changes)
         for change in changes:
             state = change.fields
             if type(state) is AnswerState:
@@ -69,13 +71,10 @@ class ObservedCluster:
                     self.operations[change.id] = state.added_to(self.operations[change.id])
             elif type(state) is OperationState:
                 self.operations[change.id] = state
-                self._checkable.append(change)
                 if state.outcome == "pending":
                     self.pending[change.id] = None
                 else:
                     self.pending.pop(change.id, None)
-            elif type(state) is ClusterState or (type(state) is NoteState and state.code == "purged"):
-                self._checkable.append(change)
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call. Without details, none are kept."""
@@ -87,17 +86,17 @@ class ObservedCluster:
     def history(self) -> list[Operation]:
         """Return what the clients saw."""
         self.collect()
-        for change in self._checkable[self._recorded :]:
+        for change in self.evidence[self._recorded :]:
             self._events += self._recorder.observe(change)
-        self._recorded = len(self._checkable)
+        self._recorded = len(self.evidence)
         return from_events(self._events)
 
     def is_stale(self, operation_id: str) -> bool | None:
         """Return True if a read has missed an acknowledged write. Counters and sets have no newest value: None."""
         self.collect()
-        for change in self._checkable[self._judged :]:
+        for change in self.evidence[self._judged :]:
             self._stale.update(read.operation.id for read in self._stale_reads.observe(change) if read.is_stale)
-        self._judged = len(self._checkable)
+        self._judged = len(self.evidence)
         settings = self.simulation.get("cluster", "cluster")
         assert isinstance(settings, ClusterState)
         return operation_id in self._stale if settings.datatype == "register" else None

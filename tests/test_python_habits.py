@@ -222,8 +222,8 @@ def test_a_counter_is_only_checked_after_a_read_of_all_replicas() -> None:
     sim = qs.Simulation(nodes=3, datatype="counter")
     sim.apply(qs.Increment("A", "x"))
     sim.run()
-    with pytest.raises(ValueError, match="read of all replicas"):
-        qs.check(sim, "changes_count_once")
+    verdict = qs.check(sim, "changes_count_once")
+    assert verdict.word == "unknown" and "read of all replicas" in verdict.sentence
     sim.apply(qs.Read("B", "x", r=3))
     sim.run()
     assert qs.check(sim, "changes_count_once").code == "complete_read"

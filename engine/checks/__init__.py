@@ -1,13 +1,13 @@
 """Consistency checks: pure functions of a history or a snapshot.
 
 A verdict is ok, violated, or unknown. It comes with a reason, as a code and facts, and with the operations that prove
-it.
+it. To ask whether a run has kept a guarantee, use ``judge``.
 """
 
 from engine.checks.history import History, HistoryError, Operation, from_json, to_json
 from engine.checks.linearizability.monitor import linearizable
 from engine.checks.recorder import from_changes
-from engine.checks.records import converged, durable, stays_deleted
+from engine.checks.records import converged
 from engine.checks.sessions import sessions
 from engine.checks.verdict import Verdict
 
@@ -17,11 +17,9 @@ __all__ = [
     "Operation",
     "Verdict",
     "converged",
-    "durable",
     "from_changes",
     "from_json",
     "linearizable",
     "sessions",
-    "stays_deleted",
     "to_json",
 ]

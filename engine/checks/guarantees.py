@@ -17,7 +17,7 @@ from msgspec import Struct, structs
 from engine.cluster import PROTOCOLS, has_siblings, protocol_of
 from engine.model.changes import ClusterState
 from engine.model.datatypes import PARTS
-from engine.model.guarantees import Caveat, Guarantee, Guarantees, Need, Overlap, Rule, Survives
+from engine.model.guarantees import Caveat, CheckedGuarantee, Guarantee, Guarantees, Need, Overlap, Rule, Survives
 from engine.model.settings import majority
 
 _TABLES = [*dict.fromkeys(protocol.guarantees for protocol in PROTOCOLS.values() if protocol.guarantees)]
@@ -30,9 +30,7 @@ CAVEATS: dict[str, Caveat] = {name: caveat for table in _TABLES for name, caveat
 def caveats(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
     """Return the names of the exceptions to a guarantee that can occur in this cluster."""
     known_caveats = (protocol_of(settings).guarantees or Guarantees).caveats
-    return tuple(
-        name for name, caveat in known_caveats.items() if guarantee in caveat.guarantees and caveat.applies_to(settings)
-    )
+    return tuple(name for name, caveat in known_caveats.items() if caveat.can_break(guarantee, settings))
 
 
 def missing(rule: Rule, settings: ClusterState) -> tuple[str, ...]:
@@ -102,6 +100,15 @@ class CardRow(Struct, frozen=True):
     reason: str
     count: int
     caveats: tuple[str, ...] = ()
+
+
+def promised_by(name: Guarantee, settings: ClusterState) -> tuple[CheckedGuarantee, ...]:
+    """Return the guarantees that a row of the card stands for. It's broken if one of them is."""
+    if name == "availability":
+        return ()
+    if name == "monotonic_reads" and settings.session != "version":
+        return "no_inversions", name
+    return (name,)
 
 
 def card_rows(settings: ClusterState) -> dict[Guarantee, CardRow]:

@@ -1,39 +1,42 @@
 """Notice when the disks lose an acknowledged write, or get a deleted value back, while a run continues.
 
-A write is *kept* while some disk has it, as a record or a hint, or has a write that rightly *replaces* it. Such a write
-has a higher version, and isn't older in real time. If versions have no order, its client must have seen the first one.
-A tombstone that was purged still counts as kept, unless a value that it had replaced is on a disk.
+The *survivors* of a key are the records and hints that its replicas will settle on: the one with the highest version,
+or all of them if versions have no order. A write is *kept* while a survivor is that write, or rightly *replaces* it.
+Such a write has a higher version, and isn't older in real time. If versions have no order, its client must have seen
+the first one. A value that expires before its TTL is over isn't kept. A tombstone that was purged still is.
+
+A delete is *undone* if no survivor keeps it, and one of them is a value that it has replaced.
 """
 
 from collections import Counter, defaultdict
-from operator import attrgetter
 
 from msgspec import Struct, field, structs
 
+from engine.checks.breaches import Breach, Finding, GuaranteeCheck
 from engine.checks.copies import records_in
-from engine.cluster import has_siblings
-from engine.model.changes import Change, ClusterState, NoteState, OperationState, Sibling
+from engine.checks.verdict import Verdict
+from engine.cluster import has_siblings, protocol_of
+from engine.model.changes import BreachCause, Change, ClusterState, Fact, NoteState, OperationState, Sibling
+from engine.model.guarantees import JudgedGuarantee
 from engine.model.operations import TOMBSTONE, writes
 from engine.model.units import Us
 from engine.model.values import Version
 
 
 class _StoredWrite(Struct, frozen=True, gc=False):
-    """A write. ``known_us`` is when a client first got OK for it, or read it. Its client had ``seen`` these writes."""
+    """A write. ``known_us`` is when a client first got OK for it, or read it. Its client had ``seen`` these writes.
 
+    Its TTL is over at the date ``expires_us``.
+    """
+
+    client: str
+    key: str
     value: str
+    expires_us: Us
     began_us: Us
     seen: frozenset[str]
     version: Version | None = None
     known_us: Us | None = None
-
-
-class Loss(Struct, frozen=True):
-    """An acknowledged ``write`` that's gone. ``value`` is its own, or for a delete, the one that came back."""
-
-    write: str
-    value: str
-    is_outranked: bool = False
 
 
 class _Key(Struct):
@@ -43,7 +46,7 @@ class _Key(Struct):
         acknowledged: The OK writes that no other OK write replaces.
         copies: How many records and hints there are of each write.
         purged: The tombstones that have been purged from some disk, and not replaced by an OK write.
-        seen: For each client, those acknowledged or pending writes that it has written or read.
+        seen: For each client, those acknowledged, pending, or stored writes that it has written or read.
     """
 
     acknowledged: dict[str, None] = {}
@@ -53,17 +56,20 @@ class _Key(Struct):
     seen: dict[str, frozenset[str]] = {}
 
 
-class LiveLostWrites:
-    """A live check of the disks. It needs all changes of a run from the start, in order.
+class LiveLostWrites(GuaranteeCheck):
+    """A live check of the disks. It takes a breach back if the write turns up again."""
 
-    Attributes:
-        lost: The writes that no disk keeps, by ID. One that turns up again is removed.
-        undone: The deletes whose tombstones are gone while a value that they replaced is on a disk, by ID.
-    """
+    guarantees = ("no_lost_writes", "stays_deleted", "changes_count_once")
+    kinds = ("operation", "record", "hint", "note", "cluster")
 
     def __init__(self) -> None:
-        self.lost: dict[str, Loss] = {}
-        self.undone: dict[str, Loss] = {}
+        # By guarantee and write: when it was lost or undone.
+        self._breached_us: dict[tuple[JudgedGuarantee, str], Us] = {}
+        self._findings: list[Finding] = []
+        self._doubt: Verdict | None = None
+        self._now_us = 0
+        self._skipped_us = 0
+        self._has_leader = False
         self._has_order = True
         self._is_register = True
         self._writes: dict[str, _StoredWrite] = {}
@@ -73,9 +79,9 @@ class LiveLostWrites:
         self._last_removed: tuple[Sibling, ...] = ()
         self._in_progress: set[str] = set()
 
-    def observe(self, change: Change) -> bool:
-        """Add any change. Return True if there are losses now, or were any before it."""
-        had_losses = bool(self.lost or self.undone)
+    def observe(self, change: Change) -> list[Finding]:
+        self._now_us = change.at_us
+        self._findings = []
         state = change.fields
         if change.kind in ("record", "hint"):
             self._observe_disk(change)
@@ -85,13 +91,22 @@ class LiveLostWrites:
             # The note comes right after the record is gone.
             key = self._keys[str(state.facts["key"])]
             key.purged.update(self._last_removed)
-            self._check_again(key, self._last_removed)
+            self._check(key)
         elif type(state) is NoteState and state.code == "write_lost":
             self._observe_discard(str(state.facts["node"]), str(state.facts["key"]), str(state.facts["operation"]))
         elif type(state) is ClusterState:
             self._is_register = state.datatype == "register"
             self._has_order = not has_siblings(state)
-        return had_losses or bool(self.lost or self.undone)
+            self._has_leader = protocol_of(state).has_leader
+            self._skipped_us = state.skipped_us
+        return self._findings
+
+    def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
+        return self._doubt or Verdict("ok", "stays_deleted" if guarantee == "stays_deleted" else "durable")
+
+    @property
+    def _keeps_writes(self) -> JudgedGuarantee:
+        return "no_lost_writes" if self._is_register else "changes_count_once"
 
     def _observe_disk(self, change: Change) -> None:
         entity = change.kind, change.id
@@ -109,8 +124,11 @@ class LiveLostWrites:
         gone_copies = [copy for copy in before if not key.copies[copy]]
         for copy in gone_copies:
             del key.copies[copy]
+        for copy in new_copies:
+            if (self._keeps_writes, copy.write) in self._breached_us:
+                key.acknowledged[copy.write] = None  # A message has brought it back.
         if new_copies or gone_copies:
-            self._check_again(key, new_copies)
+            self._check(key)
 
     def _observe_discard(self, node: str, key_name: str, write_id: str) -> None:
         """A follower is about to discard a write that its leader lacks. The other copies will go the same way."""
@@ -122,15 +140,7 @@ class LiveLostWrites:
         # A retry may have got its OK from the new leader, with another version.
         if any((copy.write, copy.version) == (write_id, write.version) for copy in copies):
             del key.acknowledged[write_id]
-            self.lost[write_id] = Loss(write_id, write.value)
-
-    def _check_again(self, key: _Key, copies: tuple[Sibling, ...]) -> None:
-        """Check a key again. If one of these copies is of a lost write, a message has brought it back."""
-        for copy in copies:
-            self.undone.pop(copy.write, None)
-            if self.lost.pop(copy.write, None):
-                key.acknowledged[copy.write] = None
-        self._check(key)
+            self._report(self._keeps_writes, self._loss(write_id, "discarded_write"))
 
     def _observe_operation(self, operation_id: str, state: OperationState) -> None:
         is_pending = state.outcome == "pending"
@@ -145,7 +155,11 @@ class LiveLostWrites:
         if writes(state.type):
             key = self._keys[state.key]
             seen = key.seen.get(state.client, frozenset())
-            self._writes[operation_id] = _StoredWrite(state.value or TOMBSTONE, state.invoked_us, seen)
+            expires_us = state.invoked_us + self._skipped_us + (state.ttl_us or 0)
+            value = state.value or TOMBSTONE
+            self._writes[operation_id] = _StoredWrite(
+                state.client, state.key, value, expires_us, state.invoked_us, seen
+            )
             key.pending.add(operation_id)
 
     def _end(self, operation_id: str, state: OperationState) -> None:
@@ -172,13 +186,16 @@ class LiveLostWrites:
             self._writes[write_id] = structs.replace(write, known_us=state.responded_us)
         if not self._has_order:
             seen = key.seen.get(state.client, frozenset()) | write.seen | {write_id}
-            key.seen[state.client] = frozenset(name for name in seen if name in key.acknowledged or name in key.pending)
+            stored = (copy.write for copy in key.copies)
+            key.seen[state.client] = seen.intersection([*key.acknowledged, *key.pending, *stored])
 
     def _acknowledge(self, key: _Key, write_id: str) -> None:
         """Check a write that has just got OK. From now on, it stands for those that it replaces."""
         self._check(key)
         write = self._writes[write_id]
         if write.version is None:
+            facts: dict[str, Fact] = {"key": write.key, "client": write.client, "operation": write_id}
+            self._doubt = self._doubt or Verdict("unknown", "no_versions", facts, (write_id,))
             return
         copy = Sibling(write.value, write.version, write_id)
         key.acknowledged = {name: None for name in key.acknowledged if not self._replaces(copy, name)}
@@ -186,52 +203,92 @@ class LiveLostWrites:
             key.purged = {tombstone for tombstone in key.purged if tombstone.version >= write.version}
 
     def _check(self, key: _Key) -> None:
-        """Find the acknowledged writes of a key that no disk keeps."""
-        for write_id in list(key.acknowledged):
-            if any(self._keeps(copy, write_id) for copy in key.copies):
-                continue
-            survivors = self._survivors(key)
-            if value := self._deleted_value(write_id, survivors):
-                self.undone.setdefault(write_id, Loss(write_id, value))
-            if any(self._keeps(tombstone, write_id) for tombstone in key.purged):
-                continue
-            del key.acknowledged[write_id]
-            write = self._writes[write_id]
-            self.lost[write_id] = Loss(write_id, write.value, self._is_outranked(write, survivors))
+        """Find the acknowledged writes of a key that are lost, and the deletes that are undone."""
+        survivors = sorted(key.copies, key=lambda copy: (copy.version, copy.value == TOMBSTONE))
+        # Two leaders count on their own, so the highest version needn't win.
+        if self._has_order and not self._has_leader:
+            survivors = survivors[-1:]
+        for write_id in key.acknowledged:
+            value = self._writes[write_id].value
+            keepers = [copy for copy in survivors if self._keeps(copy, write_id)]
+            is_back = any(copy.write == write_id and (copy.value == value or not self._is_register) for copy in keepers)
+            if keepers or any(self._keeps(tombstone, write_id) for tombstone in key.purged):
+                self._take_back(self._keeps_writes, write_id, is_back=is_back)
+            elif (self._keeps_writes, write_id) not in self._breached_us:
+                self._report(self._keeps_writes, self._explained_loss(write_id, survivors))
+            if keepers:
+                self._take_back("stays_deleted", write_id, is_back=is_back)
+            elif resurrection := self._resurrection(write_id, survivors):
+                self._report("stays_deleted", resurrection)
 
-    def _survivors(self, key: _Key) -> list[Sibling]:
-        """Return the copies that the replicas will settle on. If versions have an order, that's only the highest."""
-        copies = sorted(key.copies, key=attrgetter("version"))
-        return copies[-1:] if self._has_order else copies
+    def _report(self, guarantee: JudgedGuarantee, breach: Breach) -> None:
+        if (guarantee, breach.operation) not in self._breached_us:
+            self._breached_us[guarantee, breach.operation] = self._now_us
+            self._findings.append(Finding(guarantee, breach.operation, breach))
 
-    def _is_outranked(self, write: _StoredWrite, copies: list[Sibling]) -> bool:
-        if not self._has_order or write.version is None:
-            return False
-        return any(copy.version > write.version for copy in copies)
+    def _take_back(self, guarantee: JudgedGuarantee, write_id: str, *, is_back: bool) -> None:
+        """Take back a breach if the write itself is back, or if it was only missing between two changes of a moment."""
+        breached_us = self._breached_us.get((guarantee, write_id))
+        if breached_us is not None and (is_back or breached_us == self._now_us):
+            del self._breached_us[guarantee, write_id]
+            self._findings.append(Finding(guarantee, write_id, None))
 
-    def _deleted_value(self, write_id: str, copies: list[Sibling]) -> str | None:
-        """If a write is a delete, return the value of one of these copies that it has replaced."""
+    def _explained_loss(self, write_id: str, survivors: list[Sibling]) -> Breach:
+        version = self._writes[write_id].version
+        if any(copy.write == write_id for copy in survivors):
+            return self._loss(write_id, "expired_write", "expired")
+        if self._has_order and not self._has_leader and version and any(copy.version > version for copy in survivors):
+            return self._loss(write_id, "outranked_write", "outranked")
+        return self._loss(write_id, "lost_from_disk")
+
+    def _loss(self, write_id: str, code: str, cause: BreachCause | None = None) -> Breach:
+        write = self._writes[write_id]
+        value = "" if write.value == TOMBSTONE else write.value
+        facts: dict[str, Fact] = {"key": write.key, "operation": write_id, "writer": write.client, "value": value}
+        return Breach(Verdict("violated", code, facts, (write_id,)), write.value, cause)
+
+    def _resurrection(self, write_id: str, survivors: list[Sibling]) -> Breach | None:
+        """Return a breach if a write is a delete, and has replaced the value of a survivor."""
         delete = self._writes[write_id]
         if delete.value != TOMBSTONE or delete.version is None or not self._is_register:
             return None
         tombstone = Sibling(TOMBSTONE, delete.version, write_id)
-        for copy in copies:
-            if copy.value != TOMBSTONE and self._replaces(tombstone, copy.write, copy.version):
-                return copy.value
+        for copy in survivors:
+            if copy.value == TOMBSTONE:
+                continue
+            if self._replaces(tombstone, copy.write, copy.version) or self._descends_from(delete, copy.write):
+                facts: dict[str, Fact] = {"key": delete.key, "client": delete.client, "value": copy.value}
+                return Breach(Verdict("violated", "resurrected", facts, (write_id, copy.write)), copy.value)
         return None
+
+    def _descends_from(self, write: _StoredWrite, ancestor_id: str) -> bool:
+        """Return True if a write's client had seen another one, even indirectly. ``seen`` only has recent writes."""
+        ancestor = self._writes.get(ancestor_id)
+        if ancestor is None or ancestor.began_us > write.began_us:
+            return False
+        visited: set[str] = set()
+        generation = set(write.seen)
+        while generation and ancestor_id not in generation:
+            visited |= generation
+            generation = {earlier for name in generation for earlier in self._writes[name].seen} - visited
+        return bool(generation)
 
     def _keeps(self, copy: Sibling, write_id: str) -> bool:
         """Return True if a copy is of this write, or replaces it. For a register, any record with its value will do."""
-        has_its_value = self._is_register and copy.value == self._writes[write_id].value
-        return copy.write == write_id or has_its_value or self._replaces(copy, write_id)
+        write = self._writes[write_id]
+        if self._is_register and copy.value == write.value:
+            return True
+        if copy.write == write_id:
+            return copy.value != TOMBSTONE or self._now_us + self._skipped_us >= write.expires_us
+        return self._replaces(copy, write_id)
 
     def _replaces(self, copy: Sibling, write_id: str, version: Version | None = None) -> bool:
-        """Return True if a copy rightly replaces a write. ``version`` is the write's, if not the acknowledged one."""
+        """Return True if a copy rightly replaces a write. ``version`` is the write's, in case it got no OK."""
         write = self._writes.get(write_id)
         other = self._writes.get(copy.write)
         if write is None or other is None or write is other:
             return False
-        version = version or write.version
+        version = write.version or version
         if version is None:
             return True  # Its protocol doesn't say, so it may have been replaced.
         if not self._has_order:

@@ -9,12 +9,17 @@ from engine.model.changes import Fact
 
 Word: TypeAlias = Literal["ok", "violated", "unknown"]
 
+# Only the disks show these violations. Their witnesses may have ended long before.
+DISK_VIOLATIONS = frozenset(
+    {"diverged", "missing", "lost_from_disk", "outranked_write", "expired_write", "discarded_write", "resurrected"}
+)
+
 
 class Verdict(Struct, frozen=True):
     """The answer of a check. ``code`` is the reason, and ``facts`` complete its sentence, ``check.<code>``.
 
     ``witness`` has the IDs of the operations that prove a violation, the offending one first. It's empty if the verdict
-    is ok. For linearizability, sessions, and durability, these operations also violate the condition alone, without the
+    is ok. For linearizability and sessions, these operations also violate the condition alone, without the
     rest of the history.
     """
 

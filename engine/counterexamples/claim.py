@@ -8,17 +8,17 @@ from typing import Any
 from msgspec import Struct, structs
 
 from engine.checks import Verdict
-from engine.checks.guarantees import card_rows, winner
-from engine.cluster import protocol_of
+from engine.checks.guarantees import card_rows, promised_by, winner
+from engine.checks.judge import verdict_of
+from engine.cluster import first_settings, protocol_of
 from engine.counterexamples.attempts import KnownViolation, PlanPlayer, recipients_in
-from engine.counterexamples.breaches import breach
-from engine.counterexamples.fault_plan import PlannedRun, Replay, faults_in, plan_of
+from engine.counterexamples.fault_plan import PlannedRun, PlayedRun, Replay, faults_in, plan_of
 from engine.counterexamples.space import FAULT_KINDS, Program, SearchSpace
 from engine.counterexamples.trial import Counterexample
-from engine.model.changes import ClusterState
+from engine.model.changes import ClusterState, Fact
 from engine.model.commands import Configure, Read
 from engine.model.datacenters import datacenter_of
-from engine.model.guarantees import CheckedGuarantee, Guarantee
+from engine.model.guarantees import Guarantee
 from engine.model.outcomes import Refused
 from engine.model.plans import NEW, READ, Plan, PlanStep
 from engine.model.scenario import Scenario
@@ -39,10 +39,21 @@ NEAR_US = 3 * MS
 FAR_MIN_US = 20 * MS
 FAR_MAX_US = 100 * MS
 
-_PROGRAMS: dict[Guarantee, tuple[CheckedGuarantee, Program]] = {
-    "fresh_reads": ("linearizability", (NEW, READ)),
-    "monotonic_reads": ("monotonic_reads", (NEW, READ, READ)),
-}
+_PROGRAMS: dict[Guarantee, Program] = {"fresh_reads": (NEW, READ), "monotonic_reads": (NEW, READ, READ)}
+
+
+def breach(name: Guarantee, run: PlayedRun) -> dict[str, Fact] | None:
+    """Return the facts of how a run breaks a row of the card, such as ``client`` and ``value``, or None."""
+    if name == "availability":
+        # If there are several operations, the first one shows that the cluster had worked.
+        *earlier, last = run.operations.values()
+        has_worked = not earlier or earlier[0].outcome == "ok"
+        return {"client": last.client} if last.outcome != "ok" and has_worked else None
+    for guarantee in promised_by(name, first_settings(run.scenario)):
+        verdict = verdict_of(guarantee, run.changes, run.simulation)
+        if verdict.word == "violated":
+            return verdict.facts | {"client": run.operations[verdict.witness[0]].client}
+    return None
 
 
 class Claim(Struct, frozen=True):
@@ -57,8 +68,8 @@ class Claim(Struct, frozen=True):
         """The runs to search, or None if the guarantee has no check, or if only a known run can show the caveat."""
         if self.caveat or self.guarantee == "availability":
             return None
-        guarantee, operations = _PROGRAMS.get(self.guarantee, (self.guarantee, ()))
-        space = structs.replace(_with_even_latency(self.settings), guarantee=guarantee, operations=operations)
+        operations = _PROGRAMS.get(self.guarantee, ())
+        space = structs.replace(_with_even_latency(self.settings), guarantee=self.guarantee, operations=operations)
         row = card_rows(self.settings).get(self.guarantee)
         # That's the only row that counts on a lost disk.
         has_one_copy = row is not None and (row.holds, row.reason) == ("no", "one_copy")
@@ -102,7 +113,7 @@ class Claim(Struct, frozen=True):
 
 
 class CardRun(PlannedRun):
-    """The run of a plan as it's written, judged as the card means a guarantee."""
+    """The run of a plan as it's written."""
 
     def __init__(self, name: Guarantee, cluster: Scenario, seed: int, plan: Plan) -> None:
         super().__init__(cluster, seed, plan)

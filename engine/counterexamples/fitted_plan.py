@@ -23,6 +23,8 @@ from engine.model.plans import Intercept, Overlapping, Plan, PlanStep
 # The rows of the card whose plans can also violate a guarantee, if it isn't only the row with the same name.
 _ROWS: dict[CheckedGuarantee, tuple[Guarantee, ...]] = {
     "linearizability": ("fresh_reads", "no_lost_writes", "monotonic_reads"),
+    "fresh_reads": ("fresh_reads", "no_lost_writes"),
+    "no_inversions": ("monotonic_reads",),
     "read_your_writes": ("fresh_reads", "no_lost_writes"),
 }
 # After this much effort, stop looking for a plan with fewer faults than those that have worked.

@@ -43,6 +43,8 @@ _A_BOOKS = CompareAndSet("A", "x", "apple")
 
 PROGRAMS: dict[CheckedGuarantee, tuple[Program, ...]] = {
     "linearizability": ((_A_WRITES, _B_READS), (_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS)),
+    "fresh_reads": ((_A_WRITES, _B_READS), (_B_WRITES, _A_WRITES, _B_READS)),
+    "no_inversions": ((_A_WRITES, _B_READS, Read("C", "x")), (_A_WRITES, _B_WRITES, _A_READS, _B_READS)),
     "monotonic_reads": ((_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS, _A_READS)),
     "read_your_writes": ((_A_WRITES, _A_READS), (_A_WRITES, _B_WRITES, _B_READS)),
     # B comes first, because it wins if two versions have the same counter.

@@ -12,17 +12,18 @@ from hashlib import blake2b
 import msgspec
 from msgspec import Struct, structs
 
-from engine.checks import Operation, Verdict, converged, from_changes
+from engine.checks import Verdict, converged, from_changes
+from engine.checks.judge import is_evidence, verdict_of
+from engine.cluster import has_siblings
 from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
 from engine.cluster.preconditions import check
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
-from engine.counterexamples.verdicts import has_concurrent_values, is_violation, verdict_of
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.model import commands
-from engine.model.changes import Change, ClusterState, NoteState, OperationState
+from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario, Scripted
 from engine.model.units import DAY, MS, SECOND, Us
@@ -62,6 +63,11 @@ class Counterexample(Struct, frozen=True):
     faults: tuple[InjectedFault, ...]
     verdict: Verdict
     has_fewest_faults: bool = False
+
+
+def _is_violation(verdict: Verdict) -> bool:
+    """Return True if a verdict makes a counterexample. A read that returns siblings counts."""
+    return verdict.word == "violated" or verdict.code == "siblings"
 
 
 class Trial(Simulation):
@@ -114,12 +120,12 @@ class Trial(Simulation):
         if not self.is_repeat:
             self._end_faults()
             self._settle()
-            self.verdict = verdict_of(space.guarantee, self._history(), self)
+            self.verdict = verdict_of(space.guarantee, self._evidence(), self)
 
     @property
     def is_violation(self) -> bool:
         """Whether the run breaks the guarantee. A read that returns siblings counts."""
-        return not self.is_repeat and is_violation(self.verdict)
+        return not self.is_repeat and _is_violation(self.verdict)
 
     @property
     def effort(self) -> int:
@@ -138,8 +144,8 @@ class Trial(Simulation):
         recording = self.recording
         replay = Simulation(recording, self.seed)
         replay.run_until(recording.ends_us)
-        verdict = verdict_of(self._space.guarantee, from_changes(replay.take_changes()), replay)
-        return Counterexample(recording, self.seed, self.faults, verdict) if is_violation(verdict) else None
+        verdict = verdict_of(self._space.guarantee, replay.take_changes(), replay)
+        return Counterexample(recording, self.seed, self.faults, verdict) if _is_violation(verdict) else None
 
     def _play(self, seen: set[Hashable] | None) -> None:
         """Play each turn. Once all faults are over, stop in any state that another run has ``seen``."""
@@ -190,11 +196,15 @@ class Trial(Simulation):
             held = [(message, until_turn) for message, until_turn in held if until_turn < len(self._program)]
         cluster = _fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
         release_turns = tuple(until_turn for _, until_turn in held)
+        evidence = self._evidence()
         results = tuple(
             (operation.id, operation.value, operation.version, operation.siblings, operation.end_us is None)
-            for operation in self._history()
+            for operation in from_changes(evidence)
         )
-        return self._program, turn, results, cluster, release_turns, frozenset(self._stalled)
+        # A write that was lost stays a violation, whatever the disks have by now.
+        may_hide_a_loss = self._space.checks_disks and self._space.guarantee != "convergence" and turn > 1
+        so_far = verdict_of(self._space.guarantee, evidence, self).word if may_hide_a_loss else None
+        return self._program, turn, results, so_far, cluster, release_turns, frozenset(self._stalled)
 
     def _do(self, command: commands.Command) -> None:
         self.run_until(self.now_us)  # A replay also runs all due events before a command.
@@ -320,13 +330,14 @@ class Trial(Simulation):
 
     # Verdicts
 
-    def _history(self) -> list[Operation]:
-        """Return the operations so far. Call it before ``snapshot``, which clears the journal's lines."""
-        kinds = OperationState, ClusterState, NoteState
-        lines = self._journal.lines
-        return from_changes(
-            Change(at_us, state.kind, str(name), state) for at_us, name, state in lines if isinstance(state, kinds)
+    def _evidence(self) -> list[Change]:
+        """Return the changes that the judge needs. Call it before ``snapshot``, which clears the journal's lines."""
+        changes = (
+            Change(at_us, state, entity, None) if isinstance(state, str) else Change(at_us, state.kind, entity, state)
+            for at_us, entity, state in self._journal.lines
+            if isinstance(entity, str)
         )
+        return list(filter(is_evidence, changes))
 
     def _settle(self) -> None:
         """Do what it takes to show the state that the disks end up in."""
@@ -342,7 +353,7 @@ class Trial(Simulation):
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
         if guarantee == "convergence":
             self._wait_for_convergence()
-        elif not has_concurrent_values(settings):
+        elif settings.datatype != "register" or not has_siblings(settings):
             self._read_all_replicas()
 
     def _read_all_replicas(self) -> None:

@@ -519,10 +519,10 @@ BreachCause: TypeAlias = Literal[
 
 
 class BrokenGuaranteeState(Struct, frozen=True, tag_field="kind", tag="broken_guarantee"):
-    """A row of the guarantees card that this run has broken, whatever the settings promise. The id is the guarantee.
+    """A guarantee that this run has broken, whatever the settings promise. The id is the guarantee.
 
     ``client`` is whose ``operation`` shows it. ``value`` is what got missed, lost, or brought back. ``causes`` lists
-    what has happened that no row covers: a later write was outranked, a value expired too early, an operation asked too
+    what led to it that no row covers: a later write was outranked, a value expired too early, an operation asked too
     few nodes, a compare-and-set was not applied, a leader was promoted by hand, a disk was wiped, a tombstone was
     purged, a request was mishandled, or the settings had changed. If they have changed since, it
     ``had_other_settings``. The entity is removed if a lost write turns up again, or a late answer explains a read.

@@ -16,6 +16,8 @@ from engine.model.plans import Plan
 
 CheckedGuarantee: TypeAlias = Literal[
     "linearizability",
+    "fresh_reads",
+    "no_inversions",
     "monotonic_reads",
     "read_your_writes",
     "no_lost_writes",
@@ -24,9 +26,11 @@ CheckedGuarantee: TypeAlias = Literal[
     "changes_count_once",
     "convergence",
 ]
-Guarantee: TypeAlias = Literal[CheckedGuarantee, "fresh_reads", "availability"]
-"""The table, the card, and the search all use these names. To search for a stale read, check linearizability.
-Availability has no check and no rules: only the card has it, and works it out from the settings."""
+Guarantee: TypeAlias = Literal[CheckedGuarantee, "availability"]
+"""The table, the card, and the search all use these names. ``no_inversions`` is monotonic reads for all clients
+together. Availability has no check and no rules: only the card has it, and works it out from the settings."""
+SessionGuarantee: TypeAlias = Literal["read_your_writes", "monotonic_reads", "monotonic_writes", "writes_follow_reads"]
+JudgedGuarantee: TypeAlias = Literal[CheckedGuarantee, SessionGuarantee]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
 Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules", "skipped_days"]
 """A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
@@ -34,13 +38,15 @@ Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rul
 GUARANTEES: dict[Guarantee, str] = {
     "linearizability": "The cluster behaves like a single copy: once a value has been written or read, no client reads"
     " an older one.",
-    "monotonic_reads": "A client never reads an older value than it has read before.",
+    "monotonic_reads": "A client never reads an older value than it has read before. The rows that need no session also"
+    " give `no_inversions`: nor than any other client has read.",
     "fresh_reads": "No read is stale: it returns the newest write that was OK before it began, or a newer one. Real"
     " time decides which write is newer. Only between concurrent writes does the higher version count.",
     "read_your_writes": "A client reads its own last OK write, or a newer one. Fresh reads include this.",
-    "no_lost_writes": "An acknowledged write stays until a later write replaces it.",
+    "no_lost_writes": "An acknowledged write stays until a later write replaces it. It's also lost if an"
+    " earlier write has a higher version.",
     "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced.",
-    "one_winner": "Compare-and-sets are linearizable: of two that expect the same value, only one is applied. This"
+    "one_winner": "A compare-and-set is only applied if its key still has the value that it expects. The table"
     " assumes that the key has no plain writes or deletes. Quorums alone never guarantee it.",
     "changes_count_once": "A counter counts each acknowledged increment, and none twice. A set keeps each acknowledged"
     " item until it's removed, and an item that a client has added and removed stays out. Counters and sets have no"
@@ -57,11 +63,21 @@ class Need(Struct, frozen=True):
 
 
 class Caveat(Struct, frozen=True):
-    """A way to lose some guarantees although a cluster has all that they need. Real databases have it, too."""
+    """A way to lose some guarantees although a cluster has all that they need. Real databases have it, too.
+
+    Attributes:
+        only_if: A further condition on the settings, for those of its guarantees that have one.
+    """
 
     guarantees: tuple[Guarantee, ...]
     meaning: str
     applies_to: Callable[[ClusterState], bool]
+    only_if: Mapping[Guarantee, Callable[[ClusterState], bool]] = {}
+
+    def can_break(self, guarantee: Guarantee, settings: ClusterState) -> bool:
+        """Return True if it's an exception to this guarantee in a cluster that keeps its disks."""
+        conditions = self.applies_to, self.only_if.get(guarantee)
+        return guarantee in self.guarantees and all(is_met(settings) for is_met in conditions if is_met)
 
 
 KEPT_DISKS: tuple[Fault, ...] = get_args(CommonFault)

@@ -24,7 +24,7 @@ from engine.model.values import Siblings
 SESSION_NEEDS = {
     "session": Need(
         "Each client remembers the highest version that it has written or read, and accepts no lower one. Its read"
-        " fails if no replica that it reaches has that version. This doesn't help if an older write has a higher one.",
+        " fails if no replica that it reaches has that version.",
         lambda s: s.session == "version",
     )
 }

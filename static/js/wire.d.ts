@@ -414,10 +414,10 @@ export interface BreakChallenge {
 }
 
 /**
- * A row of the guarantees card that this run has broken, whatever the settings promise. The id is the guarantee.
+ * A guarantee that this run has broken, whatever the settings promise. The id is the guarantee.
  *
  * `client` is whose `operation` shows it. `value` is what got missed, lost, or brought back. `causes` lists
- * what has happened that no row covers: a later write was outranked, a value expired too early, an operation asked too
+ * what led to it that no row covers: a later write was outranked, a value expired too early, an operation asked too
  * few nodes, a compare-and-set was not applied, a leader was promoted by hand, a disk was wiped, a tombstone was
  * purged, a request was mishandled, or the settings had changed. If they have changed since, it
  * `had_other_settings`. The entity is removed if a lost write turns up again, or a late answer explains a read.
@@ -458,7 +458,7 @@ export interface BuildChallenge {
  *     caveats: If it holds, the names of its exceptions.
  */
 export interface CardRow {
-  readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
+  readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
   readonly holds: "no" | "unproven" | "yes";
   readonly reason: string;
   readonly count: number;
@@ -1362,7 +1362,8 @@ export interface GuaranteeTable {
   readonly rows: CardRow[];
   readonly winner: CardRow | null;
   readonly quorums: QuorumSum | null;
-  readonly lost_by_reading_one: ("availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted")[];
+  readonly lost_by_reading_one: ("availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted")[];
+  readonly promised: Record<string, readonly ("availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted")[]>;
 }
 
 /**
@@ -1901,7 +1902,7 @@ export interface MishandleCommand {
  * Unless it holds, `advice` says which tables are behind that, and what helps in this database.
  */
 export interface NamedRow {
-  readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
+  readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
   readonly holds: "no" | "unproven" | "yes";
   readonly reason: string;
   readonly count: number;
@@ -2692,7 +2693,7 @@ export interface RunClockCommand {
 export interface Safety {
   readonly kind: "safety";
   readonly name: string;
-  readonly guarantee: "changes_count_once" | "convergence" | "linearizability" | "monotonic_reads" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted" | "fresh_reads";
+  readonly guarantee: "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
   readonly faults: readonly ("crash" | "delay" | "link_delay" | "loss" | "node_delay" | "partition" | "reroute" | "skew" | "wipe")[];
   readonly operations: readonly (WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand)[];
 }
@@ -2778,7 +2779,7 @@ export interface SearchProgress {
 export interface SearchSpace {
   readonly nodes?: number;
   readonly settings?: ConfigureCommand;
-  readonly guarantee?: "changes_count_once" | "convergence" | "linearizability" | "monotonic_reads" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
+  readonly guarantee?: "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
   readonly operations?: readonly (WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand)[];
   readonly old_value?: string | null;
   readonly faults?: readonly ("crash" | "delay" | "link_delay" | "loss" | "node_delay" | "partition" | "reroute" | "skew" | "wipe")[];
@@ -3265,7 +3266,7 @@ export interface Vectors {
  * The answer of a check. `code` is the reason, and `facts` complete its sentence, `check.<code>`.
  *
  * `witness` has the IDs of the operations that prove a violation, the offending one first. It's empty if the verdict
- * is ok. For linearizability, sessions, and durability, these operations also violate the condition alone, without the
+ * is ok. For linearizability and sessions, these operations also violate the condition alone, without the
  * rest of the history.
  */
 export interface Verdict {

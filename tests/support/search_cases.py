@@ -18,7 +18,7 @@ _LOCAL = {
     "write_level": "LOCAL_QUORUM",
     "read_level": "LOCAL_QUORUM",
 }
-# As its need says, a session doesn't help if an older write has a higher version. With the shared counter, none has.
+# With the shared counter, these rows have no exception that a search could reach. Other tests show each exception.
 _SESSION = {"session": "version", "versions": "counter", "w": 1, "r": 1, "follower_reads": True, **_ONE}
 # For each need: the settings that meet it, if the defaults don't, and settings that lack it.
 NEEDS: dict[str, tuple[dict, dict]] = {

@@ -6,7 +6,7 @@ after another, and a turn is the index of one of them. The par is the best possi
 
 from collections.abc import Mapping, Sequence
 from itertools import combinations
-from typing import Any, Literal, TypeAlias
+from typing import Any, TypeAlias
 
 from msgspec import Struct, structs
 
@@ -299,15 +299,15 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
     """A guarantee holds with up to four of these faults. Its text is ``challenges.requirement.<name>``."""
 
     name: str
-    guarantee: CheckedGuarantee | Literal["fresh_reads"]
+    guarantee: CheckedGuarantee
     faults: tuple[FaultKind, ...]
     operations: Program = ()
 
     def is_proven(self, cluster: SearchSpace) -> bool:
         """Return True if the table of guarantees covers it, so that a search would find nothing."""
         settings = first_settings(cluster.scenario((_WRITE,)))
-        rule = rules_for(settings)[self.guarantee]
-        if "wipe" in self.faults and "lost_disks" not in rule.faults:
+        rule = rules_for(settings).get(self.guarantee)
+        if rule is None or ("wipe" in self.faults and "lost_disks" not in rule.faults):
             return False
         return not missing(rule, settings)
 
@@ -316,9 +316,7 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
         if self.is_proven(cluster):
             return None
 
-        # With one write and one read, that's the same.
-        guarantee = "linearizability" if self.guarantee == "fresh_reads" else self.guarantee
-        space = with_operations(structs.replace(cluster, guarantee=guarantee, faults=self.faults), self.operations)
+        space = with_operations(structs.replace(cluster, guarantee=self.guarantee, faults=self.faults), self.operations)
         counterexample = find(space, _FAULTS_MAX, needs_fewest=True).counterexample
         if counterexample is None:
             return None

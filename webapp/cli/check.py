@@ -13,12 +13,14 @@ import msgspec
 from engine.checks import History, HistoryError, Verdict
 from engine.checks.formats import parse_value
 from engine.checks.history import WriteId, op_json
+from engine.model.changes import Change
+from engine.model.guarantees import JudgedGuarantee
 from engine.model.outcomes import Refused
 from webapp.cli.console import OneOf, ProgressBar, json_option, loads_protocols, old_exit_code_option, warn
 from webapp.cli.status import Status, overall, status_help
 from webapp.histories import verdicts
 from webapp.histories.files import history_files, read_file
-from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
+from webapp.histories.guarantees import GUARANTEES, Evidence, judge_guarantee
 from webapp.i18n.catalog import explain, sentence
 
 if TYPE_CHECKING:
@@ -43,7 +45,7 @@ STDIN = "-"
 @json_option
 @old_exit_code_option
 @loads_protocols
-def check(paths: tuple[str, ...], guarantee: Guarantee, initial: str, as_json: bool) -> None:
+def check(paths: tuple[str, ...], guarantee: JudgedGuarantee, initial: str, as_json: bool) -> None:
     """Check whether a history or a run keeps a guarantee. By default, that's linearizability.
 
     A history is linearizable if one order of all its operations explains every answer: each operation takes effect
@@ -107,10 +109,16 @@ def _complain(why: str) -> Status:
 
 
 def _check_file(
-    file: str, guarantee: Guarantee, initial: WriteId | None, as_json: bool, progress: ProgressBar
+    file: str, guarantee: JudgedGuarantee, initial: WriteId | None, as_json: bool, progress: ProgressBar
 ) -> Iterator[Status]:
     """Print the verdict on each history in a file, and yield its status. Raises Refused for a log."""
-    runs: list[Run] = []
+    evidence: Evidence | None = None
+
+    def keep_evidence(run: "Run", changes: list[Change]) -> None:
+        nonlocal evidence
+        run.raise_if_protocol_failed()
+        evidence = Evidence(run.first.simulation, changes)
+
     has_size = Path(file).is_file()
     bytes_read = 0
     stream = _open(file)
@@ -118,18 +126,14 @@ def _check_file(
         yield Status.BAD_INPUT
         return
     with stream:
-        for line, history in read_file(stream, file, initial, runs.append):
+        for line, history in read_file(stream, file, initial, keep_evidence):
             if isinstance(history, HistoryError):
                 yield _complain(verdicts.error_sentence(file, line, history))
                 continue
-            simulation = None
-            if runs:
-                runs[0].raise_if_protocol_failed()
-                simulation = runs[0].first.simulation
             try:
-                judgment = judge_guarantee(guarantee, history, simulation)
+                judgment = judge_guarantee(guarantee, history, evidence)
             except ValueError as error:
-                advice = "" if simulation else " Name a room's log or a scenario, or leave out --guarantee."
+                advice = "" if evidence else " Name a room's log or a scenario, or leave out --guarantee."
                 yield _complain(f"{file}: --guarantee: {error}{advice}")
                 return
             if as_json:

@@ -12,13 +12,14 @@ from typing import IO, TYPE_CHECKING, TypeAlias, cast
 from engine.checks import History, HistoryError, from_changes
 from engine.checks.formats import Found, read_histories, with_operations
 from engine.checks.history import WriteId
+from engine.model.changes import Change
 from webapp.i18n.catalog import sentence
 from webapp.store.log_file import LOG_START, LogFileError, read_log
 
 if TYPE_CHECKING:
     from webapp.rooms.run import Run
 
-OnReplay: TypeAlias = Callable[["Run"], None]
+OnReplay: TypeAlias = Callable[["Run", list[Change]], None]
 
 # Each has all events of a run. The first is the most exact, and a run that was interrupted only has the last.
 RUN_FILES = ("history.edn", "history.txt", "jepsen.log")
@@ -89,12 +90,13 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None, on_rep
     """Replay a room's log, and return what its clients saw. Its keys always begin empty.
 
     Args:
-        on_replay: Gets the finished run, for checks that need more than the history.
+        on_replay: Gets the finished run and its evidence, for checks that need more than the history.
 
     Raises:
         Refused: The log can't be replayed (bad_log), or that costs more than ``work_max`` (too_long).
     """
     # Other files don't need rooms, which take longer to import than most histories take to check.
+    from engine.checks.judge import is_evidence
     from webapp.rooms import replay
     from webapp.rooms.run import Run
 
@@ -105,7 +107,7 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None, on_rep
     with replay.blaming_lines(entries) as numbered:
         run = Run(row)
         batches = replay.run_of(row, numbered, run=run, work_max=work_max)
-        operations = from_changes(change for changes, _ in batches for change in changes)
+        evidence = [change for changes, _ in batches for change in changes if is_evidence(change)]
     if on_replay:
-        on_replay(run)
-    return 1, with_operations(History(name, operations, unit="us", notes=run.notes))
+        on_replay(run, evidence)
+    return 1, with_operations(History(name, from_changes(evidence), unit="us", notes=run.notes))

@@ -5,8 +5,7 @@ from msgspec import Struct, structs
 from engine import Scenario
 from engine.checks.guarantees import Fix, card_rows, fixes
 from engine.counterexamples import Claim
-from engine.counterexamples.breaches import breach
-from engine.counterexamples.claim import KNOWN
+from engine.counterexamples.claim import KNOWN, breach
 from engine.counterexamples.fault_plan import PlannedRun, faults_in, plan_of
 from engine.model.operations import writes
 from engine.model.sentence import Sentence
@@ -60,7 +59,8 @@ def break_guarantee(claim: Claim, emit: Emit[SearchProgress], database: Database
     seed = counterexample.seed
     other_remedies = remedies(database, claim.guarantee, claim.settings) if database else []
     if claim.caveat:
-        shown = walkthrough(scenario, seed, Sentence(f"walkthrough.because.{claim.caveat}"))
+        conclusion = Sentence(f"walkthrough.because.{claim.caveat}", {"guarantee": claim.guarantee})
+        shown = walkthrough(scenario, seed, conclusion)
         # The remedies don't help with other exceptions, such as a TTL.
         return Demonstration(result.runs, shown, remedies=other_remedies if claim.caveat == "wrong_clock" else [])
 

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from msgspec import Meta, Struct, structs
 
-from engine.checks.guarantees import CardRow, QuorumSum, card_rows, lost_by_reading_one, quorum_sum, winner
+from engine.checks.guarantees import CardRow, QuorumSum, card_rows, lost_by_reading_one, promised_by, quorum_sum, winner
 from engine.cluster import changed_settings
 from engine.model.changes import ClusterState
 from engine.model.commands import Configure
@@ -183,6 +183,7 @@ class GuaranteeTable(Struct, frozen=True):
     winner: CardRow | None
     quorums: QuorumSum | None
     lost_by_reading_one: list[Guarantee]
+    promised: dict[str, tuple[Guarantee, ...]]
 
 
 @endpoints.route("GET", "/guarantees", ClusterArguments)
@@ -190,7 +191,8 @@ def guarantees(_call: ApiCall, query: ClusterArguments) -> GuaranteeTable:
     """Return the rows of the card, and whether the quorums overlap."""
     settings = _cluster_of(query)
     rows = list(card_rows(settings).values())
-    return GuaranteeTable(rows, winner(settings), quorum_sum(settings), lost_by_reading_one(settings))
+    promised: dict[str, tuple[Guarantee, ...]] = {row.guarantee: promised_by(row.guarantee, settings) for row in rows}
+    return GuaranteeTable(rows, winner(settings), quorum_sum(settings), lost_by_reading_one(settings), promised)
 
 
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)

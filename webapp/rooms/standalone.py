@@ -18,7 +18,7 @@ from markupsafe import Markup
 from msgspec import Struct, structs
 
 from engine.checks import Operation, Verdict
-from engine.checks.records import DISK_VIOLATIONS
+from engine.checks.verdict import DISK_VIOLATIONS
 from engine.counterexamples import Counterexample
 from engine.counterexamples.space import FaultKind
 from engine.model.changes import Change

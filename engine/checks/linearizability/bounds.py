@@ -35,6 +35,7 @@ class BoundsCheck:
         self._is_readable = True
         # Each operation that began or ended, whether it ended, and the verdict before that.
         self._events: list[tuple[Operation, bool, Verdict]] = []
+        self._of_last_read: list[Verdict] = []
 
     def begin(self, change: Operation) -> None:
         """Add the invocation of a change. Times that touch order nothing, so it comes before responses at its time."""
@@ -44,6 +45,11 @@ class BoundsCheck:
     def respond(self, operation: Operation) -> None:
         """Add a change or a read that ended with OK."""
         self._play([(operation, True)])
+
+    def violations_of(self, read: Operation) -> list[Verdict]:
+        """Add a read that ended with OK, and return each way in which it's outside the bounds."""
+        self.respond(read)
+        return self._of_last_read
 
     def cancel(self, change: Operation) -> None:
         """Take back a change that has begun, but definitely has no effect."""
@@ -56,6 +62,7 @@ class BoundsCheck:
         for operation, has_ended in events:
             self._events.append((operation, has_ended, self.verdict))
             if operation.reads:
+                self._of_last_read = []
                 self._judge_read(operation)
             else:
                 self._count(operation, has_ended, 1)
@@ -94,6 +101,7 @@ class BoundsCheck:
     def _violate(self, code: str, read: Operation, *witness: str, **facts: Fact) -> None:
         facts |= {"key": read.key, "reader": read.client}
         self.verdict = Verdict("violated", code, facts, (read.id, *witness))
+        self._of_last_read.append(self.verdict)
 
 
 class _Sums(Struct, frozen=True, gc=False):

@@ -76,9 +76,10 @@ class Monitor:
 
     def observe_change(self, change: Change) -> Verdict:
         """Add any change of a run, and return the verdict so far. Raises HistoryError like ``observe``."""
-        return self._add(self._recorder.observe(change))
+        return self.add(self._recorder.observe(change))
 
-    def _add(self, events: Iterable[Event]) -> Verdict:
+    def add(self, events: Iterable[Event]) -> Verdict:
+        """Add events of a recorder, and return the verdict so far."""
         for kind, operation in events:
             if kind == "invoke":
                 self.begin(operation)
@@ -123,7 +124,7 @@ class LiveVerdict(Monitor):
             if change.kind not in ("operation", "cluster"):
                 continue
             if events := self._recorder.observe(change):
-                verdict = self._add(events)
+                verdict = self.add(events)
                 if verdict is not self._reported and verdict != self._reported:
                     watched.append(self._report(change.at_us, verdict))
         return watched

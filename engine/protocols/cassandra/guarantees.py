@@ -44,6 +44,15 @@ def _can_miss_a_commit(settings: ClusterState) -> bool:
     return settings.nodes > settings.n or settings.n > 2
 
 
+def _can_miss_a_known_write(settings: ClusterState) -> bool:
+    """Return True if the replicas that a read asks can all lack a write that was OK, or that a read has returned."""
+    if _asks_all(settings):
+        return settings.write_level == "ANY" and settings.nodes > settings.n
+    writes_back = settings.read_repair == "blocking" or _needs_no_blocking_repair(settings)
+    levels = settings.write_level, settings.read_level
+    return not writes_back or not all(overlaps(settings, level, settings.read_level) for level in levels)
+
+
 NEEDS: dict[str, Need] = {
     **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
     **SESSION_NEEDS,
@@ -77,7 +86,11 @@ NEEDS: dict[str, Need] = {
 }
 
 CAVEATS: dict[str, Caveat] = {
-    **{name: quorum.CAVEATS[name] for name in ("wrong_clock", "early_expiry", "late_write")},
+    "wrong_clock": structs.replace(quorum.CAVEATS["wrong_clock"], only_if={"monotonic_reads": _can_miss_a_known_write}),
+    "unseen_write": structs.replace(
+        quorum.CAVEATS["unseen_write"], applies_to=lambda s: s.versions == "ask" and _can_miss_a_known_write(s)
+    ),
+    **{name: quorum.CAVEATS[name] for name in ("early_expiry", "late_write")},
     "expired_proposal": Caveat(
         ("one_winner",),
         "A commit reaches too few replicas, and no one finishes it in time. If tombstones can be purged, accepted"

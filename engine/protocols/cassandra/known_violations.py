@@ -55,7 +55,7 @@ def plans(attempt: Attempt) -> Iterator[Plan]:
         return _unfinished_commit(attempt)
     if attempt.caveat == "local_serial_read":
         return _local_serial_read(attempt)
-    if attempt.caveat == "wrong_clock":
+    if attempt.caveat == "wrong_clock" and attempt.guarantee != "monotonic_reads":
         return _fast_clock(attempt)
     if attempt.caveat or attempt.guarantee == "stays_deleted" or attempt.reason == LOST_DISKS_REASON:
         return quorum.plans(attempt)

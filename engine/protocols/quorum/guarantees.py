@@ -63,10 +63,17 @@ NEEDS: dict[str, Need] = {
 
 CAVEATS: dict[str, Caveat] = {
     "wrong_clock": Caveat(
-        ("fresh_reads", "read_your_writes"),
+        ("fresh_reads", "read_your_writes", "monotonic_reads"),
         "Timestamps decide which write wins, and a writer's clock is wrong. The later write gets the lower timestamp,"
         " so reads return the earlier one, even to the client that has just written.",
         lambda s: s.versions == "clock" and not _has_one_clock(s),
+        only_if={"monotonic_reads": lambda s: _can_miss_a_known_write(s, _replies(s))},
+    ),
+    "unseen_write": Caveat(
+        ("fresh_reads", "read_your_writes", "monotonic_reads", "no_lost_writes"),
+        "A write asks for the highest version, but misses an earlier write that a client already knows: too few nodes"
+        " got it, or kept it. The later write can get the lower version, and lose.",
+        lambda s: s.versions == "ask" and _can_miss_a_known_write(s, s.r),
     ),
     "early_expiry": Caveat(
         ("linearizability", "monotonic_reads", "fresh_reads", "read_your_writes", "no_lost_writes", "convergence"),
@@ -140,6 +147,14 @@ def _replies(settings: ClusterState) -> int:
 def _consulted(settings: ClusterState) -> int:
     """Return from how many nodes a write learns the latest version."""
     return settings.r if settings.versions == "ask" else 0
+
+
+def _can_miss_a_known_write(settings: ClusterState, replies: int) -> bool:
+    """Return True if this many nodes can all lack a write that was OK, or that a read has returned."""
+    if settings.sloppy and settings.nodes > settings.n:
+        return True
+    copies_after_read = settings.n - settings.r + 1 if settings.read_repair == "blocking" else 1
+    return min(settings.w, copies_after_read) + replies <= settings.n
 
 
 def _orders_writes(settings: ClusterState) -> bool:

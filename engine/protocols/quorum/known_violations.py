@@ -20,6 +20,7 @@ from engine.model.commands import (
     Hold,
     Increment,
     Partition,
+    Read,
     Repair,
     Restart,
     Skew,
@@ -110,8 +111,11 @@ def _with_caveat(attempt: Attempt) -> Iterator[Plan]:
     skip_grace = grace_period(settings)
     run_repair = repair(settings)
     match attempt.caveat:
-        case "wrong_clock":
+        case "wrong_clock" if attempt.guarantee != "monotonic_reads":
             yield from _outranked_write(attempt)
+        case "wrong_clock" | "unseen_write":
+            for holders in _few_nodes(attempt):
+                yield from _unseen_write(attempt, holders)
         case "early_expiry":
             fast_clocks = [Skew(node, 30 * SECOND) for node in replicas]
             first_read = [READ] if attempt.guarantee == "monotonic_reads" else []
@@ -131,6 +135,43 @@ def _with_caveat(attempt: Attempt) -> Iterator[Plan]:
             yield [*delay, OLD, *delete_and_purge, *released(delay), settle, *run_repair, READ]
         case _:
             raise KeyError(attempt.caveat)
+
+
+def _few_nodes(attempt: Attempt) -> list[tuple[str, ...]]:
+    """Return groups of nodes to keep a write to. Their first one coordinates it, and each seed has another."""
+    settings = attempt.settings
+    # Of two equal counters, that of the higher name wins.
+    nodes = sorted(attempt.others(), key=lambda node: (node in attempt.replicas, node), reverse=True)
+    first = nodes[(attempt.seed - 1) % len(nodes)]
+    near = next((datacenter.nodes for datacenter in settings.datacenters if first in datacenter.nodes), ())
+    nodes.sort(key=lambda node: (node != first, node not in attempt.replicas, node not in near))
+    return [tuple(nodes[:size]) for size in sorted({1, settings.w}) if size < len(nodes)]
+
+
+def _unseen_write(attempt: Attempt, holders: tuple[str, ...]) -> Iterator[Plan]:
+    """Keep a write to a few nodes. A later one gets a lower version, and loses as soon as a read asks those, too."""
+    settings = attempt.settings
+    protocol = protocol_of(settings)
+    others = attempt.others(holders)
+    near = holders[0] if protocol.has_coordinator else None
+    far = others[(attempt.seed - 1) // 2 % len(others)] if protocol.has_coordinator else None
+    read_all = Read("B", "x", level="ALL") if "read_level" in protocol.settings else Read("B", "x", r=settings.n)
+
+    fast_clocks = [Skew(actor, 10 * SECOND) for actor in ("B", holders[0])] if settings.versions == "clock" else []
+    delays = [step for step in keep_behind(others, Hold, "op1") if step.type != RepairRequest.type]
+    first_write: Plan = [*fast_clocks, Gap(MS), *delays, structs.replace(FIRST, via=near)]
+    later: Plan = [structs.replace(NEW, via=far)]
+    if attempt.guarantee == "monotonic_reads":
+        later.append(Read("A", "x", via=far))
+
+    # If the first write gets no OK, it takes a read to make it known.
+    for reads in ([], [Read("B", "x", via=near)], [read_all]):
+        no_repairs = intercept(Hold, RepairRequest.type, others, "op2") if reads else []
+        later_ids = [f"op{2 + len(reads) + place}" for place in range(len(later))]
+        detours = [step for name in later_ids for step in intercept(Hold, GetRequest.type, holders, name)]
+        # Without a replica among its holders, the first write has yet to arrive.
+        arrival = [] if holders[0] in attempt.replicas else [*released(delays), settling(settings)]
+        yield [*first_write, *no_repairs, *reads, *detours, *later, *arrival, structs.replace(read_all, client="A")]
 
 
 def _missed_delete(attempt: Attempt) -> Iterator[Plan]:

@@ -1,5 +1,6 @@
 """A row of the card that a run has broken is marked, with what has happened that no row covers."""
 
+from engine.checks.guarantees import promised_by
 from engine.model.commands import (
     CompareAndSet,
     Configure,
@@ -31,6 +32,11 @@ def broken(run: CheckedRun) -> dict[str, str]:
     return {name: " ".join((str(row.operation), row.value, *row.causes)) for name, row in rows.items()}
 
 
+def backward(breach: str) -> dict[str, str]:
+    """A client's own reads that go backward are also an inversion."""
+    return {"monotonic_reads": breach, "no_inversions": breach}
+
+
 def test_crashes_and_purges_alone_break_nothing() -> None:
     run = CheckedRun(read_repair="blocking", tombstone_gc="repair")
     run.do(APPLE, Crash("n1"), PLUM, READ, RestartAll(), Delete("A", "x"), SkipTime(11 * DAY), Repair(), READ, APPLE)
@@ -48,7 +54,7 @@ def test_a_read_that_goes_backward_across_a_switch() -> None:
     followers = Crash("n2"), Crash("n3")
     run = CheckedRun(strategy="leader", read_repair="blocking").do(APPLE, *followers, PLUM, READ)
     run.do(Configure(strategy="client"), RestartAll(), Crash("n1"), READ)
-    assert broken(run) == {"monotonic_reads": "op4 plum settings"}
+    assert broken(run) == backward("op4 plum settings")
 
 
 def test_a_promotion_puts_rows_in_doubt_until_one_is_broken() -> None:
@@ -61,7 +67,7 @@ def test_a_promotion_puts_rows_in_doubt_until_one_is_broken() -> None:
 
 def test_larger_quorums_do_not_take_back_a_stale_read() -> None:
     run = CheckedRun(w=1, r=1).do(Crash("n3"), APPLE, Restart("n3"), Crash("n1"), Crash("n2"), READ)
-    assert broken(run) == {"fresh_reads": "op2 apple few_nodes"}
+    assert broken(run) == {"fresh_reads": "op2 apple"}
     assert not run.all("broken_guarantee")["fresh_reads"].had_other_settings
     assert run.do(Configure(w=3)).all("broken_guarantee")["fresh_reads"].had_other_settings
     # No data has moved, so the next read breaks the new promise, too.
@@ -69,10 +75,24 @@ def test_larger_quorums_do_not_take_back_a_stale_read() -> None:
     assert not run.all("broken_guarantee")["fresh_reads"].had_other_settings
 
 
-def test_with_sessions_only_a_clients_own_reads_count() -> None:
+def test_with_sessions_the_row_is_only_about_a_clients_own_reads() -> None:
     run = CheckedRun(r=1, session="version").do(Crash("n2"), Crash("n3"), APPLE, READ, RestartAll(), Crash("n1"))
-    assert broken(run.do(Read("A", "x"))) == {}
-    assert list(broken(run.do(Configure(session="none")))) == ["monotonic_reads"]
+    assert list(broken(run.do(Read("A", "x")))) == ["no_inversions"]
+    assert promised_by("monotonic_reads", run.all("cluster")["cluster"]) == ("monotonic_reads",)
+    run.do(Configure(session="none"))
+    assert promised_by("monotonic_reads", run.all("cluster")["cluster"]) == ("no_inversions", "monotonic_reads")
+
+
+def test_quorums_that_are_as_small_as_the_settings_say_are_no_cause() -> None:
+    run = CheckedRun(strategy="cassandra", versions="clock", write_level="ONE", hint_window_us=0)
+    run.do(Crash("n1"), Crash("n2"), Skew("n3", SECOND), APPLE, RestartAll(), Crash("n3"), PLUM, READ)
+    assert broken(run.do(RestartAll(), Crash("n1"), READ))["monotonic_reads"] == "op4 plum outranked"
+
+
+def test_a_fault_that_has_not_touched_the_missed_write_is_no_cause() -> None:
+    run = CheckedRun(tombstone_gc="timeout").do(APPLE, Wipe("n1"), Configure(w=3), Configure(w=2))
+    run.do(Delete("A", "y"), Crash("n3"), PLUM, SkipTime(11 * DAY), Wipe("n3"), Restart("n3"), Crash("n1"), Crash("n2"))
+    assert broken(run.do(Read("B", "x", r=1))) == {"fresh_reads": "op4 plum few_nodes"}
 
 
 def test_a_write_is_lost_with_its_last_disk() -> None:
@@ -98,13 +118,13 @@ def test_a_sibling_can_expire_too_early() -> None:
 
 def test_an_early_expiry_can_make_a_read_go_backward() -> None:
     run = CheckedRun(nodes=2, w=2, r=2).do(Crash("n2"), Write("A", "x", "apple", ttl_us=SECOND), RestartAll(), READ)
-    assert broken(run.do(Skew("n1", 2 * SECOND), READ)) == {"monotonic_reads": "op3 apple expired"}
+    assert broken(run.do(Skew("n1", 2 * SECOND), READ)) == backward("op3 apple expired")
 
 
 def test_a_read_with_its_own_small_quorum_can_go_backward() -> None:
     run = CheckedRun(read_repair="blocking").do(Crash("n2"), Crash("n3"), APPLE, Restart("n2"), READ)
     run.do(Restart("n3"), Crash("n1"), Crash("n2"), Read("B", "x", r=1))
-    assert broken(run) == {"monotonic_reads": "op3 apple few_nodes"}
+    assert broken(run) == backward("op3 apple few_nodes")
 
 
 def test_a_lost_write_can_turn_up_again() -> None:
@@ -143,4 +163,4 @@ def test_a_counter_loses_an_increment_with_its_disks() -> None:
 def test_a_compare_and_set_does_not_write_back_what_it_finds() -> None:
     run = CheckedRun(read_repair="blocking").do(APPLE, Crash("n2"), Crash("n3"), PLUM, Restart("n2"))
     run.do(CompareAndSet("B", "x", "fig"), Crash("n1"), Restart("n3"), READ)
-    assert broken(run) == {"monotonic_reads": "op4 plum not_applied"}
+    assert broken(run) == backward("op4 plum not_applied")

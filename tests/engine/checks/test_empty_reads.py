@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from engine.checks import from_changes, linearizable, sessions, stays_deleted
+from engine.checks import from_changes, linearizable, sessions
+from engine.checks.judge import verdict_of
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
@@ -63,7 +64,7 @@ def test_an_empty_read_is_only_right_after_an_expiry_or_a_delete(name: str, stra
     for kind in ("stale_read", "session"):
         assert any(change.kind == kind for change in watched) == (word == "violated")
     assert sessions(history)["read_your_writes"].word == word
-    verdict = stays_deleted(history, story.sim.snapshot(), story.sim.replicas_of)
+    verdict = verdict_of("stays_deleted", changes, story.sim)
     assert (verdict.word == "violated") == (name == "back after a purge")
 
 

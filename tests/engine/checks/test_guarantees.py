@@ -26,6 +26,7 @@ from tests.support.short_histories import settings_of
 
 CASSANDRA = {"strategy": "cassandra", "versions": "clock"}
 TWO_DATACENTERS = CASSANDRA | {"nodes": 6, "datacenters": lay_out({"us": 3, "eu": 3})}
+UNSEEN = ("unseen_write",)
 EXPIRY = ("early_expiry",)
 
 
@@ -37,14 +38,14 @@ EXPIRY = ("early_expiry",)
         ({"w": 3, "session": "version"}, CardRow("availability", "no", "writes_stop", 0)),
         ({"r": 3, "versions": "clock"}, CardRow("availability", "no", "reads_stop", 0)),
         (CASSANDRA | {"nodes": 2, "write_level": "THREE"}, CardRow("availability", "no", "never", 0)),
-        ({"session": "version"}, CardRow("fresh_reads", "yes", "shared", 1, EXPIRY)),
+        ({"session": "version"}, CardRow("fresh_reads", "yes", "shared", 1, UNSEEN + EXPIRY)),
         ({"w": 1, "r": 1}, CardRow("fresh_reads", "no", "overlap", 0)),
         ({"nodes": 4, "n": 3, "w": 3, "sloppy": True}, CardRow("fresh_reads", "unproven", "strict_quorums", 2)),
         ({}, CardRow("monotonic_reads", "no", "write_back", 0)),
         ({"sloppy": True, "write_to": "exact"}, CardRow("monotonic_reads", "no", "write_back", 0)),
         ({"read_repair": "blocking"}, CardRow("monotonic_reads", "yes", "repairs", 0, EXPIRY)),
-        ({"session": "version"}, CardRow("monotonic_reads", "yes", "session", 0, EXPIRY)),
-        ({}, CardRow("no_lost_writes", "yes", "copies", 2, EXPIRY)),
+        ({"session": "version"}, CardRow("monotonic_reads", "yes", "session", 0, UNSEEN + EXPIRY)),
+        ({}, CardRow("no_lost_writes", "yes", "copies", 2, UNSEEN + EXPIRY)),
         ({"w": 1, "r": 3}, CardRow("no_lost_writes", "no", "one_copy", 1)),
         ({"w": 1, "versions": "clock"}, CardRow("no_lost_writes", "no", "clocks", 1)),
         ({"tombstone_gc": "repair"}, CardRow("stays_deleted", "yes", "repaired_first", 0, ("late_write",))),

@@ -12,8 +12,7 @@ from engine import SCENARIOS, Scenario
 from engine.checks.guarantees import CAVEATS, RULES, card_rows, fixes, winner
 from engine.cluster import first_settings
 from engine.counterexamples import Claim, find
-from engine.counterexamples.breaches import breach
-from engine.counterexamples.claim import CardPlayer
+from engine.counterexamples.claim import CardPlayer, breach
 from engine.counterexamples.fault_plan import PlannedRun, faults_in, plan_of
 from engine.counterexamples.space import FAULT_KINDS
 from engine.model.changes import ClusterState

@@ -6,8 +6,9 @@ import pytest
 from click.testing import CliRunner
 
 from engine import Refused, Simulation
-from engine.checks import converged, durable, from_changes, linearizable, sessions, stays_deleted
+from engine.checks import from_changes, linearizable
 from engine.checks.guarantees import RULES
+from engine.checks.judge import verdict_of
 from engine.counterexamples import InjectedFault, SearchResult, SearchSpace, find, search
 from engine.counterexamples.deepening import trials
 from engine.counterexamples.trial import Trial
@@ -48,17 +49,10 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
     assert found is not None
     sim = Simulation(found.scenario, found.seed)
     sim.run_until(found.scenario.ends_us)
-    history = from_changes(replay.stream(*unpack(pack(*log_of(found.scenario, found.seed)))))
-    assert history == from_changes(sim.take_changes())
-    verdicts = [
-        linearizable(history),
-        *sessions(history).values(),
-        durable(history, sim.snapshot()),
-        converged(sim.snapshot(), sim.replicas_of),
-        stays_deleted(history, sim.snapshot(), sim.replicas_of),
-    ]
+    changes = list(replay.stream(*unpack(pack(*log_of(found.scenario, found.seed)))))
+    assert from_changes(changes) == from_changes(sim.take_changes())
     assert found.verdict.word != "ok"
-    assert found.verdict in verdicts
+    assert found.verdict == verdict_of(UNSAFE[name].guarantee, changes, sim)
 
 
 @pytest.mark.slow

@@ -13,7 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from typing import Any, TypeAlias
 
 from engine.checks.broken_guarantees import LiveGuarantees
-from engine.checks.guarantees import card_rows
+from engine.checks.guarantees import card_rows, promised_by
 from engine.checks.read_reports import LiveReadReports
 from engine.checks.sessions import LiveSessions
 from engine.cluster import has_siblings
@@ -74,7 +74,8 @@ def _rows(run: ObservedRun, key: Key, entities: dict[tuple[str, str], Any]) -> I
         judged.add("stays_deleted")
 
     for name, row in rows.items():
-        breach = entities.get(("broken_guarantee", name))
+        breaches = (entities.get(("broken_guarantee", promised)) for promised in promised_by(name, run.settings))
+        breach = next(filter(None, breaches), None)
         if row.holds != "yes":
             continue
         if breach and breach.operation is None and name not in judged:

@@ -17,19 +17,19 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
-from itertools import combinations, cycle
+from itertools import combinations, cycle, product
 
 from engine import Refused
 from engine.checks.guarantees import CAVEATS, RULES, caveats, missing
 from engine.cluster import PROTOCOLS
 from engine.model.changes import ClusterState, MessageState
-from engine.model.commands import Compact, Configure, Read, Repair, SkipTime
+from engine.model.commands import Command, Compact, Configure, Mishandle, Read, Repair, SkipTime, Wipe
 from engine.model.guarantees import Guarantee, Rule
 from engine.model.units import DAY, MS
 from tests.engine.properties.violations import VIOLATIONS
 from tests.judge import disks, sessions
 from tests.judge.linearizability import is_linearizable
-from tests.judge.observations import Call, observe
+from tests.judge.observations import Call, Key, observe
 from tests.support.observed_run import ObservedRun, has_levels
 from tests.support.random_runs import Run, is_possible, is_same_row
 from tests.support.scripts import Script, script_of, shrink
@@ -56,22 +56,65 @@ def _is_plain(call: Call) -> bool:
     return call.writes or not call.compares
 
 
+def _has_a_stated_exception(run: ObservedRun) -> bool:
+    """Return True if a later write has got a lower version, and the rule says that this can happen.
+
+    Then only the order of versions counts, unless the run is meant to show that very exception.
+    """
+    stated = {name for settings in _settings_in(run) for name in caveats(run.rule.guarantee, settings)}
+    if run.settings.versions == "ask" and any(map(_takes_copies_away, (command for _, command in run.log))):
+        stated.add("unseen_write")  # Its text names nodes that haven't kept a write.
+    if not (stated - run.faults) & {"wrong_clock", "unseen_write"}:
+        return False
+    for key in observe(run.changes).values():
+        starts = {call.name: call.start for call in key.calls}
+        for known, (version, author) in product(key.calls, key.authors.items()):
+            if known.end < starts.get(author, 0) and (version,) < known.versions:
+                return True
+    return False
+
+
+def _takes_copies_away(command: Command) -> bool:
+    return isinstance(command, Wipe | Mishandle) or getattr(command, "disk", None) == "lost"
+
+
 def _fresh_reads(run: ObservedRun) -> bool:
-    """Each client sees all writes as if they were its own. If clocks decide, real time only counts for the caveat."""
-    ignores_clocks = "wrong_clock" in caveats("fresh_reads", _settings_in(run)[0]) and "wrong_clock" not in run.faults
+    """Each client sees all writes as if they were its own."""
+    is_excepted = _has_a_stated_exception(run)
 
     def holds(calls: list[Call]) -> bool:
         if not sessions.reads_highest_own_version([replace(call, client="anyone") for call in calls]):
             return False
-        return ignores_clocks or not any(sessions.is_stale(call, calls) for call in calls if not call.writes)
+        return is_excepted or not any(sessions.is_stale(call, calls) for call in calls if not call.writes)
 
-    return _everywhere(holds, _is_plain)(run)
+    return _everywhere(holds, _is_plain)(run) and (is_excepted or not _reads_an_older_write(run, 0))
 
 
 def _read_your_writes(run: ObservedRun) -> bool:
-    """A session only knows versions. Real time counts for the caveat."""
-    holds = sessions.read_your_writes if "wrong_clock" in run.faults else sessions.reads_highest_own_version
+    holds = sessions.reads_highest_own_version if _has_a_stated_exception(run) else sessions.read_your_writes
     return _everywhere(holds, _is_plain)(run)
+
+
+def _monotonic_reads(run: ObservedRun) -> bool:
+    holds = sessions.versions_never_fall if _has_a_stated_exception(run) else sessions.monotonic_reads
+    return _everywhere(holds, _is_plain)(run)
+
+
+def calls_with_versions(key: Key) -> list[Call]:
+    """Return a key's calls. A write that was never told its version gets the one that it has on the disks."""
+    stored = {author: (version,) for version, author in key.authors.items()}
+    return [replace(call, versions=call.versions or stored.get(call.name, ())) for call in key.calls]
+
+
+def _reads_an_older_write(run: ObservedRun, from_us: int) -> bool:
+    """Return True if a read returns a value that a client had known before a write began that was OK by then."""
+    for key in observe(run.changes).values():
+        calls = list(filter(_is_plain, calls_with_versions(key)))
+        reads = [call for call in calls if not call.writes and call.start >= from_us]
+        for read, write in product(reads, calls):
+            if write.writes and write.end < read.start and sessions.is_older(read, write, calls):
+                return True
+    return False
 
 
 def _one_winner(run: ObservedRun) -> bool:
@@ -102,7 +145,8 @@ def _no_lost_writes(run: ObservedRun) -> bool:
             for key in observe(run.changes).values()
         ]
         if sum(not call.writes for calls in keys for call in calls) == len(names):
-            return all(map(is_linearizable, keys))
+            is_outranked = _reads_an_older_write(run, start_us) and not _has_a_stated_exception(run)
+            return all(map(is_linearizable, keys)) and not is_outranked
     return False  # A value that no one can read is lost, too.
 
 
@@ -129,7 +173,7 @@ def _convergence(run: ObservedRun) -> bool:
 
 CHECKS: dict[Guarantee, Callable[[ObservedRun], bool]] = {
     "linearizability": _everywhere(is_linearizable, lambda _: True),
-    "monotonic_reads": _everywhere(sessions.versions_never_fall, _is_plain),
+    "monotonic_reads": _monotonic_reads,
     "fresh_reads": _fresh_reads,
     "read_your_writes": _read_your_writes,
     "no_lost_writes": _no_lost_writes,
@@ -239,7 +283,7 @@ def has_known_violation(rule: Rule, change: str) -> bool:
 
 
 # The needs with which a caveat can't occur.
-_RULED_OUT = {"late_write": "keeps_tombstones", "expired_hints": "strict_quorums"}
+_RULED_OUT = {"late_write": "keeps_tombstones", "expired_hints": "strict_quorums", "unseen_write": "version_vectors"}
 
 
 def changes(rule: Rule) -> tuple[str, ...]:

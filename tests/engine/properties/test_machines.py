@@ -1,17 +1,14 @@
 """What's guaranteed under all faults, and with which settings."""
 
-import operator
-from collections.abc import Callable
-
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import invariant, rule
 
-from engine.checks import converged, durable, from_changes
+from engine.checks import converged
 from engine.model.commands import AddNode, Configure, Gossip, Promote, RemoveNode
 from engine.model.outcomes import Refused
-from engine.model.values import Version
-from engine.model.vectors import has_seen
+from tests.judge import disks
+from tests.judge.observations import observe
 from tests.support.state_machine import ClusterMachine, places
 
 short_timeouts = st.sampled_from([5_000, 200_000])
@@ -129,21 +126,11 @@ class AnyQuorums(ClusterMachine):
         assert verdict.word == "ok", (verdict, story)
         assert not [change for change in snapshot if change.kind == "hint"], story
         if self.disks_lost < w:
-            for key in self.keys:
-                written = [operation for operation in from_changes(self.changes) if operation.key == key]
-                verdict = durable(written, snapshot, newer=self.newer(key))
-                assert verdict.word == "ok", (verdict, story)
-
-    def newer(self, key: str) -> Callable[[Version, Version], bool]:
-        if self.start[0].versions != "vector":
-            return operator.gt
-        # What a record's writer had seen is only on the disks, not in the snapshot.
-        past = {
-            record.version: record.context
-            for replica in self.sim._cluster.nodes.values()
-            for record in replica.storage.records.get(key, ())
-        }
-        return lambda held, lost: has_seen(past[held], lost)
+            for key in observe(self.changes).values():
+                if self.start[0].versions == "vector":
+                    assert disks.keeps_concurrent_writes(key, self.sim.now_us), story
+                else:
+                    assert disks.is_durable(key), story
 
 
 class ComingAndGoing(AnyQuorums):
@@ -221,8 +208,7 @@ class OneLeader(ClusterMachine):
         assert [state.role for state in self.state("node").values()].count("leader") == 1, story
         verdict = converged(snapshot, self.sim.replicas_of)
         assert verdict.word == "ok", (verdict, story)
-        verdict = durable(from_changes(self.changes), snapshot)
-        assert verdict.word == "ok", (verdict, story)
+        assert all(map(disks.is_durable, observe(self.changes).values())), story
 
 
 class PromotedLeaders(ClusterMachine):

@@ -4,6 +4,7 @@
     python -m tests.engine.properties.verdicts 2000
 
 A check may only answer "unknown" for one of the reasons in ``UNDECIDABLE``. Those answers are counted separately.
+``one_judge`` does the same for lost writes, deletes, and the other rows of the card.
 """
 
 import random
@@ -74,15 +75,12 @@ def comparisons(run: ObservedRun) -> Iterator[tuple[str, Verdict, bool]]:
     yield "convergence", checks.converged(snapshot, replicas), holds
     if run.settings.datatype != "register":
         return
-    holds = all(disks.stays_deleted(key, replicas(name), has_vectors=has_vectors) for name, key in keys.items())
-    yield "stays_deleted", checks.stays_deleted(history, snapshot, replicas), holds
     for key in keys.values():
         for read in (call for call in key.calls if not call.writes and not call.versions[1:]):
             if (is_stale := sessions.is_stale(read, key.calls)) is not None:
                 yield "stale reads, live", _marked(("stale_read", read.name) in live), not is_stale
     if has_vectors:
         return
-    yield "durability", checks.durable(history, snapshot), all(map(disks.is_durable, keys.values()))
     for name, verdict in checks.sessions(history).items():
         holds = all(getattr(sessions, name)(key.calls) for key in keys.values())
         yield name, verdict, holds

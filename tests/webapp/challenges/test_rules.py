@@ -360,7 +360,7 @@ def test_fresh_reads_are_required_for_other_clients_too_but_monotonic_reads_are_
     cluster = cluster_of({"nodes": 2, "w": 1, "r": 1})
     shared = replace(FRESH, guarantee="fresh_reads", operations=(WRITE, READ))
     (conclusion,) = shared.refute(cluster).steps[-1].sentences
-    assert (conclusion.code, conclusion.facts["value"]) == ("challenges.stale", "apple")
+    assert (conclusion.code, conclusion.facts["value"]) == ("check.missed_write", "pear")
     assert replace(shared, guarantee="monotonic_reads").refute(cluster) is None
 
 

@@ -8,7 +8,7 @@
 import { html, keyed, nothing } from "lit";
 import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
-import { hasLeaderQuorum, hasLevels, highestName, ownerOf, uses } from "../../lib/protocols.js";
+import { hasLeaderQuorum, hasLevels, ownerOf, uses } from "../../lib/protocols.js";
 import { announcedLater, show } from "../../lib/templates.js";
 import { clientName, joinSentences, t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
@@ -170,7 +170,6 @@ export class GuaranteesCard {
     const finePrint = [
       hasSharedCounter && t("guarantees.shared_counter"),
       t("guarantees.fine_print"),
-      highestName(cluster) === "highest" && t("guarantees.own_versions"),
     ];
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft reason">${t("guarantees.leader")}</p>` : nothing}
       <ul class="guarantee-rows" aria-label=${t("guarantees.title")}>${shownRows.map((row) => this.row(row, cluster))}</ul>
@@ -182,7 +181,7 @@ export class GuaranteesCard {
     const { guarantee: name, holds, reason, count } = row;
     const search = this.search?.name === name ? this.search : null;
     // A warning already says that it can happen.
-    const breach = holds === "no" ? undefined : this.broken.get(name);
+    const breach = holds === "no" ? undefined : this.breachOf(name);
     if (breach?.operation) return this.brokenRow(row, breach);
     // After a promotion by hand, a row can be broken before any operation shows it.
     const isInDoubt = holds === "yes" && breach !== undefined;
@@ -202,6 +201,11 @@ export class GuaranteesCard {
         <span class=${reasonClass}>${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
         ${footer}`,
     );
+  }
+
+  /** Return the breach of the first guarantee that a row promises and the run has broken. @param {string} row */
+  breachOf(row) {
+    return (this.shown?.promised?.[row] ?? [row]).map((name) => this.broken.get(name)).find(Boolean);
   }
 
   /**

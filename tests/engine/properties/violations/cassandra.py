@@ -24,7 +24,10 @@ from engine.model.commands import (
 )
 from engine.model.datacenters import Datacenter, lay_out
 from engine.model.units import DAY, HOUR, MS, SECOND
+from tests.engine.properties.violations.lower_versions import CLOCKS, loses_to_one_copy
 from tests.support.scripts import Script
+
+LOCAL_READS = {"datacenters": lay_out({"us": 3}), "read_level": "LOCAL_QUORUM"}
 
 # These break several rules.
 FAST_CLOCK = Script(
@@ -283,6 +286,8 @@ VIOLATIONS = {
         ),
     },
     "monotonic_reads (cassandra) with write_back, reads_overlap, one_value": {
+        "unseen_write": loses_to_one_copy(strategy="cassandra", write_level="ONE", read_repair="blocking"),
+        "wrong_clock": loses_to_one_copy(strategy="cassandra", write_level="ONE", read_repair="blocking", **CLOCKS),
         "write_back": NEW_THEN_OLD,
         "reads_overlap": DISJOINT_READS,
         "one_value": SIBLINGS_WITH_READ_REPAIR,
@@ -331,6 +336,12 @@ VIOLATIONS = {
         ),
     },
     "monotonic_reads (cassandra) with write_back, reads_overlap_locally, one_value": {
+        "unseen_write": loses_to_one_copy(
+            strategy="cassandra", **LOCAL_READS, write_level="ONE", read_repair="blocking"
+        ),
+        "wrong_clock": loses_to_one_copy(
+            strategy="cassandra", **LOCAL_READS, write_level="ONE", read_repair="blocking", **CLOCKS
+        ),
         "write_back": NEW_THEN_OLD,
         "reads_overlap_locally": DISJOINT_READS,
         "one_value": SIBLINGS_WITH_READ_REPAIR,
@@ -357,6 +368,7 @@ VIOLATIONS = {
         ),
     },
     "fresh_reads (cassandra) with levels_overlap, one_value": {
+        "unseen_write": loses_to_one_copy(strategy="cassandra", is_read_first=True),
         "wrong_clock": FAST_CLOCK,
         "levels_overlap": DISJOINT_LEVELS,
         "one_value": SIBLINGS,
@@ -393,6 +405,9 @@ VIOLATIONS = {
         ),
     },
     "fresh_reads (cassandra) with levels_overlap_locally, one_value": {
+        "unseen_write": loses_to_one_copy(
+            strategy="cassandra", **LOCAL_READS, write_level="LOCAL_QUORUM", is_read_first=True
+        ),
         "wrong_clock": FAST_CLOCK,
         "levels_overlap_locally": DISJOINT_LEVELS,
         "one_value": SIBLINGS,
@@ -416,6 +431,7 @@ VIOLATIONS = {
         ),
     },
     "no_lost_writes (cassandra) with levels_overlap, ask_first": {
+        "unseen_write": loses_to_one_copy(strategy="cassandra", is_read_first=True),
         "levels_overlap": Script(
             nodes=2,
             settings={"strategy": "cassandra", "write_level": "ONE", "read_level": "ONE"},
@@ -486,6 +502,8 @@ VIOLATIONS = {
         ),
     },
     "monotonic_reads (cassandra) with session, one_value": {
+        "unseen_write": loses_to_one_copy(strategy="cassandra", write_level="ONE", session="version"),
+        "wrong_clock": loses_to_one_copy(strategy="cassandra", write_level="ONE", session="version", **CLOCKS),
         "session": Script(
             nodes=2,
             settings={"strategy": "cassandra", "write_level": "ONE", "read_level": "ONE"},
@@ -537,6 +555,7 @@ VIOLATIONS = {
         ),
     },
     "read_your_writes (cassandra) with session, one_value": {
+        "unseen_write": loses_to_one_copy(strategy="cassandra", write_level="ONE", session="version"),
         "wrong_clock": Script(
             nodes=1,
             settings={**FAST_CLOCK.settings, "session": "version"},

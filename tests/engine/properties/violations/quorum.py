@@ -20,6 +20,7 @@ from engine.model.commands import (
     Write,
 )
 from engine.model.units import DAY, HOUR, MS, SECOND
+from tests.engine.properties.violations.lower_versions import CLOCKS, loses_to_one_copy
 from tests.support.scripts import Script
 
 # These break several rules.
@@ -143,6 +144,8 @@ VIOLATIONS = {
         ),
     },
     "monotonic_reads (client, coordinator) with strict_quorums, read_quorum, write_back, one_value": {
+        "unseen_write": loses_to_one_copy(w=1, read_repair="blocking"),
+        "wrong_clock": loses_to_one_copy(w=1, read_repair="blocking", **CLOCKS),
         "strict_quorums": Script(
             nodes=2,
             settings={"read_repair": "blocking", "n": 1, "sloppy": True},
@@ -199,6 +202,7 @@ VIOLATIONS = {
         ),
     },
     "fresh_reads (client, coordinator) with overlap, strict_quorums, read_quorum, one_value": {
+        "unseen_write": loses_to_one_copy(is_read_first=True),
         "wrong_clock": FAST_CLOCK,
         "overlap": DISJOINT_QUORUMS,
         "strict_quorums": Script(
@@ -253,6 +257,7 @@ VIOLATIONS = {
         ),
     },
     "no_lost_writes (client, coordinator) with overlap, strict_quorums, ask_first": {
+        "unseen_write": loses_to_one_copy(is_read_first=True),
         "overlap": Script(
             nodes=2,
             settings={"w": 1, "r": 1},
@@ -312,6 +317,8 @@ VIOLATIONS = {
         ),
     },
     "monotonic_reads (client, coordinator) with session, one_value": {
+        "unseen_write": loses_to_one_copy(w=1, session="version"),
+        "wrong_clock": loses_to_one_copy(w=1, session="version", **CLOCKS),
         "session": Script(
             nodes=2,
             settings={"r": 1},
@@ -343,6 +350,7 @@ VIOLATIONS = {
         ),
     },
     "read_your_writes (client, coordinator) with session, one_value": {
+        "unseen_write": loses_to_one_copy(w=1, session="version"),
         "wrong_clock": Script(
             nodes=1,
             settings={**FAST_CLOCK.settings, "session": "version"},

@@ -1,0 +1,87 @@
+"""Judge whether a run has kept a guarantee. The card, searches, challenges, "Show me", and ``check`` all ask here.
+
+Only convergence is about the cluster as it is now. The others are about the whole run: a lost write stays a violation,
+even after its key is written again. ``engine.model.guarantees.GUARANTEES`` has the definitions in words.
+"""
+
+from collections.abc import Iterable
+from typing import get_args
+
+from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.linearizability.monitor import linearizable
+from engine.checks.lost_writes import LiveLostWrites
+from engine.checks.miscounts import LiveMiscounts
+from engine.checks.missed_writes import LiveMissedWrites
+from engine.checks.read_reports import LiveReadReports
+from engine.checks.recorder import from_changes
+from engine.checks.records import converged
+from engine.checks.sessions import LiveSessions, sessions
+from engine.checks.verdict import Verdict
+from engine.checks.winners import LiveWinners
+from engine.cluster import has_siblings
+from engine.model.changes import Change, ClusterState, NoteState
+from engine.model.guarantees import JudgedGuarantee, SessionGuarantee
+from engine.simulation import Simulation
+
+# If several checks share a guarantee, the last one says what it means that none has found a breach.
+_CHECKS = (LiveMissedWrites, LiveLostWrites, LiveWinners, LiveMiscounts)
+
+_EVIDENCE_KINDS = frozenset({"cluster", "operation", "coordination", "record", "hint"})
+_EVIDENCE_NOTES = ("purged", "write_lost")
+
+
+def is_evidence(change: Change) -> bool:
+    """Return True if a verdict may depend on this change. A run has these even without its details."""
+    state = change.fields
+    return change.kind in _EVIDENCE_KINDS or (type(state) is NoteState and state.code in _EVIDENCE_NOTES)
+
+
+class LiveJudge:
+    """Find breaches while a run continues. It needs all changes in order, with the reports on reads and sessions."""
+
+    def __init__(self) -> None:
+        self._checks: list[GuaranteeCheck] = [check() for check in _CHECKS]
+
+    def observe(self, change: Change) -> list[Finding]:
+        """Add any change, and return what it shows."""
+        return [finding for check in self._checks if change.kind in check.kinds for finding in check.observe(change)]
+
+
+def verdict_of(guarantee: JudgedGuarantee, changes: Iterable[Change], simulation: Simulation) -> Verdict:
+    """Return the verdict on a run so far, given its changes from the start. A violation names the first breach."""
+    if guarantee == "convergence":
+        return converged(simulation.snapshot(), simulation.replicas_of)
+    if guarantee == "linearizability":
+        return linearizable(from_changes(changes))
+
+    evidence = list(filter(is_evidence, changes))
+    all_settings = [change.fields for change in evidence if type(change.fields) is ClusterState]
+    is_register = all_settings[-1].datatype == "register"
+    if is_register == (guarantee == "changes_count_once"):
+        return Verdict("unknown", "other_datatype", {"datatype": all_settings[-1].datatype})
+    if guarantee in get_args(SessionGuarantee) and not any(map(has_siblings, all_settings)):
+        return sessions(from_changes(evidence))[guarantee]
+    return _replay(guarantee, evidence)
+
+
+def _replay(guarantee: JudgedGuarantee, evidence: list[Change]) -> Verdict:
+    """Give a finished run to the live checks of one guarantee."""
+    if guarantee in LiveMissedWrites.guarantees:
+        evidence = LiveSessions().watch(LiveReadReports().watch(evidence))
+    checks: list[GuaranteeCheck] = [check() for check in _CHECKS if guarantee in check.guarantees]
+    findings = (
+        finding
+        for change in evidence
+        for check in checks
+        if change.kind in check.kinds
+        for finding in check.observe(change)
+        if finding.guarantee == guarantee
+    )
+    breaches: dict[str, Breach] = {}
+    for _, subject, breach in findings:
+        if breach:
+            breaches.setdefault(subject, breach)
+        else:
+            breaches.pop(subject, None)
+    first = next(iter(breaches.values()), None)
+    return first.verdict if first else checks[-1].verdict_without_breach(guarantee)
