@@ -26,14 +26,16 @@ from engine.simulation import Simulation
 # If several checks share a guarantee, the last one says what it means that none has found a breach.
 _CHECKS = (LiveMissedWrites, LiveLostWrites, LiveWinners, LiveMiscounts)
 
-_EVIDENCE_KINDS = frozenset({"cluster", "operation", "coordination", "record", "hint"})
+# The kinds of changes that show what clients saw, and those that also show the disks.
+OF_CLIENTS = frozenset({"cluster", "operation", "note"})
+OF_CLIENTS_AND_DISKS = OF_CLIENTS | {"coordination", "record", "hint"}
 _EVIDENCE_NOTES = ("purged", "write_lost")
 
 
 def is_evidence(change: Change) -> bool:
     """Return True if a verdict may depend on this change. A run has these even without its details."""
     state = change.fields
-    return change.kind in _EVIDENCE_KINDS or (type(state) is NoteState and state.code in _EVIDENCE_NOTES)
+    return state.code in _EVIDENCE_NOTES if type(state) is NoteState else change.kind in OF_CLIENTS_AND_DISKS
 
 
 class LiveJudge:

@@ -4,7 +4,7 @@ A *program* is a few operations that run one after another. A *turn* is the inde
 and hits either a message or an *actor*, which is a node or a client.
 """
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from hashlib import blake2b
@@ -13,7 +13,7 @@ import msgspec
 from msgspec import Struct, structs
 
 from engine.checks import Verdict, converged, from_changes
-from engine.checks.judge import is_evidence, verdict_of
+from engine.checks.judge import OF_CLIENTS, OF_CLIENTS_AND_DISKS, verdict_of
 from engine.cluster import has_siblings
 from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
@@ -120,7 +120,7 @@ class Trial(Simulation):
         if not self.is_repeat:
             self._end_faults()
             self._settle()
-            self.verdict = verdict_of(space.guarantee, self._evidence(), self)
+            self.verdict = self._verdict_so_far()
 
     @property
     def is_violation(self) -> bool:
@@ -196,14 +196,13 @@ class Trial(Simulation):
             held = [(message, until_turn) for message, until_turn in held if until_turn < len(self._program)]
         cluster = _fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
         release_turns = tuple(until_turn for _, until_turn in held)
-        evidence = self._evidence()
         results = tuple(
             (operation.id, operation.value, operation.version, operation.siblings, operation.end_us is None)
-            for operation in from_changes(evidence)
+            for operation in from_changes(self._changes_of(OF_CLIENTS))
         )
         # A write that was lost stays a violation, whatever the disks have by now.
         may_hide_a_loss = self._space.checks_disks and self._space.guarantee != "convergence" and turn > 1
-        so_far = verdict_of(self._space.guarantee, evidence, self).word if may_hide_a_loss else None
+        so_far = self._verdict_so_far().word if may_hide_a_loss else None
         return self._program, turn, results, so_far, cluster, release_turns, frozenset(self._stalled)
 
     def _do(self, command: commands.Command) -> None:
@@ -330,14 +329,18 @@ class Trial(Simulation):
 
     # Verdicts
 
-    def _evidence(self) -> list[Change]:
-        """Return the changes that the judge needs. Call it before ``snapshot``, which clears the journal's lines."""
-        changes = (
-            Change(at_us, state, entity, None) if isinstance(state, str) else Change(at_us, state.kind, entity, state)
-            for at_us, entity, state in self._journal.lines
-            if isinstance(entity, str)
-        )
-        return list(filter(is_evidence, changes))
+    def _verdict_so_far(self) -> Verdict:
+        kinds = OF_CLIENTS_AND_DISKS if self._space.checks_disks else OF_CLIENTS
+        return verdict_of(self._space.guarantee, self._changes_of(kinds), self)
+
+    def _changes_of(self, kinds: frozenset[str]) -> Iterator[Change]:
+        """Yield the changes of some kinds. Do that before ``snapshot``, which clears the journal's lines."""
+        for at_us, entity, content in self._journal.lines:
+            if isinstance(content, str):
+                if content in kinds:
+                    yield Change(at_us, content, str(entity), None)
+            elif content.kind in kinds:
+                yield Change(at_us, content.kind, str(entity), content)
 
     def _settle(self) -> None:
         """Do what it takes to show the state that the disks end up in."""

@@ -145,14 +145,23 @@ def test_some_rules_cover_more_or_fewer_faults_than_usual() -> None:
 
 
 def test_a_caveat_only_applies_with_its_settings() -> None:
-    assert caveats(quorum()) == {"early_expiry", "racing_conditions"}
+    assert caveats(quorum()) == {"unseen_write", "early_expiry", "racing_conditions"}
+    assert caveats(quorum(read_repair="blocking")) == caveats(quorum(r=3)) == {"early_expiry", "racing_conditions"}
     assert caveats(quorum(datatype="set", tombstone_gc="repair")) == {"late_write"}
     hinted = partial(quorum, nodes=5, n=3, sloppy=True, tombstone_gc="timeout", datatype="set")
     assert caveats(hinted()) == {"expired_hints"}
     assert caveats(hinted(w=3)) == caveats(hinted(sloppy=False)) == caveats(hinted(tombstone_gc="never")) == set()
     assert caveats(levels(versions="clock", copies=(3, 3))) == {"wrong_clock", "early_expiry", "unfinished_proposal"}
-    assert caveats(levels("ONE", "LOCAL_SERIAL", tombstone_gc="timeout")) == {"early_expiry", "expired_proposal"}
-    assert caveats(levels("ONE", "LOCAL_SERIAL", copies=(2, 1))) == {"early_expiry", "local_serial_read"}
+    assert caveats(levels("ONE", "LOCAL_SERIAL", tombstone_gc="timeout")) == {
+        "unseen_write",
+        "early_expiry",
+        "expired_proposal",
+    }
+    assert caveats(levels("ONE", "LOCAL_SERIAL", copies=(2, 1))) == {
+        "unseen_write",
+        "early_expiry",
+        "local_serial_read",
+    }
 
 
 def test_quorums_survive_the_crashes_of_the_replicas_that_they_can_do_without() -> None:
