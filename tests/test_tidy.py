@@ -156,37 +156,51 @@ def test_only_one_module_uses_socket_io_and_drawings_do_not_use_the_connection()
         assert "draw" not in script.parts or not re.search(r"connection|actions|socket\.js", imports), script
 
 
-def test_scripts_only_import_from_their_own_and_lower_layers() -> None:
-    """Imports of types in JSDoc comments count, too. The generated wire.d.ts imports nothing."""
-    relative = re.compile(r'(?:from |import |import\()"(\.[^"]+)(?<!/wire\.js)"')
-    imports = {
-        path: {(path.parent / found).resolve() for found in relative.findall(path.read_text())} for path in SCRIPTS
-    }
-    for path, found in imports.items():
-        assert [other for other in found if _layer(other) > _layer(path)] == [], path
+# The folders of static/js, and the files beside them, from the bottom up. Those in one layer don't import each other.
+SCRIPT_LAYERS = (
+    {"compatibility", "wire.js"},
+    {"lib"},
+    {"learner", "local", "model", "search"},
+    {"connection.js", "draw", "static_site"},
+    {"actions.js", "draw/spacetime", "histories"},
+    {"app.js", "draw/export"},
+    {"rooms/settings"},
+    {"rooms/analysis"},
+    {"essay", "rooms/inspector", "rooms/time"},
+    {"rooms"},
+    {"challenges", "course", "embed", "guarantees", "incidents", "lab"},
+    {"mycluster", "page.js", "parts.js"},
+    {"lessons"},
+    {"classroom"},
+    {"accounts", "assignments", "sandbox"},
+)
+
+
+def test_imports_between_folders_of_scripts_only_go_down() -> None:
+    layers = {folder: layer for layer, folders in enumerate(SCRIPT_LAYERS) for folder in folders}
+    imports = [(script, imported) for script in SCRIPTS for imported in _imports_of(script)]
+    assert {_folder_of(script) for pair in imports for script in pair} == set(layers)
+    wrong = [
+        f"{script.relative_to(JS)} imports {imported.relative_to(JS)}"
+        for script, imported in imports
+        if _folder_of(imported) != _folder_of(script) and layers[_folder_of(imported)] >= layers[_folder_of(script)]
+    ]
+    assert not wrong, "\n".join(wrong)
+
+
+def test_no_scripts_import_each_other_in_a_circle() -> None:
     # Raises CycleError, which names the cycle.
-    TopologicalSorter(imports).prepare()
+    TopologicalSorter({script: _imports_of(script) for script in SCRIPTS}).prepare()
 
 
-def _layer(script: Path) -> int:
-    """Return a script's place in the layers, from the helpers at the bottom to the pages at the top."""
-    layers = (
-        {"compatibility", "lib"},
-        {"local"},
-        {"model"},
-        {"draw"},
-        {"app.js", "actions.js", "connection.js"},
-        {"histories", "rooms", "search"},
-        {"challenges", "essay", "incidents", "mycluster", "static_site"},
-        {"page.js", "parts.js"},
-        {"embed", "lab", "lessons"},
-        {"course"},
-        {"classroom"},
-        {"accounts", "assignments"},
-    )
-    if script.name.endswith("_page.js"):
-        return len(layers)
-    return next(place for place, names in enumerate(layers) if script.relative_to(JS).parts[0] in names)
+def _imports_of(script: Path) -> set[Path]:
+    """Return what a script imports: at its start, on demand, and as types in JSDoc comments."""
+    paths = re.findall(r"""\b(?:from|import)[\s(*]+["'`](\.[^"'`]+)""", script.read_text())
+    return {(script.parent / path).resolve() for path in paths}
+
+
+def _folder_of(script: Path) -> str:
+    return script.name if script.parent == JS else script.parent.relative_to(JS).as_posix()
 
 
 def test_styles_avoid_what_webkit_ignores() -> None:

@@ -104,7 +104,7 @@ def main() -> None:
     import_module("webapp.lessons.lesson").built_in()
     # Read the scripts of the most common page only once.
     assets = import_module("webapp.server.http.static_files").assets
-    script = "js/rooms/sandbox_page.js"
+    script = "js/sandbox/sandbox_page.js"
     assets.modules(script)
     assets.code_prefixes(script)
     assets.code_prefixes(script, at_start=True)

@@ -36,7 +36,7 @@ _POLYFILLS = "js/compatibility/polyfills.js"
 # It tells a browser that it's too old, so it must run in all of them.
 _DETECTION = "js/compatibility/detect.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
-_SPLIT = ("js/rooms/sandbox_page.js", "js/lessons/lesson_page.js")
+_SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
 # A notebook saves this page with each output. So it leaves out the parts that only a room can load.
 _STANDALONE = "js/rooms/standalone_page.js"
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")

@@ -8,6 +8,8 @@
  * @property {() => Promise<new (app: App) => Part>} load
  * @property {string} [styles] the name of its style sheet
  */
+
+import { SettingsControls } from "./guarantees/settings.js";
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { hasLevels, purges } from "./lib/protocols.js";
@@ -18,10 +20,9 @@ import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
-import { startKeys } from "./rooms/inspector/keys.js";
+import { startKeys } from "./rooms/keys.js";
 import { Presentation } from "./rooms/presentation.js";
 import { NodeCount } from "./rooms/settings/node_count.js";
-import { SettingsControls } from "./rooms/settings/settings.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
 import { TimeControl, Travel } from "./rooms/time/time.js";

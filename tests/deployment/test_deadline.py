@@ -13,7 +13,7 @@ from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 
 STUDENTS = 300
-# As in static/js/assignments/hand_in.js.
+# As in static/js/learner/hand_in.js.
 RETRY_S = 2
 # On a busy machine. A class that had to wait for the replays would take much longer.
 ANSWER_WITHIN_S = 2

@@ -147,7 +147,7 @@ def recording(run_id: str) -> str:
 
 
 def _sandbox(**boot: Any) -> str:
-    return page("rooms/sandbox", sandbox_boot(**boot))
+    return page("rooms/sandbox", sandbox_boot(**boot), script="sandbox/sandbox")
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:

@@ -2,8 +2,8 @@
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
 
-import { ClassRequests } from "../classroom/requests.js";
 import { keepAccountClasses, SIGNING_IN, syncAccount } from "../classroom/teacher_access.js";
+import { ClassRequests } from "../lib/class_requests.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
 import { fromAccount } from "../lib/sign_ins.js";
 import { writeStored } from "../lib/storage.js";

@@ -5,16 +5,16 @@
  */
 import { html, nothing } from "lit";
 import { button, copyField, onFields } from "../classroom/forms.js";
-import { fileName, moment, reasonOf, updateNames } from "../classroom/requests.js";
 import { earlierStudents, enterClass, offerSignIn, rememberButton, signOutLink } from "../classroom/sign_in.js";
-import { adoptSolutions } from "../classroom/stored_work.js";
+import { addressFor, handInWaiting, resultText, studentRequests } from "../learner/hand_in.js";
+import { adoptSolutions } from "../learner/stored_work.js";
+import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.js";
 import { byId, download, setText } from "../lib/dom.js";
 import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { addressFor, handInWaiting, resultText, studentRequests } from "./hand_in.js";
 
 /** How often to ask whether the class has gone live. */
 const LIVE_MS = 20_000;

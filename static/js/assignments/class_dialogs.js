@@ -1,7 +1,7 @@
 /**
  * The dialogs of the teacher's page of a class.
  *
- * @import { ClassRequests } from "../classroom/requests.js"
+ * @import { ClassRequests } from "../lib/class_requests.js"
  * @import { ChapterSummary, ClassCommand, ClassSummary, ItemResult, RemovedStudent, StudentResults } from "../wire.js"
  * @typedef {{ class_id: string, has_lti: boolean, limits: Record<string, number> }} ClassPageBoot
  * @typedef {{ boot: ClassPageBoot, requests: ClassRequests, summary: ClassSummary, students: StudentResults[],
@@ -10,15 +10,15 @@
 import { html, live, nothing } from "lit";
 import { waitingList } from "../classroom/door.js";
 import { button, checkbox, copyField, Dialog, onFields } from "../classroom/forms.js";
-import { day, fileName, moment } from "../classroom/requests.js";
 import { signOutLink } from "../classroom/sign_in.js";
 import { createClass, isLinkSaved, noteLinkSaved } from "../classroom/teacher_access.js";
+import { resultText } from "../learner/hand_in.js";
+import { day, fileName, moment } from "../lib/class_requests.js";
 import { download, oneAtATime } from "../lib/dom.js";
 import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
 import { forOtherDevices, sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { resultText } from "./hand_in.js";
 
 const MINUTE_MS = 60_000;
 

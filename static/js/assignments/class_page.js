@@ -2,15 +2,16 @@
  * The teacher's page of a class: its door, and one grid. Each chapter is a column, with its results below.
  *
  * @import { ChapterSummary, ClassCommand, ClassSummary, ItemResult, ItemSummary, RemovedStudent, StudentResults } from "../wire.js"
- * @import { ClassRequests } from "../classroom/requests.js"
+ * @import { ClassRequests } from "../lib/class_requests.js"
  * @import { ClassPageBoot } from "./class_dialogs.js"
  */
 import { html, nothing, repeat } from "lit";
 import { copyLinkButton, doorChoice, loopbackWarning, waitingButton } from "../classroom/door.js";
 import { button } from "../classroom/forms.js";
-import { day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
 import { enterClass, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
+import { resultText } from "../learner/hand_in.js";
+import { day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { classesAs, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
@@ -18,7 +19,6 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { ClassDialogs } from "./class_dialogs.js";
-import { resultText } from "./hand_in.js";
 
 /** How often to ask who is at the door, and at most how often to load the results. */
 const DOOR_MS = 3000;

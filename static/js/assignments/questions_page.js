@@ -3,13 +3,14 @@
  *
  * @import { AssignedChapter } from "../wire.js"
  */
-import { reasonOf } from "../classroom/requests.js";
+
 import { lessonOfChoice, startQuestions } from "../course/questions.js";
+import { handIn, loadStudent, studentRequests } from "../learner/hand_in.js";
+import { reasonOf } from "../lib/class_requests.js";
 import { toast } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { handIn, loadStudent, studentRequests } from "./hand_in.js";
 
 const { class_id: id, chapter, reviews } = startReadingPage();
 await loadStudent(id);

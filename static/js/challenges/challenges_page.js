@@ -1,6 +1,6 @@
 /** The challenges page: a challenge or the teacher's form, as the link says. The course has the list. */
 import { html } from "lit";
-import { openAssignment } from "../assignments/hand_in.js";
+import { openAssignment } from "../learner/hand_in.js";
 import { byId, createElement } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";

@@ -6,6 +6,7 @@
  * @import { Attempt, Board, Challenge, AttemptResult, Solution } from "./model.js"
  */
 import { html, nothing } from "lit";
+import { saveScore } from "../learner/scores.js";
 import { assignment, isAssigned } from "../lib/assignment.js";
 import { byId, setText, toast } from "../lib/dom.js";
 import { makeToolbar } from "../lib/tab_stops.js";
@@ -19,7 +20,6 @@ import { DesignBoard } from "./design_board.js";
 import { backLink, linkField, linkToCourse, scoreText } from "./labels.js";
 import { challengeLink } from "./links.js";
 import { bestScoreOf, judge, textOf } from "./model.js";
-import { saveScore } from "./scores.js";
 
 /** The slider ends at the furthest moment so far. There, Play lets the attempt continue. */
 class AttemptTravel extends Travel {

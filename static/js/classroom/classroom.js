@@ -3,7 +3,7 @@
  *
  * @import { App, Boot } from "../app.js"
  * @import { Role } from "../lib/sign_ins.js"
- * @import { ClassRequests } from "./requests.js"
+ * @import { ClassRequests } from "../lib/class_requests.js"
  *
  * @typedef {{ label: string, go: (() => unknown) | null, isFinal?: boolean }} TeacherAction a button of the teacher's;
  *   go null: wait; isFinal: it can't be taken back

@@ -3,12 +3,13 @@
  *
  * The fragment names the `chapter`, unless it's new. The sandbox also passes an item to `add`.
  *
- * @import { Chapter, ChapterItem } from "./requests.js"
+ * @import { Chapter, ChapterItem } from "../lib/class_requests.js"
  * @import { ChapterSummary } from "../wire.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
 import { readLink } from "../challenges/links.js";
 import { questionAbout, reason, textOf } from "../course/story.js";
+import { chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "../lib/class_requests.js";
 import { byId, download, oneAtATime } from "../lib/dom.js";
 import { isSignedOut } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
@@ -19,7 +20,6 @@ import { t } from "../lib/words.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
-import { chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "./requests.js";
 import { enterClass } from "./sign_in.js";
 
 /**

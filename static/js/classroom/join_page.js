@@ -5,7 +5,9 @@
  * @import { Choices } from "./sign_in.js"
  */
 import { html, render } from "lit";
-import { studentRequests } from "../assignments/hand_in.js";
+import { studentRequests } from "../learner/hand_in.js";
+import { isSameName } from "../learner/stored_work.js";
+import { mayRetry, updateNames } from "../lib/class_requests.js";
 import { byId, onClick, onSubmit, setText, showProblem } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { classesAs, loadSignIns, signIns } from "../lib/sign_ins.js";
@@ -14,9 +16,7 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
-import { mayRetry, updateNames } from "./requests.js";
 import { choicesIn, earlierStudents, offerReturn, offerSignIn, signInAs, signOutLink, workField } from "./sign_in.js";
-import { isSameName } from "./stored_work.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;

@@ -5,11 +5,12 @@
  * @import { Classroom } from "../model/classroom.js"
  * @import { TeacherAction } from "./classroom.js"
  */
+
+import { Progress } from "../learner/progress.js";
 import { Card } from "../lessons/card.js";
 import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
-import { Progress } from "../lessons/progress.js";
 import { Sizes } from "../lessons/sizes.js";
 import { startTerms } from "../lessons/terms.js";
 import { byId } from "../lib/dom.js";

@@ -1,7 +1,7 @@
 /**
  * The fields for a teacher's own lesson in a chapter.
  *
- * @import { ClassRequests, ChapterItem } from "./requests.js"
+ * @import { ClassRequests, ChapterItem } from "../lib/class_requests.js"
  * @import { LessonProblem } from "../wire.js"
  * @typedef {{ limits: Record<string, number>, skeleton: { html: string, yaml: string } }} OwnLessonBoot
  */

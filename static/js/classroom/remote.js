@@ -11,17 +11,17 @@
  */
 import { html, nothing, render } from "lit";
 import { nextQuestions } from "../course/story.js";
+import { chapterName, isTaught } from "../lib/class_requests.js";
 import { closePops } from "../lib/dialogs.js";
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
+import { isBusy, usedBy } from "../lib/keyboard.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { hasNoCluster, isBeforeStart } from "./cover.js";
 import { onFields } from "./forms.js";
 import { isVoting } from "./poll.js";
-import { chapterName, isTaught } from "./requests.js";
 
 /**
  * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.

@@ -2,18 +2,18 @@
  * Take a sandbox to a class: teach it live, or add it or a question about it to a chapter.
  *
  * @import { App } from "../app.js"
- * @import { NextOperation } from "../course/story.js"
+ * @import { NextOperation } from "../lib/class_requests.js"
  * @import { ChapterSummary } from "../wire.js"
  */
 import { html } from "lit";
 import { nextQuestions } from "../course/story.js";
+import { ClassRequests, storedDraft, updateNames } from "../lib/class_requests.js";
 import { oneAtATime } from "../lib/dom.js";
 import { classesAs } from "../lib/sign_ins.js";
 import { loadStyles } from "../lib/styles.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, Dialog, onFields } from "./forms.js";
-import { ClassRequests, storedDraft, updateNames } from "./requests.js";
 import { createClass, popPendingTitle, syncAccount } from "./teacher_access.js";
 
 export class SandboxDialog {

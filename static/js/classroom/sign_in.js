@@ -6,6 +6,16 @@
  * @typedef {{ remember: boolean, claimsWork: boolean }} Choices
  */
 import { html, nothing } from "lit";
+import {
+  adoptSolutions,
+  claimSolutions,
+  disclaimSolutions,
+  expectStudent,
+  isLikelyBy,
+  isSameName,
+  unclaimed,
+} from "../learner/stored_work.js";
+import { ClassRequests, identify, mayRetry, reasonOf, updateNames, whoCanReturn } from "../lib/class_requests.js";
 import { toast } from "../lib/dom.js";
 import {
   addSignIn,
@@ -19,16 +29,6 @@ import {
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, checkbox, Dialog } from "./forms.js";
-import { ClassRequests, identify, mayRetry, reasonOf, updateNames, whoCanReturn } from "./requests.js";
-import {
-  adoptSolutions,
-  claimSolutions,
-  disclaimSolutions,
-  expectStudent,
-  isLikelyBy,
-  isSameName,
-  unclaimed,
-} from "./stored_work.js";
 import { noteLinkSaved, syncAccount } from "./teacher_access.js";
 
 const CHECK_ACCOUNT_MS = 30_000;

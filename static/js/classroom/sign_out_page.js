@@ -4,7 +4,9 @@
  * @import { SignIn } from "../lib/sign_ins.js"
  */
 import { html, nothing, repeat } from "lit";
-import { handInWaiting, returnLink } from "../assignments/hand_in.js";
+import { handInWaiting, returnLink } from "../learner/hand_in.js";
+import { forgetProgress, forgetWork, waitingOfOthers } from "../learner/stored_work.js";
+import { identify, updateNames } from "../lib/class_requests.js";
 import { byId, oneAtATime, setText } from "../lib/dom.js";
 import { leaveWith, personOf, removeSignIns, signIns, syncCookies } from "../lib/sign_ins.js";
 import { clearStored, EXPECTED_ACCOUNT, readStored, writeStored } from "../lib/storage.js";
@@ -13,9 +15,7 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, listed, t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
-import { identify, updateNames } from "./requests.js";
 import { rememberButton } from "./sign_in.js";
-import { forgetProgress, forgetWork, waitingOfOthers } from "./stored_work.js";
 import { isLinkSaved, SAVED_LINK, syncAccount } from "./teacher_access.js";
 
 const ACCOUNT = "account";

@@ -1,6 +1,6 @@
 /** A student's live screen. */
 
-import { handIn, handInWaiting } from "../assignments/hand_in.js";
+import { handIn, handInWaiting } from "../learner/hand_in.js";
 import { useAssignment } from "../lib/assignment.js";
 import { readBoot } from "../lib/boot.js";
 import { toast } from "../lib/dom.js";

@@ -12,6 +12,7 @@
 import { html, live, nothing } from "lit";
 import { reason } from "../course/story.js";
 import { announceChanges } from "../lib/announcer.js";
+import { TEMPORARY } from "../lib/class_requests.js";
 import { byId, createElement, setText, toast } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { loadStyles } from "../lib/styles.js";
@@ -23,7 +24,6 @@ import { nodeScreen, replayTitle } from "./be_the_node.js";
 import { challengeBrief, hasNoCluster, isBeforeStart, questionCover, scoreBars } from "./cover.js";
 import { button } from "./forms.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
-import { TEMPORARY } from "./requests.js";
 import { Following } from "./shared_view.js";
 
 /** @param {string} title @param {unknown} story */

@@ -1,6 +1,7 @@
 /** The classes that this browser has a teacher's access token for, and a new one. */
 
 import { html, nothing } from "lit";
+import { ClassRequests, reasonOf } from "../lib/class_requests.js";
 import { byId, onSubmit, showProblem, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { leaveWith, removeSignIns, signIns } from "../lib/sign_ins.js";
@@ -9,7 +10,6 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
-import { ClassRequests, reasonOf } from "./requests.js";
 import { createClass, popPendingTitle, syncAccount } from "./teacher_access.js";
 
 /** How many access tokens fit in one request. */

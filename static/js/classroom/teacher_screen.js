@@ -4,11 +4,12 @@
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassCommand, ClassSummary, ClassView, PollView, RosterRow } from "../wire.js"
- * @import { ClassRequests } from "./requests.js"
+ * @import { ClassRequests } from "../lib/class_requests.js"
  */
 import { html, nothing, render } from "lit";
 import { textOf } from "../challenges/model.js";
 import { reason } from "../course/story.js";
+import { chapterName } from "../lib/class_requests.js";
 import { byId, onClick, setText, toast } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
@@ -20,7 +21,6 @@ import { copyLinkButton, doorChoice, loopbackWarning, waitingButton, waitingList
 import { button, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
-import { chapterName } from "./requests.js";
 import { ViewSharing } from "./shared_view.js";
 
 /** Delay before the chapters are requested again. */

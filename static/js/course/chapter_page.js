@@ -1,10 +1,11 @@
 /** A chapter's page, or the page of all rules. */
-import { followAssignments } from "../assignments/due.js";
-import { followProgress, markMilestones } from "../lessons/milestones.js";
-import { Progress } from "../lessons/progress.js";
+
+import { followProgress, markMilestones } from "../learner/milestones.js";
+import { Progress } from "../learner/progress.js";
 import { byId, copy } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { forOtherDevices } from "../lib/urls.js";
+import { followAssignments } from "./due.js";
 
 startReadingPage();
 const progress = Progress.load();

@@ -3,11 +3,11 @@
  *
  * @import { RecentRoom } from "../lib/storage.js"
  */
-import { followAssignments } from "../assignments/due.js";
-import { exportScores, importScores } from "../challenges/scores.js";
-import { forgetSolutions } from "../classroom/stored_work.js";
-import { followProgress, markMilestones } from "../lessons/milestones.js";
-import { Progress, ProgressError } from "../lessons/progress.js";
+
+import { followProgress, markMilestones } from "../learner/milestones.js";
+import { Progress, ProgressError } from "../learner/progress.js";
+import { exportScores, importScores } from "../learner/scores.js";
+import { forgetSolutions } from "../learner/stored_work.js";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, createElement, download, setText, showProblem } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
@@ -15,6 +15,7 @@ import { recentRooms } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { followAssignments } from "./due.js";
 
 const FILE = "quorumscope-progress.json";
 /** Far more than a complete progress file needs. Without a server, the file also has all rooms. */

@@ -6,9 +6,9 @@
  * @import { Reviews } from "./questions.js"
  */
 import { html } from "lit";
-import { assignedItems, joinedClasses } from "../assignments/hand_in.js";
-import { markMilestones } from "../lessons/milestones.js";
-import { Progress } from "../lessons/progress.js";
+import { assignedItems, joinedClasses } from "../learner/hand_in.js";
+import { markMilestones } from "../learner/milestones.js";
+import { Progress } from "../learner/progress.js";
 import { byId, onClick, setText } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
 import { show } from "../lib/templates.js";

@@ -1,9 +1,9 @@
 /**
  * A question in words, at the end of a chapter and in a live class.
  *
+ * @import { NextOperation } from "../lib/class_requests.js"
  * @import { Scene } from "../model/scene.js"
- * @import { AskQuestion, QuestionCard, Sentence, StoryEvent } from "../wire.js"
- * @typedef {NonNullable<AskQuestion["operation"]>} NextOperation
+ * @import { QuestionCard, Sentence, StoryEvent } from "../wire.js"
  */
 import { html, nothing } from "lit";
 import { clientName, joinSentences, listed, t } from "../lib/words.js";

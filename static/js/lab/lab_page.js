@@ -9,7 +9,7 @@
  * @import { Exercise } from "./task.js"
  */
 import { html } from "lit";
-import { openAssignment } from "../assignments/hand_in.js";
+import { openAssignment } from "../learner/hand_in.js";
 import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";

@@ -2,7 +2,7 @@
  * The learner's place in a lesson. Other parts listen for its changes.
  *
  * @import { LessonPlan, LessonStep } from "../app.js"
- * @import { LessonProgress, Progress } from "./progress.js"
+ * @import { LessonProgress, Progress } from "../learner/progress.js"
  */
 
 /** Return the impossible goal whose closest try a step is about, if any. @param {LessonStep[]} steps @param {number} place */

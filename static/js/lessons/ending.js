@@ -3,11 +3,12 @@
  *
  * @import { Course } from "./course.js"
  */
+
+import { markMilestones } from "../learner/milestones.js";
 import { announce, spokenText } from "../lib/announcer.js";
 import { byId, setText, toast } from "../lib/dom.js";
 import { forOtherDevices, urlOf } from "../lib/urls.js";
 import { joinSentences, t } from "../lib/words.js";
-import { markMilestones } from "./milestones.js";
 
 /** Opens a lesson at its puzzle. No step can have this ID. */
 export const PUZZLE_HASH = "#!puzzle";

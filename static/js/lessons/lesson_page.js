@@ -1,6 +1,8 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
 
-import { openAssignment } from "../assignments/hand_in.js";
+import { openAssignment } from "../learner/hand_in.js";
+import { offerWayBack } from "../learner/milestones.js";
+import { Progress } from "../learner/progress.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
 import { CLASSES, PROGRESS, readStored } from "../lib/storage.js";
@@ -11,8 +13,6 @@ import { Card } from "./card.js";
 import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
-import { offerWayBack } from "./milestones.js";
-import { Progress } from "./progress.js";
 import { Sizes } from "./sizes.js";
 import { startTerms } from "./terms.js";
 

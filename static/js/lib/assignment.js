@@ -1,5 +1,5 @@
 /**
- * What a page hands its solutions to: the learner's classes (assignments/hand_in.js), or the live class.
+ * What a page hands its solutions to: the learner's classes (learner/hand_in.js), or the live class.
  *
  * @typedef {object} Assignment
  * @property {boolean} isAssigned whether what's on screen gives a point. The page offers no solution then

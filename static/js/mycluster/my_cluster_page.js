@@ -4,13 +4,13 @@
  * @import { AssessedCluster, Sentence, UnreadableCql } from "../wire.js"
  */
 import { html, nothing } from "lit";
+import { GuaranteesCard } from "../guarantees/guarantees.js";
 import { byId, onClick, options, setText, toast } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
 import { headsAndRows, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { forOtherDevices, urlOf } from "../lib/urls.js";
 import { joinSentences, t, textOr, withPeriod } from "../lib/words.js";
-import { GuaranteesCard } from "../rooms/settings/guarantees.js";
 
 const EXAMPLE = `CREATE KEYSPACE shop WITH replication = {
   'class': 'NetworkTopologyStrategy',

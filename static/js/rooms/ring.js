@@ -22,7 +22,7 @@ import { pictureOf } from "../model/picture.js";
 import { inOrder } from "../model/quorums.js";
 import { colorOf, VALUES } from "../model/values.js";
 import { addCaption, drawCaption } from "./analysis/caption.js";
-import { Lookup } from "./lookup.js";
+import { Lookup } from "./inspector/lookup.js";
 
 /** A node's card, the height of its first line, its font size, and its distance from the ring. */
 const CARDS = {

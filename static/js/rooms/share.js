@@ -83,7 +83,7 @@ export class Share {
   /** @param {string} what a view and a format, or "gif" */
   async export(what) {
     if (what === "gif") return this.exportGif();
-    const { save, spacetimePicture } = await import("../draw/export.js");
+    const { save, spacetimePicture } = await import("../draw/export/pictures.js");
     const [name = "", format = ""] = what.split("-");
     const { view } = this.app;
     if (!view) return;
@@ -93,7 +93,7 @@ export class Share {
 
   /** Return the stage as it looks now, with its caption. */
   async stagePicture() {
-    const { OffscreenStage } = await import("../draw/export.js");
+    const { OffscreenStage } = await import("../draw/export/pictures.js");
     const { timeline, key, selection, playhead } = this.app;
     const offscreen = new OffscreenStage(timeline, key, SIZE, selection);
     const picture = offscreen.at(playhead.now(), false);
@@ -103,7 +103,7 @@ export class Share {
 
   /** Export the last events before the moment on screen as a GIF, and say which time it covers. */
   async exportGif() {
-    const { gif } = await import("../draw/gif.js");
+    const { gif } = await import("../draw/export/gif.js");
     const { timeline, key, playhead } = this.app;
     const frames = framesOf(timeline, playhead.now());
     const bar = byId("gif-progress", HTMLProgressElement);

@@ -10,10 +10,10 @@
 
 import { selectedSide } from "../../app.js";
 import { byId, hasModifier, setText } from "../../lib/dom.js";
+import { isBusy } from "../../lib/keyboard.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
-import { focusedThing, isBusy } from "./keys.js";
 
 /** Some actions open a section of the card: its name, and what to focus in it. */
 const SECTIONS = {
@@ -167,4 +167,14 @@ export class Inspector {
     const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]`);
     /** @type {SVGElement | null} */ (element)?.focus();
   }
+}
+
+/** Return the focused thing in the picture, if any. @returns {Thing | null} */
+export function focusedThing() {
+  const element = document.activeElement?.closest(
+    ":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])",
+  );
+  const data = /** @type {SVGElement | null} */ (element)?.dataset ?? {};
+  const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((name) => data[name]);
+  return kind ? { kind, id: data[kind] ?? "" } : null;
 }

@@ -30,7 +30,7 @@ import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { wasDeleted } from "../../model/tombstones.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
-import { Lookup } from "../lookup.js";
+import { Lookup } from "./lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
 /** The server's limit. */

@@ -286,7 +286,7 @@ export class SpaceTime {
   }
 
   async download() {
-    const { save, spacetimePicture } = await import("../../draw/export.js");
+    const { save, spacetimePicture } = await import("../../draw/export/pictures.js");
     if (this.view) await save(await spacetimePicture(this.view), "spacetime", "png");
   }
 

@@ -1,22 +1,22 @@
 /**
  * HTTP requests about a class, and how its pages write dates.
  *
- * @import { NextOperation } from "../course/story.js"
- * @import { Fetched } from "../lib/http.js"
- * @import { SignIn } from "../lib/sign_ins.js"
+ * @import { Fetched } from "./http.js"
+ * @import { SignIn } from "./sign_ins.js"
  * @import * as Wire from "../wire.js"
  * @import { ChapterSummary, ClassCommand, ItemSummary } from "../wire.js"
  *
+ * @typedef {NonNullable<Wire.AskQuestion["operation"]>} NextOperation
  * @typedef {Omit<Wire.LessonItem, "kind"> & Omit<Wire.QuestionItem, "kind"> & Omit<Wire.ChallengeItem, "kind">
  *   & Omit<Wire.ExerciseItem, "kind"> & { kind: string, operation?: NextOperation }} AnyItem
  * @typedef {{ -readonly [Field in keyof AnyItem]: AnyItem[Field] }} ChapterItem an item of any kind, while it's edited
  * @typedef {Pick<Wire.ClassChapter, "quorumscope_chapter"> & { title: string, items: ChapterItem[] }} Chapter
  */
-import { download, toast } from "../lib/dom.js";
-import { fetchAnswer, fetchFrom } from "../lib/http.js";
-import { signIns, updateSignIn } from "../lib/sign_ins.js";
-import { readStored } from "../lib/storage.js";
-import { t } from "../lib/words.js";
+import { download, toast } from "./dom.js";
+import { fetchAnswer, fetchFrom } from "./http.js";
+import { signIns, updateSignIn } from "./sign_ins.js";
+import { readStored } from "./storage.js";
+import { t } from "./words.js";
 
 /**
  * One class, for the holder of an access token. An answer has an `error` if it failed. That's null without a server.

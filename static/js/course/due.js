@@ -1,13 +1,14 @@
 /**
  * What's due, on the pages of the course.
  *
- * @import { JoinedClass } from "./hand_in.js"
+ * @import { JoinedClass } from "../learner/hand_in.js"
  */
-import { day, whoCanReturn } from "../classroom/requests.js";
+
+import { assignedItems, handInWaiting, joinedClasses, returnLink } from "../learner/hand_in.js";
+import { day, whoCanReturn } from "../lib/class_requests.js";
 import { byId, createElement } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { assignedItems, handInWaiting, joinedClasses, returnLink } from "./hand_in.js";
 
 /**
  * Show the student's classes, now and whenever they come back to this page.

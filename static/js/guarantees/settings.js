@@ -1,15 +1,15 @@
 /**
  * The most important settings: n, w, and r with their guarantees, and gossip.
  *
- * @import { App, Part, View } from "../../app.js"
- * @import { ClusterState } from "../../wire.js"
+ * @import { App, Part, View } from "../app.js"
+ * @import { ClusterState } from "../wire.js"
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { byId, setText, toast } from "../../lib/dom.js";
-import { leads, quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
-import { t } from "../../lib/words.js";
-import { RequestedSettings } from "./requested.js";
+import { byId, setText, toast } from "../lib/dom.js";
+import { leads, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { t } from "../lib/words.js";
+import { RequestedSettings } from "../rooms/settings/requested.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
 const GOSSIP_EVERY_US = 20_000;

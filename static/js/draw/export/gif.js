@@ -2,12 +2,12 @@
  * Export a part of a run as a GIF. Each frame is drawn from the timeline, not recorded from the screen. So the result
  * is the same on any machine, however slow.
  *
- * @import { AnimationFrame } from "../model/idle.js"
- * @import { Timeline } from "../model/timeline.js"
+ * @import { AnimationFrame } from "../../model/idle.js"
+ * @import { Timeline } from "../../model/timeline.js"
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
-import { Selection } from "../model/selection.js";
-import { OffscreenStage, raster } from "./export.js";
+import { Selection } from "../../model/selection.js";
+import { OffscreenStage, raster } from "./pictures.js";
 
 const FRAMES_PER_S = 15;
 const SIZE = { width: 720, height: 420 };

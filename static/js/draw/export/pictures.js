@@ -1,20 +1,20 @@
 /**
  * Export a drawing as an SVG that needs no style sheet or font, or as a PNG. What isn't in the page is drawn in a hidden box.
  *
- * @import { Caption } from "../model/caption_parts.js"
- * @import { Shown } from "../model/picture_types.js"
- * @import { Selection } from "../model/selection.js"
- * @import { Timeline } from "../model/timeline.js"
+ * @import { Caption } from "../../model/caption_parts.js"
+ * @import { Shown } from "../../model/picture_types.js"
+ * @import { Selection } from "../../model/selection.js"
+ * @import { Timeline } from "../../model/timeline.js"
  */
-import { download } from "../lib/dom.js";
-import { loadStyles } from "../lib/styles.js";
-import { captionOf, headlineText } from "../model/caption.js";
-import { pictureOf } from "../model/picture.js";
-import { sceneAt } from "../model/scene.js";
-import { shortened, wrap } from "./labels.js";
-import { violationCaption } from "./spacetime/violation.js";
-import { loadMarks, Stage } from "./stage.js";
-import { mark, set } from "./svg.js";
+import { download } from "../../lib/dom.js";
+import { loadStyles } from "../../lib/styles.js";
+import { captionOf, headlineText } from "../../model/caption.js";
+import { pictureOf } from "../../model/picture.js";
+import { sceneAt } from "../../model/scene.js";
+import { shortened, wrap } from "../labels.js";
+import { violationCaption } from "../spacetime/violation.js";
+import { loadMarks, Stage } from "../stage.js";
+import { mark, set } from "../svg.js";
 
 /** CSS properties that elements inherit. */
 const INHERITED = [
@@ -217,7 +217,7 @@ export class OffscreenStage {
 
 /** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<SvgImage>} */
 export async function spacetimePicture(shown) {
-  const [{ drawAll }] = await Promise.all([import("./spacetime/diagram.js"), loadStyles("spacetime")]);
+  const [{ drawAll }] = await Promise.all([import("../spacetime/diagram.js"), loadStyles("spacetime")]);
   const { timeline, at_us } = shown;
   const from_us = timeline.flightsBetween(timeline.from_us, at_us).at(-MESSAGES_MAX)?.from_us;
   const caption = violationCaption(shown) ?? captionOf(pictureOf(shown));

@@ -1,10 +1,10 @@
 /**
  * Data that isn't part of the frames. The engine computes it for the moment on screen, while the page shows it.
  *
- * @import { App } from "../app.js"
+ * @import { App } from "../../app.js"
  */
-import { fetchFrom } from "../lib/http.js";
-import { t } from "../lib/words.js";
+import { fetchFrom } from "../../lib/http.js";
+import { t } from "../../lib/words.js";
 
 /** Shortest time between two requests. */
 const EVERY_MS = 500;

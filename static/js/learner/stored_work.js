@@ -9,10 +9,11 @@
  * @property {string | null} [likelyName] who was expected at this browser then
  * @property {string[]} sentTo the endings of tokens
  */
-import { SCORE } from "../challenges/scores.js";
-import { Progress } from "../lessons/progress.js";
+
 import { ending } from "../lib/sign_ins.js";
 import { clearStored, readList, readStored, writeStored } from "../lib/storage.js";
+import { Progress } from "./progress.js";
+import { SCORE } from "./scores.js";
 
 /** Stores the hand-ins that the server hasn't answered. Each is JSON: its item, its proof, and its token's ending. */
 export const WAITING = "quorumscope.hand-ins";

@@ -1,7 +1,7 @@
 /** The help for keyboard shortcuts, for the page and for the things on the stage. */
 import { html, nothing, render } from "lit";
-import { byId } from "../../lib/dom.js";
-import { t } from "../../lib/words.js";
+import { byId } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 /** @typedef {[code: string, chords: string[][]]} HelpLine what some keys do, and their names */
 

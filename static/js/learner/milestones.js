@@ -1,8 +1,9 @@
 /** @import { Progress } from "./progress.js" */
-import { SCORE } from "../challenges/scores.js";
+
 import { setText } from "../lib/dom.js";
 import { readStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
+import { SCORE } from "./scores.js";
 
 /**
  * Mark each lesson and each chapter's questions on the page as done or not, and one of them as the next. That's the

@@ -3,14 +3,13 @@
  * restart or a reload loses none. Each is sent on its own, so one that fails never holds up another.
  *
  * @import { AssignmentSheet, HandInReceipt, ItemResult, Error as Refusal } from "../wire.js"
- * @import { SavedSolution } from "../classroom/stored_work.js"
+ * @import { SavedSolution } from "./stored_work.js"
  * @typedef {Partial<HandInReceipt> & { error?: Refusal | null }} HandInAnswer
  * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
  */
 
-import { ClassRequests, mayRetry, whoCanReturn } from "../classroom/requests.js";
-import { expectStudent, isSameName, keepSolution, LAST_NAME, WAITING } from "../classroom/stored_work.js";
 import { useAssignment } from "../lib/assignment.js";
+import { ClassRequests, mayRetry, whoCanReturn } from "../lib/class_requests.js";
 import { createElement, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
 import {
@@ -26,6 +25,7 @@ import {
 import { readList, readStored, writeStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { expectStudent, isSameName, keepSolution, LAST_NAME, WAITING } from "./stored_work.js";
 
 const RETRY_MS = 2000;
 /** An item: its class, its chapter, and its key. Without a chapter, it counts wherever it's assigned. */

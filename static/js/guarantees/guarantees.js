@@ -1,18 +1,18 @@
 /**
  * The guarantees card below n, w, and r. The engine decides what it says (engine/checks/guarantees.py).
  *
- * @import { App } from "../../app.js"
- * @import { BrokenGuaranteeState, CardRow, ClusterState, GuaranteeTable } from "../../wire.js"
- * @import { CounterexampleDialog } from "../analysis/counterexample.js"
+ * @import { App } from "../app.js"
+ * @import { BrokenGuaranteeState, CardRow, ClusterState, GuaranteeTable } from "../wire.js"
+ * @import { CounterexampleDialog } from "./counterexample.js"
  */
 import { html, keyed, nothing } from "lit";
-import { byId } from "../../lib/dom.js";
-import { fetchAnswer } from "../../lib/http.js";
-import { hasLeaderQuorum, hasLevels, highestName, ownerOf, uses } from "../../lib/protocols.js";
-import { announcedLater, show } from "../../lib/templates.js";
-import { clientName, joinSentences, t } from "../../lib/words.js";
-import { lines } from "../../model/history.js";
-import { typeOf } from "../../model/operations.js";
+import { byId } from "../lib/dom.js";
+import { fetchAnswer } from "../lib/http.js";
+import { hasLeaderQuorum, hasLevels, highestName, ownerOf, uses } from "../lib/protocols.js";
+import { announcedLater, show } from "../lib/templates.js";
+import { clientName, joinSentences, t } from "../lib/words.js";
+import { lines } from "../model/history.js";
+import { typeOf } from "../model/operations.js";
 
 /** A row that doesn't hold names the risk. Next to that, a ✗ would seem to deny it. */
 const SIGNS = { yes: "✓", no: "⚠", unproven: "?", broken: "⚠", was_broken: "!" };
@@ -118,7 +118,7 @@ export class GuaranteesCard {
     };
     report(t("guarantees.searching", {}, 0));
     try {
-      const { CounterexampleDialog } = await import("../analysis/counterexample.js");
+      const { CounterexampleDialog } = await import("./counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
       const query = `guarantee=${row.guarantee}${caveat && `&caveat=${caveat}`}&${queryOf(this.settings, cluster)}`;
       const scenario = encodeURIComponent(this.app?.joined?.scenario ?? this.scenario);

@@ -4,15 +4,17 @@
  * Shortcuts are off while the user types, while a dialog or menu is open, and for keys that the focused element uses.
  * Users can turn off all single-character shortcuts, as WCAG 2.1.4 requires.
  *
- * @import { App } from "../../app.js"
- * @import { Thing } from "../../model/selection.js"
- * @import { Travel } from "../time/time.js"
+ * @import { App } from "../app.js"
+ * @import { Thing } from "../model/selection.js"
+ * @import { Travel } from "./time/time.js"
  */
-import { startDialog } from "../../lib/dialogs.js";
-import { byId, hasModifier } from "../../lib/dom.js";
-import { showRow } from "../../lib/rows.js";
-import { readStored, writeStored } from "../../lib/storage.js";
-import { isPresenting } from "../presentation.js";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, hasModifier } from "../lib/dom.js";
+import { isBusy, usedBy } from "../lib/keyboard.js";
+import { showRow } from "../lib/rows.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { focusedThing } from "./inspector/inspector.js";
+import { isPresenting } from "./presentation.js";
 
 /** Two presses make it ten times faster. */
 const FASTER = 10 ** 0.5;
@@ -115,47 +117,13 @@ function pressOn(app, thing, key) {
     return true;
   }
   if (!(key in THING_KEYS[thing.kind])) return false;
-  void import("./thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
+  void import("./inspector/thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
   return true;
-}
-
-/** Return the focused thing in the picture, if any. @returns {Thing | null} */
-export function focusedThing() {
-  const element = document.activeElement?.closest(
-    ":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])",
-  );
-  const data = /** @type {SVGElement | null} */ (element)?.dataset ?? {};
-  const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((name) => data[name]);
-  return kind ? { kind, id: data[kind] ?? "" } : null;
-}
-
-/**
- * Return true if shortcuts are off, because the user is typing, or a dialog or menu is open.
- * @param {EventTarget | null} target
- */
-export function isBusy(target) {
-  if (document.querySelector("dialog[open], [role=menu]:not([hidden])")) return true;
-  const typed =
-    "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
-  return target instanceof HTMLElement && target.closest(typed) !== null;
 }
 
 /** @param {KeyboardEvent} event */
 function isCharacter(event) {
   return event.key.length === 1 && event.key !== " " && !hasModifier(event);
-}
-
-/** Return true if the focused element uses a key itself. @param {EventTarget | null} target @param {string} key */
-export function usedBy(target, key) {
-  if (!(target instanceof Element) || target.id === "scrub") return false;
-  const isIn = (/** @type {string} */ selector) => target.closest(selector) !== null;
-  if (key === " ") {
-    return isIn("button, summary, a, input, [role=button], [role=option]") && !target.matches("input[type=range]");
-  }
-  const isInWidget = isIn("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]");
-  if (key.startsWith("Arrow")) return isInWidget;
-  const isInScroller = isIn("[tabindex='0'][role=region], .frame-story[tabindex]");
-  return /^(Home|End|Page)/.test(key) && (isInWidget || isInScroller);
 }
 
 /** @param {App} app @param {Travel} travel @param {number} factor */

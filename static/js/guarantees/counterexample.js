@@ -2,9 +2,9 @@
  * The dialog of "Show me": a run that breaks a guarantee, then the same faults with the fix. The room stays as it is.
  * The server tells the steps (webapp/rooms/walkthrough.py).
  *
- * @import { App } from "../../app.js"
- * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, Walkthrough } from "../../wire.js"
- * @import { Step } from "../step_player.js"
+ * @import { App } from "../app.js"
+ * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, Walkthrough } from "../wire.js"
+ * @import { Step } from "../rooms/step_player.js"
  *
  * @typedef {object} Texts what the steps of one run say in addition to their own sentences
  * @property {string} title
@@ -13,18 +13,18 @@
  * @property {string[]} conclusions for the last step
  */
 import { html, nothing } from "lit";
-import { startDialog } from "../../lib/dialogs.js";
-import { byId, setText } from "../../lib/dom.js";
-import { loadStyles } from "../../lib/styles.js";
-import { show } from "../../lib/templates.js";
-import { urlOf } from "../../lib/urls.js";
-import { joinSentences, t, textOr } from "../../lib/words.js";
-import { lines } from "../../model/history.js";
-import { quorumsTitle } from "../framed_playback.js";
-import { changeSettings } from "../settings/more_settings.js";
-import { StepPlayer } from "../step_player.js";
-import { titlesOf } from "./comparison_titles.js";
-import { sentenceText } from "./walkthrough.js";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, setText } from "../lib/dom.js";
+import { loadStyles } from "../lib/styles.js";
+import { show } from "../lib/templates.js";
+import { urlOf } from "../lib/urls.js";
+import { joinSentences, t, textOr } from "../lib/words.js";
+import { lines } from "../model/history.js";
+import { titlesOf } from "../rooms/analysis/comparison_titles.js";
+import { sentenceText } from "../rooms/analysis/walkthrough.js";
+import { quorumsTitle } from "../rooms/framed_playback.js";
+import { changeSettings } from "../rooms/settings/more_settings.js";
+import { StepPlayer } from "../rooms/step_player.js";
 
 export class CounterexampleDialog {
   /** @param {App | null} app without a room, a fix can only be watched */

@@ -1,13 +1,13 @@
 /** The sandbox page. */
 import { readBoot } from "../lib/boot.js";
 import { hasModifier } from "../lib/dom.js";
+import { isBusy } from "../lib/keyboard.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { date_ms } from "../model/playhead.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
-import { isBusy } from "./inspector/keys.js";
-import { Scenarios } from "./settings/scenarios.js";
+import { Scenarios } from "../rooms/settings/scenarios.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
@@ -39,7 +39,7 @@ addEventListener("popstate", () => {
 
 app.start([...parts(app), new Scenarios(app)]);
 if (query.has("replay"))
-  void import("./time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));
+  void import("../rooms/time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));
 
 /** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
 let teaching;
