@@ -28,8 +28,8 @@ from tools.http_answers import HttpAnswer, http_answers
 from tools.reference import table
 from tools.socket_events import REQUESTS
 from webapp.challenges.rules import BreakChallenge, BuildChallenge
-from webapp.classroom.commands import CLASS_COMMANDS
-from webapp.classroom.projections import CLASS_VIEWS
+from webapp.classroom.lecture.projections import CLASS_VIEWS
+from webapp.classroom.model.commands import CLASS_COMMANDS
 from webapp.classroom.requests import Entered
 from webapp.lessons.lesson import SHIPPED, Library
 from webapp.rooms.commands import ROOM_COMMANDS

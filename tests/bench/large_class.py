@@ -34,10 +34,10 @@ from tests.support.routes import FullClass, FullSite, class_commands, reaches_a_
 from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.support.services import Postgres
 from webapp.app import FEATURES
-from webapp.classroom import events
-from webapp.classroom.admission import new_token_id
-from webapp.classroom.chapters import BUILT_IN
-from webapp.classroom.commands import MEMBERS_MAX
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import BUILT_IN
+from webapp.classroom.model.commands import MEMBERS_MAX
+from webapp.classroom.people.admission import new_token_id
 from webapp.rooms.registry import new_id
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of

@@ -14,7 +14,7 @@ from tests.support.browser.pages import PHONE, Open, live
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
-from webapp.classroom.chapters import BUILT_IN
+from webapp.classroom.model.chapters import BUILT_IN
 from webapp.lab.exercises import exercises
 
 pytestmark = pytest.mark.browser

@@ -20,7 +20,7 @@ from tests.support.browser.lecture_hall import (
 from tests.support.browser.pages import PHONE, Open, faster, settled
 from tests.support.classroom import Class, Person, new_class
 from tests.support.server import Server, StartServer
-from webapp.classroom.chapters import BUILT_IN
+from webapp.classroom.model.chapters import BUILT_IN
 
 pytestmark = pytest.mark.browser
 

@@ -14,7 +14,7 @@ from tests.support.browser.monkey import Monkey
 from tests.support.browser.pages import DESKTOP, PHONE, live
 from tests.support.classroom import new_class
 from tests.support.server import UNLIMITED, Server, StartServer
-from webapp.classroom.chapters import BUILT_IN
+from webapp.classroom.model.chapters import BUILT_IN
 
 pytestmark = pytest.mark.browser
 

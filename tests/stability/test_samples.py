@@ -22,7 +22,7 @@ from tests.support.server import Server
 from tests.support.stability import KEEP_ALL, VERSION_2, VERSION_3, create_database, lines, samples
 from tools import reference
 from webapp.challenges.catalog import BREAK, BUILD
-from webapp.classroom.chapters import BUILT_IN
+from webapp.classroom.model.chapters import BUILT_IN
 from webapp.cli import main
 from webapp.course.question_kinds import KINDS
 from webapp.lab.exercises import exercises, read_exercise

@@ -7,9 +7,12 @@ import pytest
 
 from engine.model.outcomes import Refused
 from webapp.assignments import results
-from webapp.classroom import commands, editing, events, handlers
-from webapp.classroom.chapters import ClassChapter, ExerciseItem, Item, LessonItem, QuestionItem
-from webapp.classroom.state import ClassState, CodeInLog
+from webapp.classroom import handlers
+from webapp.classroom.model import commands, events
+from webapp.classroom.model.chapters import ClassChapter, ExerciseItem, Item, LessonItem, QuestionItem
+from webapp.classroom.model.people import CodeInLog
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters import editing
 
 ADA = "m1"
 BEN = "m2"
@@ -57,7 +60,7 @@ class Gradebook:
     def save(self, *items: Item, chapter: str = "c1", version: int | None = None) -> tuple[Item, ...]:
         """Save a teacher's own chapter, and return its items with their IDs."""
         self.record(*editing.save(self.state, "class", chapter, ClassChapter(1, "Week", items), version))
-        return self.state.chapters[chapter].items
+        return self.state.coursework.chapters[chapter].items
 
     def assign(self, due_ms: int | None, chapter: str = "c1", extras: tuple[str, ...] | None = None) -> None:
         self.teach(commands.Assign(chapter, due_ms, extras))
@@ -72,13 +75,15 @@ class Gradebook:
 
     def result(self, member: str, item: Item, seen_at_ms: int | None = None) -> results.ItemResult:
         """Return a result in c1 as the teacher sees it, or as the student does at a time."""
-        items = self.state.assigned("c1")
-        return results.results(self.state, self.state.members[member], "c1", items, seen_at_ms)[item.key]
+        items = self.state.coursework.assigned("c1")
+        return results.results(self.state, self.state.people.members[member], "c1", items, seen_at_ms)[item.key]
 
     def points(self, chapter: str = "c1") -> list[int]:
         """Return each student's points."""
-        items = self.state.assigned(chapter)
-        return [results.points(results.results(self.state, member, chapter, items)) for member in self.state.students]
+        items = self.state.coursework.assigned(chapter)
+        return [
+            results.points(results.results(self.state, member, chapter, items)) for member in self.state.people.students
+        ]
 
 
 @contextmanager

@@ -12,8 +12,8 @@ from webapp import __version__
 from webapp.app import FEATURES
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
-from webapp.classroom.chapters import ClassChapter
-from webapp.classroom.cookies import WantedCookies
+from webapp.classroom.model.chapters import ClassChapter
+from webapp.classroom.people.cookies import WantedCookies
 from webapp.classroom.requests import InClass
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest

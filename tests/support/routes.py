@@ -20,7 +20,7 @@ from tests.support.server import UNLIMITED, Server
 from tests.support.services import free_port
 from webapp.app import create_app
 from webapp.assignments.lti.launches import CLAIM
-from webapp.classroom.commands import CLASS_COMMANDS
+from webapp.classroom.model.commands import CLASS_COMMANDS
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
 from webapp.settings import from_environment

@@ -11,15 +11,15 @@ from engine.model.outcomes import Refused
 from tests.support.classroom import chapter_of
 from tests.support.rooms import Site
 from webapp.assignments.hand_ins import HandIns, Proof
-from webapp.classroom.access import Access
-from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import ClassChapter
-from webapp.classroom.checking import checked
-from webapp.classroom.commands import ClassCommand, GoToItem, RequestPlace
-from webapp.classroom.events import HandedIn
-from webapp.classroom.personal_data import erase_student
+from webapp.classroom.model.chapters import ClassChapter
+from webapp.classroom.model.commands import ClassCommand, GoToItem, RequestPlace
+from webapp.classroom.model.events import HandedIn
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters.checking import checked
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import JoinRequest
+from webapp.classroom.people.personal_data import erase_student
 from webapp.classroom.registry import Classes
-from webapp.classroom.state import ClassState
 from webapp.lessons.lesson import built_in
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.run import Run
@@ -109,7 +109,7 @@ class Hall(School):
     @property
     def run(self) -> Run:
         """The run of the class cluster."""
-        return self.site.rooms.current_run(self.state.stage)
+        return self.site.rooms.current_run(self.state.lectures.stage)
 
     @property
     def hand_ins(self) -> HandIns:
@@ -121,7 +121,7 @@ class Hall(School):
         return access
 
     def fill(self, count: int) -> list[Access]:
-        return [self.join(f"Student {len(self.state.members) + 1}") for _ in range(count)]
+        return [self.join(f"Student {len(self.state.people.members) + 1}") for _ in range(count)]
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
         self.classes.preload(self.id)
@@ -136,7 +136,7 @@ class Hall(School):
         """Send a teacher's commands to the class cluster."""
         for command in commands:
             self.classes.allow(self.teacher, f"command.{command.__struct_config__.tag}")
-            self.site.rooms.submit(self.state.stage, "teacher", command)
+            self.site.rooms.submit(self.state.lectures.stage, "teacher", command)
 
     def refused(self, access: Access, command: ClassCommand) -> str:
         """Send a command that the class must refuse without storing anything, and return the error code."""
@@ -149,7 +149,7 @@ class Hall(School):
     def place(self, student: Access) -> str:
         """Ask for a place, and return its room."""
         self.do(student, RequestPlace())
-        room = self.state.room_of(student.actor)
+        room = self.state.lectures.room_of(student.actor)
         assert room is not None
         return room
 

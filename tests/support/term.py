@@ -15,7 +15,7 @@ from tests.support.classroom import chapter_of
 from tests.support.http_client import Answer
 from tests.support.ledger import Homework, Ledger, Record, Work
 from webapp.challenges.catalog import BREAK
-from webapp.classroom.own_lessons import parsed
+from webapp.classroom.own_chapters.own_lessons import parsed
 from webapp.lessons.lesson import LessonFiles, cue_us
 from webapp.lessons.outline import CourseChapter
 from webapp.rooms.replay import pack

@@ -22,9 +22,12 @@ SOURCES = (
     "webapp/assignments/lti/grades.py",
     "webapp/assignments/results.py",
     "webapp/challenges/rules.py",
-    "webapp/classroom/course_2_0.py",
-    "webapp/classroom/editing.py",
-    "webapp/classroom/state.py",
+    "webapp/classroom/model/course_2_0.py",
+    "webapp/classroom/own_chapters/editing.py",
+    "webapp/classroom/model/coursework.py",
+    "webapp/classroom/model/lectures.py",
+    "webapp/classroom/model/people.py",
+    "webapp/classroom/model/state.py",
     "webapp/lessons/puzzle.py",
 )
 TESTS = (

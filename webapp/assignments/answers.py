@@ -4,7 +4,7 @@ from msgspec import Struct
 
 from engine.checks.history import Note
 from webapp.assignments.results import ItemResult, Lateness
-from webapp.classroom.chapters import QuestionPicture
+from webapp.classroom.model.chapters import QuestionPicture
 from webapp.lessons.question import QuestionCard, RightAnswer
 
 

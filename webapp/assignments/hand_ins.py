@@ -15,15 +15,16 @@ from typing import Annotated, TypeAlias
 from msgspec import Meta, Struct, json
 
 from engine.model.outcomes import Refused
-from webapp.classroom import chapters, events
-from webapp.classroom.access import Access
-from webapp.classroom.admission import CODE_LETTERS
-from webapp.classroom.chapters import Item
-from webapp.classroom.events import ANY_CHAPTER, HandedIn, Outcome
 from webapp.classroom.jobs import CHALLENGES, JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
-from webapp.classroom.own_lessons import class_of
+from webapp.classroom.model import chapters, events
+from webapp.classroom.model.chapters import Item
+from webapp.classroom.model.events import ANY_CHAPTER, HandedIn, Outcome
+from webapp.classroom.model.people import CodeInLog
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters.own_lessons import class_of
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.classroom.registry import Classes
-from webapp.classroom.state import ClassState, CodeInLog
 from webapp.lessons.puzzle import puzzle_of
 from webapp.server.jobs import Answer, Job
 
@@ -82,14 +83,14 @@ class HandIns:
 
     def item(self, access: Access, chapter: str, key: str) -> Item:
         """Return an item of an assignment. Raises Refused("not_assigned")."""
-        items = self.classes.state(access.class_id).assigned(chapter)
+        items = self.classes.state(access.class_id).coursework.assigned(chapter)
         if key not in items:
             raise Refused("not_assigned", "item")
         return items[key]
 
     def earlier(self, access: Access, chapter: str, key: str) -> list[HandedIn]:
         """Return what a student has already handed in for an item, the earliest first."""
-        return self.classes.state(access.class_id).members[access.actor].attempts(chapter, key)
+        return self.classes.state(access.class_id).people.members[access.actor].attempts(chapter, key)
 
     def question(self, access: Access, chapter: str, key: str) -> tuple[Answer, int]:
         """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes.
@@ -151,7 +152,7 @@ class HandIns:
         with self.classes.storage():
             # The student may have been removed while the job was running.
             self.classes.allow(access, "hand_in")
-            was_shown = self.classes.state(access.class_id).was_shown_elsewhere(chapter, item, at_ms)
+            was_shown = self.classes.state(access.class_id).coursework.was_shown_elsewhere(chapter, item, at_ms)
             new = HandedIn(access.author, stored_under, item.key, at_ms, receipt, outcome, answer, seed, was_shown)
             earlier = self.earlier(access, chapter, item.key)
             if isinstance(item, chapters.ExerciseItem):
@@ -171,7 +172,7 @@ class HandIns:
 
     def _check_room_for(self, access: Access, new: HandedIn) -> None:
         """Raise Refused("too_much_code") if new code would take a student over their limit."""
-        member = self.classes.state(access.class_id).members[access.actor]
+        member = self.classes.state(access.class_id).people.members[access.actor]
         hand_ins = chain(*member.hand_ins.values())
         stored_bytes = sum(hand_in.event_bytes for hand_in in hand_ins if isinstance(hand_in, CodeInLog))
         bytes_max = CODE_BYTES_MAX if new.outcome == "self_reported" else CODE_BYTES_MAX // 2
@@ -221,8 +222,8 @@ class HandIns:
             chapter = live.chapter if live.item.content else ANY_CHAPTER
             return chapter, live.item
         # The live class may have moved on from it.
-        for chapter in (live.chapter or "", *state.assignments, *state.own_chapters):
-            item = state.known_items.get(chapter, {}).get(key)
+        for chapter in (live.chapter or "", *state.coursework.assignments, *state.coursework.own_chapters):
+            item = state.coursework.known_items.get(chapter, {}).get(key)
             if item and item.content:
                 return chapter, item
         return ANY_CHAPTER, self._site_item(key)

@@ -16,9 +16,12 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from webapp.classroom.chapters import ExerciseItem, Item
-from webapp.classroom.events import HandedIn, Outcome
-from webapp.classroom.state import ClassState, Member, Poll, ReadState, has_one_answer
+from webapp.classroom.model.chapters import ExerciseItem, Item
+from webapp.classroom.model.coursework import has_one_answer
+from webapp.classroom.model.events import HandedIn, Outcome
+from webapp.classroom.model.lectures import Poll
+from webapp.classroom.model.people import Member
+from webapp.classroom.model.state import ClassState, ReadState
 from webapp.i18n.catalog import Language, sentence
 from webapp.lab.exercises import HEADER
 from webapp.server.pieces import zip_pieces
@@ -60,8 +63,8 @@ class ItemResult(Struct, frozen=True):
 
 def is_hidden(state: ClassState, chapter: str, item: Item, now_ms: int) -> bool:
     """Return True if students may not see a question's answer yet, because it's the same for all of them."""
-    was_shown = (chapter, item.key) in state.shown_ms
-    return has_one_answer(item) and not was_shown and now_ms <= state.assignments[chapter].due_ms
+    was_shown = (chapter, item.key) in state.coursework.shown_ms
+    return has_one_answer(item) and not was_shown and now_ms <= state.coursework.assignments[chapter].due_ms
 
 
 def results(
@@ -97,22 +100,24 @@ def why_no_point(state: ClassState, member: Member, chapter: str, item: Item, no
     """Return why a student's work on an item doesn't count, or wouldn't if it came now. Return None if it does."""
     if hand_in := decisive(state, member, chapter, item.key):
         return None if _counts(state, chapter, hand_in) else _lateness(state, chapter, hand_in)
-    if not state.assignments[chapter].is_on_time(now_ms):
+    if not state.coursework.assignments[chapter].is_on_time(now_ms):
         return "late"
-    was_shown = (chapter, item.key) in state.shown_ms or state.was_shown_elsewhere(chapter, item, now_ms)
+    was_shown = (chapter, item.key) in state.coursework.shown_ms or state.coursework.was_shown_elsewhere(
+        chapter, item, now_ms
+    )
     return "after_answer" if was_shown else None
 
 
 def _lateness(state: ClassState, chapter: str, hand_in: HandedIn) -> Lateness | None:
-    if not state.assignments[chapter].is_on_time(hand_in.at_ms):
+    if not state.coursework.assignments[chapter].is_on_time(hand_in.at_ms):
         return "late"
-    answer_shown_ms = state.shown_ms.get((chapter, hand_in.key), math.inf)
+    answer_shown_ms = state.coursework.shown_ms.get((chapter, hand_in.key), math.inf)
     was_shown = hand_in.was_shown_elsewhere or hand_in.at_ms > answer_shown_ms
     return "after_answer" if was_shown else None
 
 
 def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
-    return not _lateness(state, chapter, hand_in) or hand_in.receipt in state.assignments[chapter].counted
+    return not _lateness(state, chapter, hand_in) or hand_in.receipt in state.coursework.assignments[chapter].counted
 
 
 def decisive(state: ClassState, member: Member, chapter: str, key: str) -> HandedIn | None:
@@ -123,7 +128,7 @@ def decisive(state: ClassState, member: Member, chapter: str, key: str) -> Hande
     """
     hand_ins = member.attempts(chapter, key)
     # The assignment may have been withdrawn while a long table was being made.
-    if not hand_ins or chapter not in state.assignments:
+    if not hand_ins or chapter not in state.coursework.assignments:
         return None
 
     counts = partial(_counts, state, chapter)
@@ -146,7 +151,11 @@ def points_max(items: Mapping[str, Item]) -> int:
 
 def assigned(state: ClassState) -> dict[str, dict[str, Item]]:
     """Return the items of all assignments, in the order of the chapters."""
-    return {chapter: state.assigned(chapter) for chapter in state.chapters if chapter in state.assignments}
+    return {
+        chapter: state.coursework.assigned(chapter)
+        for chapter in state.coursework.chapters
+        if chapter in state.coursework.assignments
+    }
 
 
 def assigned_keys(state: ClassState) -> dict[str, list[str]]:
@@ -155,19 +164,21 @@ def assigned_keys(state: ClassState) -> dict[str, list[str]]:
 
 def by_chapter(state: ClassState, member: Member, keys: Mapping[str, list[str]]) -> dict[str, dict[str, ItemResult]]:
     """Return a student's results in the items of ``assigned_keys``."""
-    return {chapter: results(state, member, chapter, state.items(chapter, keys[chapter])) for chapter in keys}
+    return {
+        chapter: results(state, member, chapter, state.coursework.items(chapter, keys[chapter])) for chapter in keys
+    }
 
 
 def by_name(state: ClassState) -> list[Member]:
-    return sorted(state.students, key=lambda member: member.name.casefold())
+    return sorted(state.people.students, key=lambda member: member.name.casefold())
 
 
 def live_answers(state: ClassState, yield_control: Callable[[], None]) -> Iterator[tuple[str, Poll, bool | None]]:
     """Yield each live answer: its student, its question, and whether it was right, if there is a right one."""
-    for poll in list(state.polls):
+    for poll in list(state.lectures.polls):
         yield_control()
         right = poll.asked.right if poll.is_answered else None
-        choices = {state.merged(member): choice for member, choice in poll.choices.items()}
+        choices = {state.people.merged(member): choice for member, choice in poll.choices.items()}
         for member, choice in choices.items():
             yield member, poll, None if right is None else choice == right
 
@@ -204,7 +215,9 @@ def results_csv(
         return text
 
     def headings() -> Iterator[str]:
-        maxima = {chapter: points_max(read_state().items(chapter, keys)) for chapter, keys in chapters.items()}
+        maxima = {
+            chapter: points_max(read_state().coursework.items(chapter, keys)) for chapter, keys in chapters.items()
+        }
         yield heading("results.name")
         yield heading("results.student_id")
         yield heading("results.points_of", title=heading("results.total"), max=sum(maxima.values()))
@@ -212,14 +225,14 @@ def results_csv(
             yield_control()
             yield heading("results.points_of", title=titles[chapter], max=maxima[chapter])
             for key in keys:
-                title = title_of(read_state().known_items[chapter][key])
+                title = title_of(read_state().coursework.known_items[chapter][key])
                 yield heading("results.column", chapter=titles[chapter], title=title)
         yield heading("results.attended")
         yield heading("results.live_answers")
         yield heading("results.live_right")
 
     def cells(state: ClassState, member_id: str) -> Iterator[str | int]:
-        member = state.members[member_id]
+        member = state.people.members[member_id]
         own_results = by_chapter(state, member, chapters)
         yield safe_cell(member.name)
         yield safe_cell(member.student_id)
@@ -279,7 +292,7 @@ def code_archive(
     def files() -> Iterator[tuple[str, str]]:
         for chapter, keys in assigned_keys(read_state()).items():
             for key in keys:
-                item = read_state().known_items[chapter][key]
+                item = read_state().coursework.known_items[chapter][key]
                 if isinstance(item, ExerciseItem):
                     yield from _exercise_files(read_state, chapter, item, with_code, yield_control)
 
@@ -304,7 +317,7 @@ def _exercise_files(
         yield f"exercises/{folder}.py", item.file
 
     def student_file(state: ClassState, member_id: str) -> tuple[str, str] | None:
-        member = state.members[member_id]
+        member = state.people.members[member_id]
         hand_in = decisive(state, member, chapter, item.key)
         if hand_in is None:
             return None
@@ -313,7 +326,7 @@ def _exercise_files(
         # This first line chooses the checks, so a student can't.
         return f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{with_code(hand_in).answer}"
 
-    member_ids = [member.id for member in read_state().students]
+    member_ids = [member.id for member in read_state().people.students]
     for member_id in member_ids:
         yield_control()
         if file := student_file(read_state(), member_id):

@@ -10,10 +10,10 @@ from webapp.accounts.views import with_account
 from webapp.assignments import answers, results
 from webapp.assignments.hand_ins import HandIns, Proof
 from webapp.assignments.results import DecimalMark
-from webapp.classroom.chapters import BUILT_IN, ExerciseItem, QuestionItem
-from webapp.classroom.pictures import item_with_pictures
+from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
+from webapp.classroom.model.state import ReadState
+from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
-from webapp.classroom.state import ReadState
 from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
 from webapp.course.views import reviews
 from webapp.i18n.languages import current_language
@@ -76,8 +76,8 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
     classroom = classes.read(class_id)
     now_ms = classes.wall_ms()
     state = classroom.state
-    member = classroom.state.members[access.actor]
-    claimed = state.claimed_by(member)
+    member = classroom.state.people.members[access.actor]
+    claimed = state.people.claimed_by(member)
     describe = partial(_assigned_chapter, classes.reader(class_id), member.id, now_ms)
     return responses.large_json(
         answers.AssignmentSheet(
@@ -87,12 +87,13 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
             is_unconfirmed=claimed is not None,
             can_confirm=claimed is not None and not claimed.was_link_replaced,
             claimants=[
-                answers.StudentIdentity(other.id, other.name, other.joined_ms) for other in state.claimants(member)
+                answers.StudentIdentity(other.id, other.name, other.joined_ms)
+                for other in state.people.claimants(member)
             ],
-            may_set_id=state.may_set_id(member),
+            may_set_id=state.people.may_set_id(member),
             is_taught=classroom.is_taught,
             now_ms=now_ms,
-            assignments=lazy(map(describe, list(state.chapters))),
+            assignments=lazy(map(describe, list(state.coursework.chapters))),
         )
     )
 
@@ -101,20 +102,20 @@ def _assigned_chapter(
     read_state: ReadState, member_id: str, now_ms: int, chapter: str
 ) -> answers.AssignedChapter | None:
     state = read_state()
-    if chapter not in state.assignments:
+    if chapter not in state.coursework.assignments:
         return None
-    member = state.members[member_id]
-    items = state.assigned(chapter)
+    member = state.people.members[member_id]
+    items = state.coursework.assigned(chapter)
     reasons = {key: results.why_no_point(state, member, chapter, item, now_ms) for key, item in items.items()}
 
     def described(key: str) -> answers.AssignedItem:
-        item = read_state().known_items[chapter][key]
+        item = read_state().coursework.known_items[chapter][key]
         return answers.AssignedItem(key, item.kind, item_title(item), item.path, item.is_graded, reasons[key])
 
     return answers.AssignedChapter(
         chapter=chapter,
-        title=chapter_title(chapter, state.chapters[chapter]),
-        due_ms=state.assignments[chapter].due_ms,
+        title=chapter_title(chapter, state.coursework.chapters[chapter]),
+        due_ms=state.coursework.assignments[chapter].due_ms,
         items=lazy(map(described, list(items))),
         results=results.results(state, member, chapter, items, now_ms),
     )
@@ -131,7 +132,7 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
     classes = site()[Classes]
     if isinstance(hand_ins.item(access, chapter, key), ExerciseItem):
         state = classes.state(class_id)
-        decisive_code = results.decisive(state, state.members[access.actor], chapter, key)
+        decisive_code = results.decisive(state, state.people.members[access.actor], chapter, key)
         source = classes.with_code(class_id, decisive_code).answer if decisive_code else ""
         return Response(source, mimetype="text/plain")
 
@@ -152,7 +153,7 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
             choice=choice,
             answer=answer,
             notes=question["notes"],
-            why_no_point=results.why_no_point(state, state.members[access.actor], chapter, item, now_ms),
+            why_no_point=results.why_no_point(state, state.people.members[access.actor], chapter, item, now_ms),
         )
     )
 
@@ -164,8 +165,8 @@ def hand_in(class_id: str, chapter: str, key: str) -> JsonResponse[answers.HandI
     classes = site()[Classes]
     stored = site()[HandIns].hand_in(access, chapter, key, body(HandIn).proof)
     state = classes.state(class_id)
-    member = state.members[access.actor]
-    item_results = results.results(state, member, chapter, state.assigned(chapter), classes.wall_ms())
+    member = state.people.members[access.actor]
+    item_results = results.results(state, member, chapter, state.coursework.assigned(chapter), classes.wall_ms())
     return JsonResponse(answers.HandInReceipt(stored.receipt if stored else None, item_results.get(key)))
 
 
@@ -175,7 +176,7 @@ def solve(class_id: str, key: str) -> JsonResponse[answers.JudgedSolution]:
     access = allowed(class_id, "hand_in")
     stored = site()[HandIns].solve(access, key, body(HandIn).proof)
     state = site()[Classes].state(class_id)
-    member = state.members[access.actor]
+    member = state.people.members[access.actor]
 
     # The item can be in several assignments, each with its own deadline.
     item_results: list[results.ItemResult] = []
@@ -202,14 +203,14 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
     allowed(class_id, "manage")
     read_state = site()[Classes].reader(class_id)
     state = read_state()
-    from_platform = set(state.users.values())
+    from_platform = set(state.people.users.values())
     keys = results.assigned_keys(state)
 
     def student_row(member_id: str) -> answers.StudentResults:
         site()[Rooms].yield_control()
         current = read_state()
-        member = current.members[member_id]
-        claimed = current.claimed_by(member)
+        member = current.people.members[member_id]
+        claimed = current.people.claimed_by(member)
         return answers.StudentResults(
             id=member.id,
             name=member.name,
@@ -223,11 +224,11 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
         )
 
     def removed_row(member_id: str) -> answers.RemovedStudent:
-        member = read_state().members[member_id]
+        member = read_state().people.members[member_id]
         return answers.RemovedStudent(member.id, member.name, member.joined_ms, member.into)
 
     student_ids = [member.id for member in results.by_name(state)]
-    removed_ids = [member.id for member in state.members.values() if member.removed and not member.is_erased]
+    removed_ids = [member.id for member in state.people.members.values() if member.removed and not member.is_erased]
     students = lazy(map(student_row, student_ids))
     removed = lazy(map(removed_row, removed_ids))
     return responses.large_json(answers.ClassResults(state.seq, students, removed))
@@ -239,13 +240,13 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
     """Return a student's live answers, and their access token, in case they've lost it."""
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
-    token = site()[Classes].tokens.issue(class_id, state, "student", state.student(member).id)
+    token = site()[Classes].tokens.issue(class_id, state, "student", state.people.student(member).id)
     all_answers = results.live_answers(state, site()[Rooms].yield_control)
     was_right = {poll.number: is_right for voter, poll, is_right in all_answers if voter == member}
     read_state = site()[Classes].reader(class_id)
 
     def described(number: int) -> answers.LiveAnswer:
-        poll = read_state().polls[number - 1]
+        poll = read_state().lectures.polls[number - 1]
         title = poll.asked.text or (item_title(poll.item) if poll.item else None)
         return answers.LiveAnswer(poll.asked_ms, title, was_right[number])
 
@@ -257,7 +258,7 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
 def results_table(class_id: str) -> Response:
     allowed(class_id, "manage")
     read_state = site()[Classes].reader(class_id)
-    titles = {name: chapter_title(name, chapter) for name, chapter in read_state().chapters.items()}
+    titles = {name: chapter_title(name, chapter) for name, chapter in read_state().coursework.chapters.items()}
     decimal = arguments(CsvArguments).decimal
     table = results.results_csv(
         read_state, titles, item_title, decimal, current_language(), site()[Rooms].yield_control

@@ -5,10 +5,11 @@ from typing import Any
 from msgspec import Struct
 
 from engine.model.sentence import Sentence
-from webapp.classroom.chapters import QuestionPicture
-from webapp.classroom.events import Door
-from webapp.classroom.projections import PendingJoin, Role
-from webapp.classroom.state import Bookmark
+from webapp.classroom.model.chapters import QuestionPicture
+from webapp.classroom.model.events import Door
+from webapp.classroom.model.lectures import Bookmark
+from webapp.classroom.people.admission import PendingJoin
+from webapp.classroom.people.permissions import Role
 
 
 class CreatedClass(Struct, frozen=True, omit_defaults=True):

@@ -6,14 +6,15 @@ from typing import TypeAlias
 
 from msgspec import Struct, structs
 
-from webapp.classroom.access import Access
-from webapp.classroom.admission import PendingJoin, WaitingRoom
-from webapp.classroom.commands import ShareView
-from webapp.classroom.events import AnswerShown, Attended, ChapterSaved, Event, LiveChanged
-from webapp.classroom.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, PICTURE_BYTES, added_bytes
-from webapp.classroom.pictures import picture_sizes
-from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
-from webapp.classroom.state import LECTURE_MS, ClassState
+from webapp.classroom.lecture.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
+from webapp.classroom.model.commands import ShareView
+from webapp.classroom.model.events import AnswerShown, Attended, ChapterSaved, Event, LiveChanged
+from webapp.classroom.model.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, PICTURE_BYTES, added_bytes
+from webapp.classroom.model.people import LECTURE_MS
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters.pictures import picture_sizes
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import PendingJoin, WaitingRoom
 from webapp.rooms.ownership import Loaded
 from webapp.server.memory import Reservation
 from webapp.store.log_store import ClassEntry, ClassRow
@@ -70,7 +71,7 @@ class Classroom(Loaded):
         self._sent_without_counts: ClassView | None = None
         self._counts_sent_s = 0.0
         self._has_unsent_counts = False
-        self._sent_stage = self.state.stage
+        self._sent_stage = self.state.lectures.stage
         self._sent_waiting: list[PendingJoin] = []
         self._has_changed = self._has_roster_changed = False
         self._updated_s = self._roster_updated_s = 0.0
@@ -93,7 +94,7 @@ class Classroom(Loaded):
     @property
     def size(self) -> int:
         """The number of events, except those of removed students. Otherwise, they could fill the log for everyone."""
-        removed = (member.id for member in self.state.members.values() if member.removed)
+        removed = (member.id for member in self.state.people.members.values() if member.removed)
         return self.state.seq - sum(self.event_counts[member_id] for member_id in removed)
 
     @property
@@ -112,7 +113,7 @@ class Classroom(Loaded):
         if not live.chapter or item is None or poll is None:
             return []
 
-        is_recorded = (live.chapter, item.key) in self.state.shown_live
+        is_recorded = (live.chapter, item.key) in self.state.coursework.shown_live
         if poll.is_voting or is_recorded:
             return []
         is_rehearsal = not self.members_here and not poll.choices
@@ -167,7 +168,7 @@ class Classroom(Loaded):
 
     def share_view(self, view: ShareView) -> None:
         """Show everyone where the teacher is looking."""
-        self._teacher_view = TeacherView(self.state.stage, view)
+        self._teacher_view = TeacherView(self.state.lectures.stage, view)
         self._emit("teacher_view", self._teacher_view, everyone(self.row.id))
 
     def send_overview(self, access: Access, sid: str) -> None:
@@ -198,7 +199,7 @@ class Classroom(Loaded):
         if not (self._is_update_due(wall_s) and self.state.live.is_on):
             return []
         connected = self.members_here
-        students_here = [member for member in self.state.students if member.id in connected]
+        students_here = [member for member in self.state.people.students if member.id in connected]
 
         events: list[Event] = []
         if self.has_teacher:

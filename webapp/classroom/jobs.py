@@ -12,8 +12,8 @@ from engine.model.commands import Command
 from engine.model.outcomes import Refused
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judge_design, without_faults
-from webapp.classroom.chapters import ChallengeItem, QuestionItem, without_best_attack
-from webapp.classroom.events import ShownSolution
+from webapp.classroom.model.chapters import ChallengeItem, QuestionItem, without_best_attack
+from webapp.classroom.model.events import ShownSolution
 from webapp.course.question_kinds import draw
 from webapp.lab.exercises import read_exercise
 from webapp.lessons.puzzle import Puzzle

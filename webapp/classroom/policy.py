@@ -5,7 +5,7 @@ from msgspec import Struct
 
 from engine.model.commands import OperationCommand
 from engine.model.outcomes import Refused
-from webapp.classroom.access import Access
+from webapp.classroom.people.access import Access
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, InClass
 from webapp.classroom.sockets import ClassSockets

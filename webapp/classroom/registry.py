@@ -21,18 +21,22 @@ from msgspec import Struct
 
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
-from webapp.classroom import admission, commands, editing, events
-from webapp.classroom.access import TOKEN_SECRET, Access, Tokens, allow, check, current
-from webapp.classroom.admission import new_token_id
-from webapp.classroom.chapters import ClassChapter, LessonItem
+from webapp.classroom import handlers
 from webapp.classroom.classroom import Classroom
-from webapp.classroom.commands import TITLE_MAX, ClassCommand
-from webapp.classroom.events import Event, read_event
-from webapp.classroom.live import Teaching
-from webapp.classroom.memory import added_bytes
-from webapp.classroom.own_lessons import ParsedLessons, class_of
-from webapp.classroom.pictures import ReadPicture, chapter_with_pictures, without_pictures
-from webapp.classroom.state import ClassState, CodeInLog, ReadState
+from webapp.classroom.lecture.live import Teaching
+from webapp.classroom.model import commands, events
+from webapp.classroom.model.chapters import ClassChapter, LessonItem
+from webapp.classroom.model.commands import TITLE_MAX, ClassCommand
+from webapp.classroom.model.events import EVENTS_AT_ONCE, Event, read_event
+from webapp.classroom.model.memory import added_bytes
+from webapp.classroom.model.people import CodeInLog
+from webapp.classroom.model.state import ClassState, ReadState
+from webapp.classroom.own_chapters import editing
+from webapp.classroom.own_chapters.own_lessons import ParsedLessons, class_of
+from webapp.classroom.own_chapters.pictures import ReadPicture, chapter_with_pictures, without_pictures
+from webapp.classroom.people import admission
+from webapp.classroom.people.access import TOKEN_SECRET, Access, Tokens, allow, check, current
+from webapp.classroom.people.admission import new_token_id
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
@@ -62,8 +66,6 @@ TEACHER_MEGABYTES_MAX = 30
 # Even if chapters have used all of that, a term can go on with this much for questions, assignments, and merges.
 TEACHING_BYTES = 3_000_000
 
-# How many events to read under the lock. That takes a few milliseconds.
-EVENTS_AT_ONCE = 125
 
 # A class that no one is in becomes evictable this long after a request has used it.
 IN_USE_S = 5
@@ -127,7 +129,12 @@ class Classes:
         # However much long work there is, a hand-in waits for one step of it.
         self._stepping = threading.Lock()
         self.teaching = Teaching(
-            self.rooms, lambda class_id: self._own(class_id).state, self.record, self.lesson, self.run_job
+            self.rooms,
+            lambda class_id: self._own(class_id).state,
+            handlers.decide,
+            self.record,
+            self.lesson,
+            self.run_job,
         )
 
     # Create and find
@@ -374,7 +381,7 @@ class Classes:
 
     def chapter_files(self, class_id: str) -> Iterator[ClassChapter]:
         """Yield a teacher's own chapters with their pictures, one at a time. Call this without the lock."""
-        for chapter in self.preload(class_id).state.own_chapters.values():
+        for chapter in self.preload(class_id).state.coursework.own_chapters.values():
             yield chapter_with_pictures(chapter, self.pictures(class_id))
 
     def own_lesson(self, slug: str) -> Lesson | None:
@@ -382,8 +389,8 @@ class Classes:
         if (class_id := class_of(slug)) is None:
             return None
         state = (self.loaded.get(class_id) or self.preload(class_id)).state
-        for chapter_id in state.own_chapters:
-            for item in state.known_items[chapter_id].values():
+        for chapter_id in state.coursework.own_chapters:
+            for item in state.coursework.known_items[chapter_id].values():
                 if isinstance(item, LessonItem) and item.name == slug and item.files:
                     return self._own_lessons.get(slug, item.files, self.pictures(class_id))
         return None
@@ -534,9 +541,9 @@ class Classes:
         with self.rooms.lock:
             self.allow(access, "manage")
             state = self._own(access.class_id).state
-            if chapter_id is not None and chapter_id not in state.own_chapters:
+            if chapter_id is not None and chapter_id not in state.coursework.own_chapters:
                 raise Refused("unknown_chapter", "chapter")
-            chapter_id = chapter_id or f"c{state.saves + 1}"
+            chapter_id = chapter_id or f"c{state.coursework.saves + 1}"
             saved = editing.save(state, access.class_id, chapter_id, chapter, version)
             self.record(access.class_id, access.actor, saved, pictures)
         return chapter_id
@@ -554,7 +561,9 @@ class Classes:
             state = classroom.state
             _check_size(classroom, actor, new_events)
             # Log the new class cluster with the event that sets it.
-            stage = next((event.room for event in new_events if isinstance(event, events.StageChanged)), state.stage)
+            stage = next(
+                (event.room for event in new_events if isinstance(event, events.StageChanged)), state.lectures.stage
+            )
             wall_ms = self.wall_ms()
             at_us = self.rooms.clock_us(stage)
             entries = [
@@ -587,7 +596,7 @@ def _bytes_per_event(classroom: Classroom) -> float:
 
 def _is_mostly_work(classroom: Classroom) -> bool:
     """Return True if a class is no larger than its students' work explains. Then it uses their allowance."""
-    is_explained = classroom.memory_bytes <= BYTES_PER_STUDENT * len(classroom.state.members)
+    is_explained = classroom.memory_bytes <= BYTES_PER_STUDENT * len(classroom.state.people.members)
     return is_explained and _bytes_per_event(classroom) <= BYTES_PER_EVENT
 
 
@@ -618,7 +627,7 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
     if actor == "teacher" and not all(_fits(classroom, event) for event in new_events):
         raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
 
-    is_student = actor in classroom.state.members
+    is_student = actor in classroom.state.people.members
     if is_student and classroom.event_counts[actor] + len(new_events) > EVENTS_OF_MEMBER_MAX:
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
 

@@ -4,8 +4,8 @@ from typing import Annotated
 
 from msgspec import Meta, Struct
 
-from webapp.classroom.commands import TOKEN_MAX, ClassCommand
-from webapp.classroom.projections import Role
+from webapp.classroom.model.commands import TOKEN_MAX, ClassCommand
+from webapp.classroom.people.permissions import Role
 from webapp.server.requests import SocketRequest, register_status
 
 register_status(403, "door_closed", "class_full", "not_admitted", "id_is_fixed")

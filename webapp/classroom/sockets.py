@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 
 from engine.model.outcomes import Refused
-from webapp.classroom.access import Access, current
 from webapp.classroom.classroom import everyone, teachers
-from webapp.classroom.commands import creates_room
+from webapp.classroom.model.commands import creates_room
+from webapp.classroom.people.access import Access, current
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, Entered, InClass
 from webapp.rooms.sockets import RoomSockets, Viewer

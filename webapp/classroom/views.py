@@ -21,16 +21,27 @@ from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, signed_in, with_account
-from webapp.classroom import answers, chapters, commands, cookies
-from webapp.classroom.access import Access, check, current
-from webapp.classroom.admission import JoinRequest, MustWait, as_typed, new_token_id
-from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
-from webapp.classroom.checking import NOTES_MAX, checked
-from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
-from webapp.classroom.events import AddedToAccount, Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
+from webapp.classroom import answers
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
-from webapp.classroom.own_lessons import CheckedLesson, CheckLesson
-from webapp.classroom.personal_data import (
+from webapp.classroom.model import chapters, commands
+from webapp.classroom.model.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
+from webapp.classroom.model.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
+from webapp.classroom.model.events import (
+    AddedToAccount,
+    Assigned,
+    ChapterSaved,
+    MemberJoined,
+    PlatformConnected,
+    snake_case,
+)
+from webapp.classroom.model.state import ClassState, ReadState
+from webapp.classroom.own_chapters.checking import NOTES_MAX, checked
+from webapp.classroom.own_chapters.own_lessons import CheckedLesson, CheckLesson
+from webapp.classroom.own_chapters.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
+from webapp.classroom.people import cookies
+from webapp.classroom.people.access import Access, check, current
+from webapp.classroom.people.admission import JoinRequest, MustWait, as_typed, new_token_id
+from webapp.classroom.people.personal_data import (
     EXPORT_VERSION,
     erase_student,
     log_line,
@@ -38,11 +49,9 @@ from webapp.classroom.personal_data import (
     read_room_log,
     student_export,
 )
-from webapp.classroom.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.classroom.state import ClassState, ReadState
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
@@ -438,7 +447,7 @@ def _listed(token: str) -> answers.ListedClass | ErrorAnswer:
         state = classes.state(access.class_id)
     except Refused as error:
         return ErrorAnswer(rejected(error, current_language()).error)
-    return answers.ListedClass(access.class_id, state.title, len(state.students))
+    return answers.ListedClass(access.class_id, state.title, len(state.people.students))
 
 
 @feature.post(cookies.PATH)
@@ -460,7 +469,7 @@ def identify(class_id: str) -> JsonResponse[answers.TokenHolder]:
     """Return whose token the request has."""
     access = allowed(class_id, "identify")
     state = site()[Classes].state(class_id)
-    name = state.members[access.member].name if access.member else ""
+    name = state.people.members[access.member].name if access.member else ""
     return JsonResponse(answers.TokenHolder(state.title, access.role, name))
 
 
@@ -476,12 +485,12 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
     other_account = _other_account(class_id, state)
     # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
     check(access, state)
-    is_empty = not (state.members or state.known_items or state.platform)
+    is_empty = not (state.people.members or state.coursework.known_items or state.platform)
     next_access = Access(class_id, "teacher", token_id=state.token_id, next_id=new_token_id())
     deleted_titles = {
         chapter_id: versions[-1].chapter.title
-        for chapter_id, versions in state.versions.items()
-        if chapter_id not in state.chapters
+        for chapter_id, versions in state.coursework.versions.items()
+        if chapter_id not in state.coursework.chapters
     }
     describe = partial(_chapter_summary, classes.reader(class_id))
     return responses.large_json(
@@ -492,7 +501,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             asks_homework=state.asks_homework(classes.wall_ms()),
             has_live_sandbox=state.live.is_on and state.live.chapter is None,
             code=classroom.row.code or "",
-            door=state.door,
+            door=state.people.door,
             waiting=classroom.waiting.requests,
             platform=state.platform.title if state.platform else None,
             other_account=other_account,
@@ -500,17 +509,17 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             next_token=classes.tokens.sign(next_access),
             deleted_chapters=deleted_titles,
             kept_days=min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
-            chapters=lazy(map(describe, list(state.chapters))),
+            chapters=lazy(map(describe, list(state.coursework.chapters))),
         )
     )
 
 
 def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterSummary | None:
     state = read_state()
-    if (chapter := state.chapters.get(chapter_id)) is None:
+    if (chapter := state.coursework.chapters.get(chapter_id)) is None:
         return None
-    assignment = state.assignments.get(chapter_id)
-    assignable, optional = state.assignable(chapter_id, chapter)
+    assignment = state.coursework.assignments.get(chapter_id)
+    assignable, optional = state.coursework.assignable(chapter_id, chapter)
 
     def described(item: Item) -> answers.ItemSummary:
         return answers.ItemSummary(
@@ -523,11 +532,11 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         )
 
     def described_by_key(key: str) -> answers.ItemSummary:
-        known_items = read_state().known_items.get(chapter_id, {})
+        known_items = read_state().coursework.known_items.get(chapter_id, {})
         return described(known_items.get(key) or chapters.course_item(key))
 
     # These include removed items, of which there can be thousands.
-    assigned_keys = list(state.assigned(chapter_id))
+    assigned_keys = list(state.coursework.assigned(chapter_id))
     extra_keys = [key for key in assignable if key in optional]
     return answers.ChapterSummary(
         id=chapter_id,
@@ -536,9 +545,9 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
         extras=lazy(map(described_by_key, extra_keys)),
-        saved_ms=[version.saved_ms for version in state.versions.get(chapter_id, ())],
+        saved_ms=[version.saved_ms for version in state.coursework.versions.get(chapter_id, ())],
         is_live=state.live.chapter == chapter_id,
-        progress=state.progress.get(chapter_id),
+        progress=state.lectures.progress.get(chapter_id),
         due_ms=assignment.due_ms if assignment else None,
     )
 
@@ -601,12 +610,12 @@ def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AtTheDo
     # Not during an attempt, because the students of all other classes would wait.
     state = classes.preload(class_id).state
     with limits.attempt(request.remote_addr or ""):
-        counter_key = f"joins/{class_id}/{state.door_changes}/{source}"
-        members_before = len(state.members)
+        counter_key = f"joins/{class_id}/{state.people.door_changes}/{source}"
+        members_before = len(state.people.members)
         is_flood = limits.joins.get(counter_key) >= JOINS_PER_NETWORK
         join_request = JoinRequest(form.name, form.returning, form.ticket, source, is_flood, form.idempotency_key)
         token = classes.join(class_id, join_request)
-        limits.joins.incr(counter_key, DAY_MS // 1000, len(state.members) - members_before)
+        limits.joins.incr(counter_key, DAY_MS // 1000, len(state.people.members) - members_before)
     return JsonResponse(answers.Admitted(class_id, state.title, token))
 
 
@@ -617,11 +626,11 @@ def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AtTheDo
 def chapter_file(class_id: str, chapter_id: str) -> JsonResponse[ClassChapter]:
     """Return a chapter as in its file, by default its latest version."""
     state = _managed(class_id).state(class_id)
-    chapter = state.chapter(chapter_id)
+    chapter = state.coursework.chapter(chapter_id)
     if version := arguments(ChapterArguments).version:
-        if version > len(state.versions.get(chapter_id, ())):
+        if version > len(state.coursework.versions.get(chapter_id, ())):
             raise Refused("unknown_chapter", "version")
-        chapter = state.versions[chapter_id][version - 1].chapter
+        chapter = state.coursework.versions[chapter_id][version - 1].chapter
     chapter = chapter_with_pictures(chapter, site()[Classes].pictures(class_id))
     return JsonResponse(structs.replace(chapter, title=chapter_title(chapter_id, chapter)))
 

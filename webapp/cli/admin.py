@@ -19,11 +19,11 @@ from sqlalchemy import select
 from engine.model.outcomes import Refused
 from webapp import system
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
-from webapp.classroom.access import TOKEN_SECRET, Tokens
-from webapp.classroom.admission import as_typed, new_token_id, replace_links
-from webapp.classroom.events import LinkReplaced, read_event
-from webapp.classroom.personal_data import erase_student, log_lines, read_log, student_export
-from webapp.classroom.state import ClassState, fold
+from webapp.classroom.model.events import LinkReplaced, read_event
+from webapp.classroom.model.state import ClassState, fold
+from webapp.classroom.people.access import TOKEN_SECRET, Tokens
+from webapp.classroom.people.admission import as_typed, new_token_id, replace_links
+from webapp.classroom.people.personal_data import erase_student, log_lines, read_log, student_export
 from webapp.cli.console import fail, json_option, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
@@ -220,7 +220,12 @@ def show_class(class_id: str, as_json: bool) -> None:
     with open_stores() as stores:
         facts = _class_facts(stores.classes, _class_row(stores.classes, class_id))
         state = _class_state(stores.classes, class_id)
-    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": state.seq}
+    facts |= {
+        "title": state.title,
+        "members": len(state.people.members),
+        "polls": len(state.lectures.polls),
+        "events": state.seq,
+    }
     print_facts(facts, as_json)
 
 
@@ -239,7 +244,7 @@ def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
         state = _class_state(store, class_id)
         member_id = None
         if student is not None:
-            member = state.named(student) or state.members[state.merged(_member(state, student))]
+            member = state.people.named(student) or state.people.members[state.people.merged(_member(state, student))]
             if member.removed:
                 fail(f"{student} was removed from the class. A teacher can bring them back.")
             member_id = member.id
@@ -299,7 +304,7 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
 
 def _member(state: ClassState, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
-    members = state.members.values()
+    members = state.people.members.values()
     normalized = lookalike_key(student)
     matching_ids = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
     return matching_ids[-1] if matching_ids else fail(f"the class has no student {student}")

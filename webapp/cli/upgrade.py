@@ -9,14 +9,14 @@ import msgspec
 from msgspec import ValidationError
 
 from engine.model.outcomes import Refused
-from webapp.classroom import chapters
-from webapp.classroom.chapters import Item
-from webapp.classroom.checking import checked_item
-from webapp.classroom.events import read_event
 from webapp.classroom.jobs import CHALLENGES
-from webapp.classroom.personal_data import read_log
-from webapp.classroom.pictures import item_with_pictures
-from webapp.classroom.state import ClassState, fold
+from webapp.classroom.model import chapters
+from webapp.classroom.model.chapters import Item
+from webapp.classroom.model.events import read_event
+from webapp.classroom.model.state import ClassState, fold
+from webapp.classroom.own_chapters.checking import checked_item
+from webapp.classroom.own_chapters.pictures import item_with_pictures
+from webapp.classroom.people.personal_data import read_log
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.catalog import counted
 from webapp.lab.exercises import exercises
@@ -46,7 +46,7 @@ def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str
         except Refused:
             yield f"This version can't open the class {row.id}. To delete it, run: quorumscope classes delete {row.id}"
             continue
-        if state.live.is_on and state.stage in old_rooms:
+        if state.live.is_on and state.lectures.stage in old_rooms:
             live_classes += 1
         yield from _effects_on_own_items(store, row.id, state, library, old_runs)
         if missing := _missing_assigned_items(state, lessons):
@@ -73,13 +73,13 @@ def _effects_on_own_items(
 
 
 def _missing_assigned_items(state: ClassState, lessons: Collection[str]) -> list[str]:
-    items = [item for chapter in state.assignments for item in state.assigned(chapter).values()]
+    items = [item for chapter in state.coursework.assignments for item in state.coursework.assigned(chapter).values()]
     return sorted({f"{item.kind} {item.name}" for item in items if _is_gone(item, lessons)})
 
 
 def _own_items(state: ClassState) -> Iterator[tuple[str, Item]]:
     """Yield each item that the teacher has made, after its place."""
-    for chapter_id, chapter in state.chapters.items():
+    for chapter_id, chapter in state.coursework.chapters.items():
         for number, item in enumerate(chapter.items, 1):
             if item.content:
                 yield f"item {number} of the chapter {chapter_id}", item

@@ -1,7 +1,7 @@
 /**
  * A student's page is in the room that the class assigns, and offers what they may do there.
  *
- * The server enforces the rules (webapp/classroom/permissions.py). The page follows them to offer only what works.
+ * The server enforces the rules (webapp/classroom/people/permissions.py). The page follows them to offer only what works.
  *
  * @import { App, Permission } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"

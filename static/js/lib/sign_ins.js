@@ -2,7 +2,7 @@
  * This browser's sign-ins, by class. Nothing else stores an access token.
  *
  * The list in `localStorage` decides, because only this site can write there. Cookies keep the tokens
- * (webapp/classroom/cookies.py), but another port or subdomain can plant one. So they only add to the list if the
+ * (webapp/classroom/people/cookies.py), but another port or subdomain can plant one. So they only add to the list if the
  * browser has lost it, and never make anyone current. Only a remembered token is stored. The others come from a
  * cookie that ends with the browser's session, or from the account.
  *

@@ -6,16 +6,10 @@ import pytest
 from msgspec import structs
 
 from tests.support.gradebook import ADA, COURSE_QUESTION, EXERCISE, LESSON, OWN_QUESTION, Gradebook, refusal
-from webapp.classroom import editing, events
-from webapp.classroom.chapters import (
-    ChallengeItem,
-    ClassChapter,
-    ExerciseItem,
-    Item,
-    LessonItem,
-    SandboxItem,
-)
-from webapp.classroom.own_lessons import slug_in
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, ExerciseItem, Item, LessonItem, SandboxItem
+from webapp.classroom.own_chapters import editing
+from webapp.classroom.own_chapters.own_lessons import slug_in
 from webapp.lessons.lesson import LessonFiles
 
 
@@ -24,7 +18,7 @@ def own_lesson(experiment: str, title: str = "Mine", **fields: Any) -> LessonIte
 
 
 def keys(book: Gradebook, chapter: str = "c1") -> list[str]:
-    return list(book.state.assigned(chapter))
+    return list(book.state.coursework.assigned(chapter))
 
 
 # A teacher's own chapter
@@ -36,7 +30,7 @@ def test_an_assignment_follows_its_chapter_and_keeps_its_deadline() -> None:
     assert keys(book) == [EXERCISE.key, LESSON.key]
     book.save(OWN_QUESTION)
     assert keys(book) == [OWN_QUESTION.key]
-    assert book.state.assignments["c1"].due_ms == 100
+    assert book.state.coursework.assignments["c1"].due_ms == 100
 
 
 @pytest.mark.parametrize("stored_under", ["c1", events.ANY_CHAPTER])
@@ -69,7 +63,7 @@ def test_saving_needs_the_latest_version_unless_nothing_has_changed() -> None:
     book = Gradebook(LESSON)
     book.save(EXERCISE, version=1)
     book.save(EXERCISE, version=1)
-    assert len(book.state.versions["c1"]) == 2
+    assert len(book.state.coursework.versions["c1"]) == 2
     with refusal("stale_chapter", "version"):
         book.save(LESSON, version=1)
 
@@ -179,9 +173,11 @@ def test_only_a_new_experiment_ends_the_live_lesson(live_item: Item, chapter: st
 def test_a_chapter_of_the_course_keeps_its_lessons_and_their_order_when_the_course_changes() -> None:
     book = Gradebook()
     challenge = ChallengeItem(name="coup")
-    book.state.chapters["course"] = ClassChapter(1, "", (LESSON, COURSE_QUESTION, challenge))
+    book.state.coursework.chapters["course"] = ClassChapter(1, "", (LESSON, COURSE_QUESTION, challenge))
     book.assign(100, "course")
-    book.state.chapters["course"] = ClassChapter(1, "", (COURSE_QUESTION, LessonItem(name="new"), EXERCISE, challenge))
+    book.state.coursework.chapters["course"] = ClassChapter(
+        1, "", (COURSE_QUESTION, LessonItem(name="new"), EXERCISE, challenge)
+    )
     book.assign(200, "course")
     assert keys(book, "course") == [LESSON.key, COURSE_QUESTION.key]
     book.assign(200, "course", extras=(EXERCISE.key,))
@@ -191,7 +187,7 @@ def test_a_chapter_of_the_course_keeps_its_lessons_and_their_order_when_the_cour
 def test_a_class_keeps_a_chapter_that_the_course_has_dropped() -> None:
     book = Gradebook()
     book.record(events.Assigned("dropped", 100, keys=("lesson-gone",)))
-    assert book.state.chapter("dropped") == ClassChapter(1, "", (LessonItem(name="gone"),))
+    assert book.state.coursework.chapter("dropped") == ClassChapter(1, "", (LessonItem(name="gone"),))
     with refusal("unknown_chapter", "chapter"):
         book.assign(100, "never there")
 

@@ -5,11 +5,9 @@ from zipfile import ZipFile
 
 from tests.support.gradebook import ADA, BEN, CLEO, EXERCISE, LESSON, OWN_QUESTION, Gradebook
 from webapp.assignments import results
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.chapters import (
-    ExerciseItem,
-)
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import ExerciseItem
 from webapp.i18n.catalog import ENGLISH
 
 

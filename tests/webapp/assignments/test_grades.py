@@ -16,12 +16,10 @@ from tests.support.gradebook import ADA, BEN, CLEO, COURSE_QUESTION, EXERCISE, L
 from tests.support.school import Hall, hall
 from webapp.assignments.lti.grades import GradeSender, waiting_grades
 from webapp.assignments.lti.platforms import Platforms
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.chapters import (
-    Item,
-)
-from webapp.classroom.registry import EVENTS_AT_ONCE
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import Item
+from webapp.classroom.model.events import EVENTS_AT_ONCE
 
 __all__ = ["hall"]
 

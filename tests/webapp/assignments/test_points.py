@@ -4,15 +4,9 @@ import pytest
 
 from tests.support.gradebook import ADA, BEN, CLEO, COURSE_QUESTION, EXERCISE, LESSON, OWN_QUESTION, Gradebook
 from webapp.assignments import results
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.chapters import (
-    ChallengeItem,
-    Item,
-    LessonItem,
-    QuestionItem,
-    SandboxItem,
-)
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
 
 # Points
 
@@ -38,7 +32,9 @@ def test_only_a_solved_item_is_worth_a_point(item: Item, outcome: events.Outcome
 def test_the_maximum_only_counts_items_that_the_server_can_check() -> None:
     reading = LessonItem(name="reading", has_puzzle=False)
     assignable = [LESSON, COURSE_QUESTION, OWN_QUESTION, ChallengeItem(name="coup"), EXERCISE, reading]
-    items = Gradebook(*assignable, SandboxItem(name="five-nodes"), QuestionItem(title="Why?")).state.assigned("c1")
+    items = Gradebook(
+        *assignable, SandboxItem(name="five-nodes"), QuestionItem(title="Why?")
+    ).state.coursework.assigned("c1")
     assert list(items.values()) == assignable
     assert results.points_max(items) == 4
 
@@ -50,7 +46,7 @@ def test_a_solution_counts_in_every_chapter_but_an_answer_only_in_its_own() -> N
     book.save(LESSON, COURSE_QUESTION, chapter="c2")
     book.assign(100, "c2")
     assert (book.points("c1"), book.points("c2")) == ([1, 1, 0], [1, 0, 0])
-    assert len(book.state.members[ADA].attempts(events.ANY_CHAPTER, LESSON.key)) == 1
+    assert len(book.state.people.members[ADA].attempts(events.ANY_CHAPTER, LESSON.key)) == 1
 
 
 def test_passing_code_beats_code_in_time_which_beats_later_code() -> None:
@@ -102,7 +98,7 @@ def test_work_stays_on_time_if_the_assignment_was_open_when_it_came() -> None:
     book.at(250).assign(10)
     book.at(400).assign(400)
     book.at(500).assign(10)
-    assignment = book.state.assignments["c1"]
+    assignment = book.state.coursework.assignments["c1"]
     assert assignment.open_periods == [(0, 100), (200, 250), (400, 400)]
     assert [at_ms for at_ms in range(600) if assignment.is_on_time(at_ms)] == [*range(101), *range(200, 251), 400]
 
@@ -122,8 +118,8 @@ def test_a_withdrawn_assignment_has_no_results_until_it_comes_back() -> None:
     book.at(60).assign(None)
     book.assign(None)
     assert results.assigned(book.state) == {}
-    assert book.state.assigned("c1") == {}
-    assert results.decisive(book.state, book.state.members[ADA], "c1", LESSON.key) is None
+    assert book.state.coursework.assigned("c1") == {}
+    assert results.decisive(book.state, book.state.people.members[ADA], "c1", LESSON.key) is None
     book.at(70).hand_in(BEN, LESSON)
     book.at(80).assign(10)
     assert book.points() == [1, 0, 0]
@@ -133,11 +129,11 @@ def test_a_deleted_chapter_comes_back_with_its_points() -> None:
     book = Gradebook(LESSON)
     book.hand_in(ADA, LESSON)
     book.teach(c.DeleteChapter("c1"))
-    assert (book.state.own_chapters, book.state.assignments) == ({}, {})
+    assert (book.state.coursework.own_chapters, book.state.coursework.assignments) == ({}, {})
     book.at(5).teach(c.RestoreChapter("c1"))
     assert book.points() == [1, 0, 0]
-    assert [version.saved_ms for version in book.state.versions["c1"]] == [0, 5]
-    assert book.state.saves == 3
+    assert [version.saved_ms for version in book.state.coursework.versions["c1"]] == [0, 5]
+    assert book.state.coursework.saves == 3
 
 
 # Answers that are the same for everyone
@@ -217,7 +213,7 @@ def test_deleting_a_chapter_does_not_hide_that_its_answer_was_shown() -> None:
     book = Gradebook(OWN_QUESTION)
     book.hand_in(ADA, OWN_QUESTION)
     book.at(150).teach(c.DeleteChapter("c1"))
-    assert book.state.shown_ms == {("c1", OWN_QUESTION.key): 100}
+    assert book.state.coursework.shown_ms == {("c1", OWN_QUESTION.key): 100}
 
 
 # Merged students
@@ -251,7 +247,7 @@ def test_after_a_merge_is_undone_everyone_has_their_own_work() -> None:
     assert book.points() == [3]
     book.teach(c.RestoreMember(BEN), c.RestoreMember(CLEO))
     assert book.points() == [1, 0, 3]
-    assert book.state.merged(CLEO) == CLEO
+    assert book.state.people.merged(CLEO) == CLEO
 
 
 def test_a_removed_student_comes_back_with_their_points() -> None:

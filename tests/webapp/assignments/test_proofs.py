@@ -8,13 +8,13 @@ from tests.support.gradebook import COURSE_QUESTION, EXERCISE, refusal
 from tests.support.school import Hall, hall, run_job
 from webapp.assignments.hand_ins import CODE_BYTES_MAX, ChoiceProof, CodeProof, HandIns, LogProof, Proof, SolutionProof
 from webapp.challenges.catalog import BREAK
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.access import Access
-from webapp.classroom.admission import CODE_LETTERS
-from webapp.classroom.chapters import ChallengeItem, ClassChapter, Item, LessonItem, QuestionItem
-from webapp.classroom.events import ANY_CHAPTER, HandedIn
-from webapp.classroom.own_lessons import slug_in
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, Item, LessonItem, QuestionItem
+from webapp.classroom.model.events import ANY_CHAPTER, HandedIn
+from webapp.classroom.own_chapters.own_lessons import slug_in
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
 from webapp.server.jobs import Answer, Job
@@ -110,7 +110,7 @@ def test_a_proof_must_fit_its_item(hall: Hall, ada: Access) -> None:
 def test_a_solution_that_does_not_win_is_not_stored(hall: Hall, ada: Access) -> None:
     assert hall.hand_ins.hand_in(ada, "c1", CHALLENGE.key, NO_ATTACK) is None
     assert hall.hand_ins.solve(ada, CHALLENGE.key, NO_ATTACK) is None
-    assert hall.state.receipts == set()
+    assert hall.state.coursework.receipts == set()
 
 
 def test_a_question_has_one_try(hall: Hall, ada: Access) -> None:

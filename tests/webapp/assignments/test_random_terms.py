@@ -31,7 +31,7 @@ from tests.support.shared_computer import Pages, SharedComputer
 from tests.support.term import HOUR_MS, MY_LESSON, MY_QUESTION, OWN, OWN_ITEMS, Term, edited
 from webapp.app import create_app
 from webapp.assignments.hand_ins import HandIns
-from webapp.classroom import chapters
+from webapp.classroom.model import chapters
 from webapp.lessons import outline
 from webapp.server.jobs import Job
 from webapp.settings import from_environment

@@ -15,10 +15,10 @@ from tests.support.school import SANDBOX, Hall, hall, run_job
 from webapp.assignments import results
 from webapp.assignments.hand_ins import CODE_BYTES_MAX, CODE_MAX, HandIns, SolutionProof
 from webapp.challenges.catalog import BREAK
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.access import Access
-from webapp.classroom.admission import JoinRequest
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import JoinRequest
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
@@ -36,12 +36,14 @@ def assign(hall: Hall, seconds: int | None) -> None:
 
 
 def found(hall: Hall, student: Access, chapter: str = "c1") -> dict[str, results.ItemResult]:
-    return results.results(hall.state, hall.state.members[student.actor], chapter, hall.state.assigned(chapter))
+    return results.results(
+        hall.state, hall.state.people.members[student.actor], chapter, hall.state.coursework.assigned(chapter)
+    )
 
 
 def why_no_point(hall: Hall, student: Access, key: str, chapter: str = "c1") -> results.Lateness | None:
-    item = hall.state.assigned(chapter)[key]
-    return results.why_no_point(hall.state, hall.state.members[student.actor], chapter, item, hall.now_ms())
+    item = hall.state.coursework.assigned(chapter)[key]
+    return results.why_no_point(hall.state, hall.state.people.members[student.actor], chapter, item, hall.now_ms())
 
 
 def code(source: str, passes: bool) -> dict[str, Any]:
@@ -53,14 +55,14 @@ def code(source: str, passes: bool) -> dict[str, Any]:
 def test_an_answer_that_was_shown_never_gives_a_point(hall: Hall, way: str, is_before_the_move: bool) -> None:
     ada, dev = hall.fill(2)
     chapter = hall.save(OWN, ITEMS[1])
-    key = hall.state.chapters[chapter].items[0].key
+    key = hall.state.coursework.chapters[chapter].items[0].key
     assign(hall, 3_600 if way == "past" else 60)
     hall.hand_in(ada, chapter, key, RIGHT)
     hall.wait(61)
     if way == "past":
         assign(hall, -3_600)
         hall.wait(1)
-    assert not results.is_hidden(hall.state, "c1", hall.state.assigned("c1")[key], hall.now_ms())
+    assert not results.is_hidden(hall.state, "c1", hall.state.coursework.assigned("c1")[key], hall.now_ms())
     if is_before_the_move:
         hall.hand_in(dev, chapter, key, RIGHT)
 
@@ -85,7 +87,7 @@ def test_an_answer_that_was_shown_never_gives_a_point(hall: Hall, way: str, is_b
 
 def test_an_answer_stays_shown_if_its_only_reader_is_erased(hall: Hall) -> None:
     (ada, dev), chapter = hall.fill(2), hall.save(OWN)
-    (item,) = hall.state.chapters[chapter].items
+    (item,) = hall.state.coursework.chapters[chapter].items
     assign(hall, 60)
     hall.hand_in(ada, chapter, item.key, RIGHT)
     hall.wait(61)
@@ -93,14 +95,14 @@ def test_an_answer_stays_shown_if_its_only_reader_is_erased(hall: Hall) -> None:
     hall.hand_in(dev, chapter, item.key, RIGHT)
     hall.erase(ada.actor)
     hall.restart()
-    assert hall.state.members[ada.actor].hand_ins == {}
+    assert hall.state.people.members[ada.actor].hand_ins == {}
     assert found(hall, dev)[item.key].points == 0
 
 
 def test_an_answer_that_the_live_class_has_seen_gives_no_more_points(hall: Hall) -> None:
     (ada, dev), chapter = hall.fill(2), hall.save(OWN)
     assign(hall, 60)
-    (key,) = hall.state.assigned(chapter)
+    (key,) = hall.state.coursework.assigned(chapter)
     hall.hand_in(ada, chapter, key, RIGHT)
     hall.teach(c.GoToItem(chapter, 0))
     assert hall.state.asks_homework(hall.now_ms())
@@ -120,7 +122,7 @@ def test_an_answer_that_the_live_class_has_seen_gives_no_more_points(hall: Hall)
 def test_only_work_after_the_deadline_is_called_late(hall: Hall) -> None:
     (ada, dev), chapter = hall.fill(2), hall.save(OWN)
     assign(hall, 60)
-    (key,) = hall.state.assigned(chapter)
+    (key,) = hall.state.coursework.assigned(chapter)
     hall.hand_in(ada, chapter, key, RIGHT)
     hall.wait(61)
     assert [why_no_point(hall, student, key) for student in (ada, dev)] == [None, "late"]
@@ -136,7 +138,7 @@ def test_a_shown_answer_gives_no_point_in_a_copy_of_the_chapter(hall: Hall) -> N
     assign(hall, 60)
     hall.teach(c.GoToItem(hall.save(OWN), 0), c.AdvanceQuestion("running"))
     hall.wait()
-    for key in hall.state.assigned(homework):
+    for key in hall.state.coursework.assigned(homework):
         hall.hand_in(ada, homework, key, RIGHT)
     assert [result.points for result in found(hall, ada).values()] == [0, 1]
 
@@ -149,7 +151,7 @@ def test_a_copy_of_a_question_gives_points_until_its_answer_is_shown(
     ada, dev = hall.fill(2)
     original = hall.save(OWN)
     assign(hall, 60)
-    (key,) = hall.state.assigned(original)
+    (key,) = hall.state.coursework.assigned(original)
     hall.hand_in(ada, original, key, RIGHT)
 
     def assign_copy(extras: tuple[str, ...] = ()) -> str:
@@ -165,7 +167,7 @@ def test_a_copy_of_a_question_gives_points_until_its_answer_is_shown(
 
     copy = early_copy
     if is_copied_later:
-        assert key not in hall.state.assigned(assign_copy())
+        assert key not in hall.state.coursework.assigned(assign_copy())
         copy = assign_copy(extras=(key,))
     assert why_no_point(hall, dev, key, copy) == "after_answer"
     hall.hand_in(dev, copy, key, RIGHT)
@@ -179,13 +181,13 @@ def test_a_question_is_not_assigned_after_students_saw_it_live(hall: Hall, stude
     hall.fill(students)
     hall.teach(c.GoToItem(hall.save(OWN, ITEMS[1]), 0), c.AdvanceQuestion("answered"))
     assign(hall, 60)
-    assert [item.kind for item in hall.state.assigned("c1").values()] == kinds
+    assert [item.kind for item in hall.state.coursework.assigned("c1").values()] == kinds
 
 
 def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save(OWN)
     assign(hall, 60)
-    (key,) = hall.state.assigned(chapter)
+    (key,) = hall.state.coursework.assigned(chapter)
     hall.hand_in(ada, chapter, key, RIGHT)
     hall.teach(c.GoToItem(chapter, 0))
     hall.do(ada, c.Vote(1, 0))
@@ -200,7 +202,7 @@ def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hal
 def test_a_student_cannot_try_each_answer_on_another_device_and_confirm_the_right_one(hall: Hall) -> None:
     eli, chapter = hall.join("Eli"), hall.save(OWN)
     assign(hall, 60)
-    (key,) = hall.state.assigned(chapter)
+    (key,) = hall.state.coursework.assigned(chapter)
     for choice in ("fail", "ok"):
         device = hall.classes.access(hall.classes.join(hall.id, JoinRequest("Eli", returning=True)))
         hall.hand_in(device, chapter, key, RIGHT | {"choice": choice})
@@ -211,7 +213,7 @@ def test_a_student_cannot_try_each_answer_on_another_device_and_confirm_the_righ
 
 def test_a_live_solution_counts_even_if_it_arrives_after_the_class_has_moved_on(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save({"kind": "challenge", "custom": BREAK[0]})
-    key = hall.state.chapters[chapter].items[0].key
+    key = hall.state.coursework.chapters[chapter].items[0].key
     hall.teach(c.GoToItem(chapter, 0), c.EndLive())
     hall.hand_ins.solve(ada, key, SolutionProof(BREAK[0].best))
     assign(hall, 60)
@@ -221,7 +223,7 @@ def test_a_live_solution_counts_even_if_it_arrives_after_the_class_has_moved_on(
 def test_an_assignment_from_version_2_comes_back_with_all_its_items(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save(OWN, ITEMS[1])
     hall.classes.record(hall.id, "teacher", [events.Assigned(chapter, 2**41)])
-    key, _ = hall.state.assigned(chapter)
+    key, _ = hall.state.coursework.assigned(chapter)
     hall.hand_in(ada, chapter, key, RIGHT)
     hall.teach(c.GoToItem(chapter, 0), c.AdvanceQuestion("answered"))
     for seconds in (None, 60):
@@ -231,7 +233,7 @@ def test_an_assignment_from_version_2_comes_back_with_all_its_items(hall: Hall) 
 
 def test_a_deadline_that_moves_in_time_costs_no_points(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save(OWN)
-    (item,) = hall.state.chapters[chapter].items
+    (item,) = hall.state.coursework.chapters[chapter].items
     for seconds in (60, None, 60):
         assign(hall, seconds)
         hall.wait(59)
@@ -242,7 +244,7 @@ def test_a_deadline_that_moves_in_time_costs_no_points(hall: Hall) -> None:
 
 def test_an_answer_that_no_one_could_see_still_gives_a_point(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save(OWN)
-    (item,) = hall.state.chapters[chapter].items
+    (item,) = hall.state.coursework.chapters[chapter].items
     for seconds in (-60, 60):
         assign(hall, seconds)
         hall.wait(1)
@@ -267,7 +269,7 @@ def test_a_hand_in_counts_from_its_arrival_and_a_late_one_if_the_deadline_moves(
 def test_a_chapter_of_the_course_has_only_the_extras_that_the_teacher_adds(hall: Hall) -> None:
     for extras in ((), (ATTACK, EXERCISE)):
         hall.teach(c.Assign("replication", 2**41, extras))
-        items = hall.state.assigned("replication")
+        items = hall.state.coursework.assigned("replication")
         assert {key for key, item in items.items() if item.kind not in ("lesson", "question")} == {*extras}
     assert hall.refused(hall.teacher, c.Assign("quorums", 2**41, (ATTACK,))) == "unknown_item"
 
@@ -301,7 +303,7 @@ def test_the_archive_has_the_last_code_that_passed_in_time(hall: Hall) -> None:
 def test_code_in_the_archive_names_the_file_of_a_teachers_own_exercise(hall: Hall) -> None:
     ada, chapter = hall.join("Ada"), hall.save(OWN_EXERCISE, OWN_EXERCISE | {"file": '"Other"\nCHECKS = []'})
     assign(hall, 60)
-    key, _ = hall.state.assigned(chapter)
+    key, _ = hall.state.coursework.assigned(chapter)
     hall.hand_in(ada, chapter, key, code("mine", True))
     name = f"c1-Ada-s-log-{key.removeprefix('exercise-')}"
     with ZipFile(io.BytesIO(b"".join(results.code_archive(lambda: hall.state, hall.with_code)))) as files:
@@ -332,7 +334,10 @@ def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall:
     assert hall.classes.access(hall.classes.tokens.sign(spare)).member == third.member
     assert {key: result.word for key, result in found(hall, third).items()} == {ATTACK: "solved", QUESTION: "wrong"}
     assert hall.hand_ins.question(third, chapter, QUESTION)[0]["card"] == cards[0]
-    assert ([member.student_id for member in hall.state.students], hall.state.users) == (["1001"], {"user": "m3"})
+    assert ([member.student_id for member in hall.state.people.students], hall.state.people.users) == (
+        ["1001"],
+        {"user": "m3"},
+    )
 
 
 def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_them(hall: Hall) -> None:

@@ -8,10 +8,10 @@ import pytest
 
 from engine.model.outcomes import Refused
 from tests.support.school import School
-from webapp.classroom.access import Access
-from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import ClassChapter, QuestionItem
-from webapp.classroom.events import ClassNamed, HandedIn
+from webapp.classroom.model.chapters import ClassChapter, QuestionItem
+from webapp.classroom.model.events import ClassNamed, HandedIn
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.registry import IN_USE_S
 from webapp.server.memory import REQUEST, Memory, Reservation
 
@@ -80,7 +80,7 @@ def test_a_new_class_stays_however_many_events_the_large_ones_have(school: Schoo
 def test_a_class_that_is_larger_than_a_share_still_opens(school: School) -> None:
     large = stored(school, 10)
     memory = restart(school)
-    assert len(school.classes.preload(large).state.own_chapters) == 10
+    assert len(school.classes.preload(large).state.coursework.own_chapters) == 10
     school.wait(100)
     assert memory.held == 0
 

@@ -16,10 +16,10 @@ import pytest
 from werkzeug.test import TestResponse
 
 from webapp.app import create_app
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import ChallengeItem, ClassChapter, ExerciseItem, LessonItem
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, ExerciseItem, LessonItem
+from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.registry import Classes
 from webapp.server.http import responses
 from webapp.server.pieces import zip_pieces
@@ -59,7 +59,7 @@ class FilledClass:
             json.dumps({"type": "write", "client": "A", "key": "x", "value": f"{number:064}"})
             for number in range(200 * chapters)
         )
-        room = self.classes.state(self.id).stage
+        room = self.classes.state(self.id).lectures.stage
         self.site.store.extend(room, (Entry(seq, seq, "m1", write) for seq, write in enumerate(writes, 1)))
 
     def _record(self, new_events: list[events.Event]) -> None:

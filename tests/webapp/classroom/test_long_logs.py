@@ -12,8 +12,8 @@ from engine.model.outcomes import Refused
 from tests.support.school import Hall
 from tests.support.server import ANSWER_WITHIN_S
 from webapp.app import create_app
-from webapp.classroom.events import ClassNamed
-from webapp.classroom.own_lessons import slug_in
+from webapp.classroom.model.events import ClassNamed
+from webapp.classroom.own_chapters.own_lessons import slug_in
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import retention_rules
 from webapp.server.limits.retention import Retention

@@ -15,12 +15,12 @@ from engine.model.commands import Read, Write
 from tests.support import ROOT
 from tests.support.catalog import documented_refusals, refusal_codes
 from tests.support.school import SANDBOX, Hall
-from webapp.classroom import commands as c
-from webapp.classroom import events
-from webapp.classroom.chapters import BeTheNodeItem, ClassChapter, Item, LessonItem
-from webapp.classroom.editing import OWN_CHAPTERS_MAX
-from webapp.classroom.handlers import NAMES_MAX
-from webapp.classroom.permissions import TABLE
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+from webapp.classroom.model.chapters import BeTheNodeItem, ClassChapter, Item, LessonItem
+from webapp.classroom.own_chapters.editing import OWN_CHAPTERS_MAX
+from webapp.classroom.people.permissions import TABLE
+from webapp.classroom.people.students import NAMES_MAX
 from webapp.classroom.registry import TEACHER_MEGABYTES_MAX
 
 Examples: TypeAlias = Iterator[tuple[c.ClassCommand, str]]
@@ -110,7 +110,7 @@ def going_live(hall: Hall) -> Examples:
     yield c.GoToItem(save(hall, LessonItem(name="gone")), 0), "unknown_lesson"
     yield c.GoToStep("first"), "not_live"
     yield c.SetMode("solo"), "not_live"
-    yield c.SetStage(hall.state.stage), "not_live"
+    yield c.SetStage(hall.state.lectures.stage), "not_live"
     yield c.AskQuestion(), "not_live"
     yield c.AdvanceQuestion("closed"), "not_live"
     yield c.AdvanceActivity(0), "not_live"
@@ -126,7 +126,7 @@ def in_a_sandbox(hall: Hall) -> Examples:
 
     yield c.SetStage("unknown"), "unknown_room"
     yield c.SetStage(hall.site.rooms.open("five-nodes", 1)), "other_class"
-    hall.site.sharing.store_recording("recording", *hall.site.rooms.log(hall.state.stage))
+    hall.site.sharing.store_recording("recording", *hall.site.rooms.log(hall.state.lectures.stage))
     yield c.SetStage("recording"), "is_recording"
 
     # No choice could tell this value from a failure.
@@ -180,6 +180,9 @@ def test_each_docstring_names_the_refusals_that_its_command_gets(tmp_path: Path)
 
 def test_each_refusal_in_the_code_is_named_by_a_command_or_common_to_all() -> None:
     documented = {code for command in c.CLASS_COMMANDS for code in documented_refusals(command)}
-    files = [ROOT / "webapp" / "classroom" / f"{name}.py" for name in ("handlers", "live", "be_the_node", "state")]
-    for code in refusal_codes(files):
+    deciding = ("handlers", "lecture/live", "lecture/polls", "own_chapters/editing", "people/students")
+    state = ("model/be_the_node", "model/coursework", "model/lectures", "model/people", "model/state")
+    files = [ROOT / "webapp" / "classroom" / f"{name}.py" for name in deciding + state]
+    # Saving a chapter isn't a command.
+    for code in set(refusal_codes(files)) - {"stale_chapter"}:
         assert code in documented or f"``{code}``" in str(c.__doc__)

@@ -15,11 +15,11 @@ from engine.model.outcomes import Refused
 from tests.support.school import SANDBOX, Hall
 from tests.support.socket_client import socket_client
 from webapp.app import create_app
-from webapp.classroom import commands as c
-from webapp.classroom.access import Access
-from webapp.classroom.admission import JoinRequest
 from webapp.classroom.classroom import Classroom
-from webapp.classroom.events import LinkReplaced
+from webapp.classroom.model import commands as c
+from webapp.classroom.model.events import LinkReplaced
+from webapp.classroom.people.access import Access
+from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.registry import Classes
 from webapp.settings import ServerSettings
 from webapp.store.log_store import StoreFailed
@@ -146,7 +146,8 @@ def test_a_dead_connection_does_not_keep_updates_from_others(hall: Hall) -> None
 
 
 def test_classes_load_without_a_database() -> None:
-    without = "import sys; sys.modules['sqlalchemy'] = None; from webapp.classroom import personal_data, registry"
+    modules = "webapp.classroom.people.personal_data, webapp.classroom.registry"
+    without = f"import sys; sys.modules['sqlalchemy'] = None; import {modules}"
     subprocess.run([sys.executable, "-c", without], check=True)
 
 
@@ -215,7 +216,7 @@ def test_loading_a_room_for_two_people_cannot_deadlock(hall: Hall, anna: Access)
     hall.teach(c.SetMode("together"))
     rooms.owned.clear()
     rooms.yield_control = once(lambda: (loading.set(), may_continue.wait(10)))
-    watching = threading.Thread(target=rooms.join, args=(hall.state.stage, lambda _: None), daemon=True)
+    watching = threading.Thread(target=rooms.join, args=(hall.state.lectures.stage, lambda _: None), daemon=True)
     placing = threading.Thread(target=hall.place, args=(anna,), daemon=True)
     watching.start()
     assert loading.wait(10)
@@ -262,7 +263,7 @@ def entering(tmp_path: Path) -> Iterator[Entering]:
 
 
 def test_a_student_who_is_removed_while_the_room_loads_gets_no_frame(entering: Entering) -> None:
-    rooms, stage = entering.classes.rooms, entering.state.stage
+    rooms, stage = entering.classes.rooms, entering.state.lectures.stage
     rooms.submit(stage, "teacher", Crash("n1"))
     rooms.owned.clear()
     assert not entering.ask("enter", token=entering.token)
@@ -303,7 +304,7 @@ def test_students_get_only_rooms_that_they_may_watch_now(entering: Entering) -> 
     ):
         classes.do(teacher, before)
         classes.do(classes.access(entering.token), c.RequestPlace())
-        assert (room := entering.state.room_of("m1"))
+        assert (room := entering.state.lectures.room_of("m1"))
         assert (entering.ask("join", room=room), viewers(room)) == ("", 1)
         classes.do(teacher, change)
         assert viewers(room) == 0, change

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from engine import ENGINE_VERSION
-from webapp.classroom.events import ClassNamed, MemberJoined, StageChanged
+from webapp.classroom.model.events import ClassNamed, MemberJoined, StageChanged
 from webapp.cli import main
 from webapp.store.log_store import ClassEntry, ClassRow, Entry, RoomRow
 from webapp.store.opening import open_file

@@ -10,8 +10,8 @@ from engine.model.commands import Crash, Restart, Write
 from engine.model.outcomes import Refused
 from tests.support.rooms import Site, busy_room
 from tests.support.school import School
-from webapp.classroom.admission import JoinRequest
-from webapp.classroom.commands import ReplaceLink
+from webapp.classroom.model.commands import ReplaceLink
+from webapp.classroom.people.admission import JoinRequest
 from webapp.rooms.commands import SetSpeed
 from webapp.rooms.ownership import CHECK_OWNERS_EVERY_S, UNLOAD_AFTER_S
 from webapp.rooms.registry import new_id
@@ -218,7 +218,7 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     row, token = here.classes.create("Quorums")
     class_id, access = row.id, here.classes.access(token)
     here.classes.arrive(access, "sid")
-    assert here.classes.state(class_id).stage[0] == class_id[0]
+    assert here.classes.state(class_id).lectures.stage[0] == class_id[0]
     # Reading doesn't take the class from its owner.
     assert there.classes.state(class_id).title == "Quorums"
     assert there.classes.by_code(row.code or "") == class_id
@@ -230,7 +230,7 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     with pytest.raises(Refused, match="moved"):
         here.classes.do(access, ReplaceLink())
     assert (gone, class_id in here.classes.loaded) == (["sid"], False)
-    assert "m1" in here.classes.state(class_id).members
+    assert "m1" in here.classes.state(class_id).people.members
     there.classes.join(class_id, JoinRequest("Ben"))
     log = here.classes.store.class_entries(class_id)
     assert [entry.seq for entry in log] == [1, 2, 3, 4, 5]

@@ -10,8 +10,8 @@ from engine.model.commands import Crash
 from engine.model.outcomes import Refused
 from tests.support.school import School
 from webapp.classroom import views as class_views
-from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import ClassChapter
+from webapp.classroom.model.chapters import ClassChapter
+from webapp.classroom.people.admission import JoinRequest
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.views import ROOMS_AT_ONCE, retention_rules
 from webapp.server.limits.retention import DAY_MS, Retention
@@ -158,7 +158,7 @@ def test_recordings_have_their_own_retention_period(house: House) -> None:
 
 def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: pytest.LogCaptureFixture) -> None:
     quiet = house.new_class("Anna")
-    stage = house.school.classes.state(quiet).stage
+    stage = house.school.classes.state(quiet).lectures.stage
     busy = house.new_class()
     house.pass_days(20)
     assert house.retention(keep_rooms_days=1).sweep() == {}, "its rooms are the class's"
@@ -168,7 +168,7 @@ def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: py
     assert not house.has(stage)
     with pytest.raises(Refused, match="unknown_class"):
         house.school.classes.state(quiet)
-    assert house.school.classes.state(busy).stage
+    assert house.school.classes.state(busy).lectures.stage
 
     house.pass_days(20)
     house.now_ms += 40_000 * DAY_MS

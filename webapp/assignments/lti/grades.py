@@ -19,9 +19,9 @@ from pylti1p3.lineitem import LineItem
 
 from webapp.assignments import results
 from webapp.assignments.lti.platforms import Platforms
-from webapp.classroom.events import GradeSent, PlatformConnected, snake_case
+from webapp.classroom.model.events import GradeSent, PlatformConnected, snake_case
+from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
-from webapp.classroom.state import ClassState
 
 ROUND_S = 1.0
 # The pause after a failure starts at the minimum, and doubles up to the maximum.
@@ -105,7 +105,7 @@ class GradeSender:
             if not is_ours and store.owner_of(class_id):
                 return False
             # Right after a deadline, grades change without any event.
-            for assignment in state.assignments.values():
+            for assignment in state.coursework.assignments.values():
                 if now_ms <= assignment.due_ms:
                     next_check.due_ms = min(next_check.due_ms, assignment.due_ms + 1)
         return self._send_waiting(class_id, state, now_ms)
@@ -152,10 +152,10 @@ def waiting_grades(state: ClassState, now_ms: int) -> Iterator[GradeSent]:
         if not line_item or points_max == 0:
             continue
 
-        for user, member_id in list(state.users.items()):
+        for user, member_id in list(state.people.users.items()):
             time.sleep(0)  # Let other tasks run. They may withdraw the assignment.
-            member = state.members[member_id]
-            assignment = state.assignments.get(chapter)
+            member = state.people.members[member_id]
+            assignment = state.coursework.assignments.get(chapter)
             if member.removed or assignment is None:
                 continue
             item_results = results.results(state, member, chapter, items, now_ms)

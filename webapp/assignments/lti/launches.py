@@ -7,9 +7,10 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct, field
 
 from engine.model.outcomes import Refused
-from webapp.classroom import admission, events
-from webapp.classroom.commands import NAME_MAX, STUDENT_ID_MAX
-from webapp.classroom.state import ClassState
+from webapp.classroom.model import events
+from webapp.classroom.model.commands import NAME_MAX, STUDENT_ID_MAX
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.people import admission
 from webapp.i18n.text_validation import line, name
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
@@ -64,8 +65,8 @@ def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]
     Raises:
         Refused: removed or class_full.
     """
-    if launch.sub in state.users:
-        member = state.members[state.users[launch.sub]]
+    if launch.sub in state.people.users:
+        member = state.people.members[state.people.users[launch.sub]]
         if member.removed:
             raise Refused("removed")
         return member.id, _set_student_id(state, launch, member.id, member.name)
@@ -83,10 +84,10 @@ def _set_student_id(state: ClassState, launch: Launch, member_id: str, member_na
         return []  # An ID that we can't store is no reason to keep a student out.
 
     edited = events.MemberEdited(member_id, member_name, student_id)
-    holder = state.with_id(student_id)
+    holder = state.people.with_id(student_id)
     if holder is None:
         return [edited]
-    if holder.id in state.users.values():
+    if holder.id in state.people.users.values():
         return []
     # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher decides
     # whether to merge the two.

@@ -17,7 +17,7 @@ from pylti1p3.tool_config import ToolConfDict
 
 from engine.model.outcomes import Refused
 from webapp.assignments.lti.launches import SCORE_SCOPE, Id, Launch, Url
-from webapp.classroom.events import PlatformCourse
+from webapp.classroom.model.events import PlatformCourse
 from webapp.settings import SettingError
 
 TIMEOUT_S = 10

@@ -17,8 +17,8 @@ from webapp.assignments.answers import PlatformOffer
 from webapp.assignments.lti.grades import GradeSender
 from webapp.assignments.lti.launches import CLAIM, sign_in
 from webapp.assignments.lti.platforms import Platforms, refused_launch
-from webapp.classroom.commands import TITLE_MAX
-from webapp.classroom.events import DoorSet, Launched, PlatformConnected
+from webapp.classroom.model.commands import TITLE_MAX
+from webapp.classroom.model.events import DoorSet, Launched, PlatformConnected
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed, refused
 from webapp.i18n.languages import current_language
@@ -181,7 +181,7 @@ def enter(class_id: str) -> Response:
             raise refused_launch("nonce")
         if state.platform and state.platform.course != course:
             raise Refused("other_course")
-        state.chapter(chapter)  # Refuses an unknown one.
+        state.coursework.chapter(chapter)  # Refuses an unknown one.
 
         launched = Launched(claims.nonce, chapter, claims.line_item)
         if claims.is_teacher:
@@ -195,7 +195,7 @@ def enter(class_id: str) -> Response:
         member, sign_in_events = sign_in(state, claims)
         classes.record(class_id, member, [launched, *sign_in_events])
     # If a merge is undone, this token mustn't stay with the other student.
-    token = classes.tokens.issue(class_id, state, "student", state.users_before_merges[claims.sub])
+    token = classes.tokens.issue(class_id, state, "student", state.people.users_before_merges[claims.sub])
     return redirect(f"{url_for('assignments.student_page', class_id=class_id)}#student={token}", 303)
 
 

@@ -21,8 +21,8 @@ from engine.model.outcomes import Refused
 from tests.support.invalid_messages import ODD
 from webapp.challenges.catalog import BREAK
 from webapp.challenges.jobs import PlayAttack
-from webapp.classroom.chapters import ClassChapter
-from webapp.classroom.checking import checked
+from webapp.classroom.model.chapters import ClassChapter
+from webapp.classroom.own_chapters.checking import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
 from webapp.rooms.embed import EmbedRequest, embed_log, parse_options

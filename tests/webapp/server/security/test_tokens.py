@@ -15,7 +15,7 @@ from itsdangerous import URLSafeSerializer
 from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.foreign_requests import ask
 from tests.support.server import Server
-from webapp.classroom.access import TOKEN_MAX, Access, Tokens
+from webapp.classroom.people.access import TOKEN_MAX, Access, Tokens
 
 Make = Callable[..., Person]
 

@@ -1,0 +1,66 @@
+"""Undoing a mistake can end the access that came from it, and many students can get back in at once."""
+
+import pytest
+
+from tests.support.school import Hall
+from webapp.classroom.model import commands as c
+from webapp.classroom.model import events
+
+COURSE = events.PlatformCourse("https://moodle.example", "tool", "1", "course")
+OTHER_COURSE = events.PlatformCourse("https://evil.example", "tool", "1", "course")
+
+
+@pytest.fixture
+def connected(hall: Hall) -> Hall:
+    """m1 comes from a platform, and is merged into m2. m3 is removed, and m4 has only joined."""
+    hall.fill(4)
+    launch = [events.Launched("nonce", "quorums", "column"), events.MemberLinked("m1", "user")]
+    hall.classes.record(hall.id, "class", [events.PlatformConnected(COURSE, "Course"), *launch])
+    hall.teach(c.MergeMembers("m1", "m2"), c.RemoveMembers(("m3",)))
+    return hall
+
+
+@pytest.mark.parametrize(
+    ("command", "revoked", "stays_connected"),
+    [
+        (c.ReplaceLink(), "", True),
+        (c.ReplaceLink(students=True), "m1 m2 m3 m4", True),
+        (c.ReplaceLink(platform=True), "", False),
+        (c.DisconnectPlatform(), "", False),
+        (c.DisconnectPlatform(students=True), "m1 m2", False),
+    ],
+)
+def test_only_the_chosen_access_ends(
+    connected: Hall, command: c.ClassCommand, revoked: str, stays_connected: bool
+) -> None:
+    state = connected.state
+    before = {member.token_id for member in state.people.members.values()}
+    connected.teach(command)
+    assert [member.id for member in state.people.members.values() if member.token_id not in before] == revoked.split()
+    assert (("m2", "unknown_student") in connected.out) == bool(revoked)
+    assert bool(state.platform) == bool(state.line_items) == stays_connected
+
+
+@pytest.mark.parametrize(("course", "users"), [(COURSE, {"user": "m1"}), (OTHER_COURSE, {})])
+def test_only_the_same_course_gets_its_students_back(
+    connected: Hall, course: events.PlatformCourse, users: dict
+) -> None:
+    connected.teach(c.DisconnectPlatform())
+    connected.classes.record(connected.id, "teacher", [events.PlatformConnected(course, "Course")])
+    connected.teach(c.RestoreMember("m1"))
+    assert connected.state.people.users == users
+
+
+def test_merging_many_skips_rivals_chains_and_claims_that_the_teacher_has_not_seen(hall: Hall) -> None:
+    hall.fill(8)
+    claims = {"m4": "m1", "m5": "m2", "m6": "m2", "m7": "m4", "m8": "m3"}
+    hall.classes.record(hall.id, "class", [events.ClaimChanged(member, earlier) for member, earlier in claims.items()])
+    hall.teach(c.ConfirmClaims(("m1", "m4", "m5", "m7", "m99")))
+    assert {member.id: member.into for member in hall.state.people.members.values() if member.into} == {"m4": "m1"}
+
+
+def test_a_revoked_device_is_neither_merged_nor_a_rival(hall: Hall) -> None:
+    hall.fill(3)
+    hall.classes.record(hall.id, "class", [events.ClaimChanged(member, "m1") for member in ("m2", "m3")])
+    hall.teach(c.ReplaceMemberLink("m2"), c.ConfirmClaims(("m2", "m3")))
+    assert [member.into for member in hall.state.people.members.values()] == [None, None, "m1"]

@@ -1,0 +1,1 @@
+"""The live lecture: what the teacher does, and what everyone sees."""

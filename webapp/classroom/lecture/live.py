@@ -1,0 +1,546 @@
+"""Teach a class live: the commands that affect both the class and its rooms.
+
+The *stage* is the room of the class cluster, which everyone watches. A student's *place* is their own copy of it, or a
+client in it. A *poll* is the question that's being asked. Each item of a chapter begins with a new ``Live``, so a
+different one means that the class has moved on.
+"""
+
+import secrets
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from msgspec import convert, json, structs
+
+from engine import SCENARIOS, Scenario
+from engine.model.changes import ClientState
+from engine.model.commands import AddClient
+from engine.model.outcomes import Refused
+from engine.model.settings import CLIENTS_MAX
+from engine.model.units import SECOND, Us
+from webapp.classroom.jobs import JudgeChallenge, PoseChallenge, Solution
+from webapp.classroom.lecture import polls
+from webapp.classroom.model import be_the_node, commands, events
+from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
+from webapp.classroom.model.commands import QUESTION_MAX, ClassCommand
+from webapp.classroom.model.events import Event, ModeChanged, QuestionAsked, StageChanged
+from webapp.classroom.model.lectures import Live
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.people.access import Access, are_branches, check
+from webapp.course.question_kinds import draw
+from webapp.i18n.text_validation import line
+from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
+from webapp.lessons.lesson import Lesson
+from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
+from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
+from webapp.rooms.registry import Rooms
+from webapp.rooms.replay import log_bytes
+from webapp.rooms.room import RunCache
+from webapp.rooms.scenarios import RoomStart
+from webapp.rooms.sharing import Checkpoint, Sharing
+from webapp.server import jobs
+from webapp.server.locks import LocksByKey
+from webapp.server.requests import http_status
+
+# A run that the class only watches is sped up if it would take longer than this.
+WATCHING_S = 12
+
+# The choices of a question without a run.
+LETTERS = ("A", "B", "C", "D")
+
+
+@dataclass
+class Teaching:
+    """The live classes of this process.
+
+    Its methods may copy or load rooms, so call them without the lock. The class can change in the meantime, so each
+    checks its state again once it has the lock. All of them raise Refused.
+
+    Attributes:
+        state_of: Returns a class's state by its ID.
+        decide: Returns the events of a command that affects no room. Gets the state, the author, and the command.
+        record: Stores and applies events. Gets the class's ID, the actor, and the events.
+        lesson: Returns a lesson by its slug.
+        run_job: Runs a job in a child process.
+    """
+
+    rooms: Rooms
+    state_of: Callable[[str], ClassState]
+    decide: Callable[[ClassState, str | None, ClassCommand], list[Event]]
+    record: Callable[[str, str, Sequence[Event]], None]
+    lesson: Callable[[str], Lesson]
+    run_job: Callable[[jobs.Job], jobs.Answer]
+
+    def __post_init__(self) -> None:
+        self._sharing = Sharing(self.rooms)
+        self._checkpoints = RunCache[Checkpoint](self.rooms.quotas)
+        # For each class, one lock for its teachers and one for its students, so that each of them go one at a time.
+        self._commanding = LocksByKey()
+        # By class ID. Held while its cluster is being replaced after an upgrade.
+        self._renewing = LocksByKey()
+
+    def do(self, access: Access, command: ClassCommand) -> None:
+        """Carry out a command. Raises Refused with one of the codes in its docstring."""
+        if access.member is not None and not isinstance(command, commands.RequestPlace):
+            self._decide(access, command)
+            return
+        self.renew_stage(access.class_id)
+        with self._commanding[access.class_id, access.role]:
+            state = self.state_of(access.class_id)
+            match command:
+                case commands.StartLive(chapter_id, room):
+                    self._start(access, state, chapter_id, room)
+                case commands.GoToItem(after=after) if after not in (None, state.live.started):
+                    pass  # Another teacher has already moved on.
+                case commands.GoToItem():
+                    self._go_to_item(access, state, command)
+                case commands.GoToStep(step):
+                    self._record(access, state.live, self._step_events(state.live.item, step, state.live))
+                case commands.SetMode(mode):
+                    self._set_mode(access, state, mode)
+                case commands.SetStage(room):
+                    self._check_can_be_stage(access, room)
+                    self._record(access, state.live, [StageChanged(room), ModeChanged("watch")])
+                case commands.AskQuestion(None, text):
+                    self._ask_text(access, state, text)
+                case commands.AskQuestion(operation) if operation:
+                    self._ask_about_operation(access, state, operation)
+                case commands.AdvanceQuestion(number=number) if number not in (None, len(state.lectures.polls)):
+                    pass  # It's about another question.
+                case commands.AdvanceQuestion(phase):
+                    self._advance_question(access, state, phase)
+                case commands.ShowRun(group):
+                    self._show_run(access, state.live, group)
+                case commands.RequestPlace():
+                    self._place(access, state)
+                case _:
+                    self._decide(access, command)
+
+    def _decide(self, access: Access, command: ClassCommand) -> None:
+        """Carry out a command that only changes the class's log, and no room."""
+        with self._locked(access) as state:
+            author = access.author if access.member else None
+            self.record(access.class_id, access.actor, self.decide(state, author, command))
+
+    def _record(self, access: Access, live: Live, new_events: Sequence[Event]) -> None:
+        """Store events, unless the class has moved on from ``live``."""
+        with self._locked(access) as state:
+            if state.live is not live:
+                raise Refused("not_now")
+            self.record(access.class_id, access.actor, new_events)
+
+    @contextmanager
+    def _locked(self, access: Access) -> Iterator[ClassState]:
+        """Lock the class, and check the access again, because loading a room takes time."""
+        with self.rooms.lock:
+            state = self.state_of(access.class_id)
+            check(access, state)
+            yield state
+
+    # The class cluster
+
+    def _start(self, access: Access, state: ClassState, chapter_id: str | None, room: str | None) -> None:
+        """Go live with a chapter, or else with a copy of the sandbox in a room."""
+        if chapter_id is not None:
+            state.coursework.chapter(chapter_id)  # Refuses an unknown one.
+            self._record(access, state.live, [events.LiveChanged(True, chapter_id)])
+            return
+
+        sandbox = None if room is None else self.rooms.row(room)
+        if sandbox is None or sandbox.realm is not None:
+            raise Refused("invalid", "room", reason="Expected a chapter, or a sandbox outside of any class")
+        checkpoint = self._sharing.checkpoint(sandbox.id, sandbox.clock_us, None, access.class_id)
+        copy = self._sharing.open_checkpoint(checkpoint)
+        self._record(access, state.live, [events.LiveChanged(True), StageChanged(copy)])
+
+    def renew_stage(self, class_id: str) -> None:
+        """Replace a class cluster that another engine has made, so that the class goes on after an upgrade.
+
+        Students get new copies. An open question about the cluster or the lesson ends, because its choices and its
+        answer may be different now.
+        """
+        with self._renewing[class_id]:
+            state = self.state_of(class_id)
+            stage = state.lectures.stage
+            live = state.live
+            if not self.rooms.is_read_only(stage):
+                return
+            room, step_events = self._successor(class_id, stage, live)
+            run = self.rooms.current_run(room)
+            with self.rooms.lock:
+                if self.state_of(class_id).lectures.stage == stage:
+                    changed = StageChanged(room, live.run, live.solution)
+                    same_mode = ModeChanged(live.mode, run.now_us, run.seq)
+                    self.record(class_id, "class", [changed, same_mode, *step_events])
+
+    def _successor(self, class_id: str, stage: str, live: Live) -> tuple[str, list[Event]]:
+        """Create a room at the start of the lesson's step, or else a copy of the class cluster, or else a new one.
+
+        Return it, and the events that bring the class in line with the lesson as it is now.
+        """
+        try:
+            if isinstance(live.item, LessonItem) and live.step:
+                return self._restart_step(class_id, live.item, live)
+            if live.is_on:
+                checkpoint = self._sharing.checkpoint(stage, self.rooms.row(stage).clock_us, None, class_id)
+                return self._sharing.open_checkpoint(checkpoint), []
+        except BrokenLesson:
+            pass
+        except Refused as refused:
+            # A busy server can try again. A lesson or a scenario that's gone won't come back.
+            if http_status(refused.code) in (429, 503) or refused.code == "canceled":
+                raise
+        return self.rooms.open(next(iter(SCENARIOS)), None, class_id), []
+
+    def _restart_step(self, class_id: str, item: LessonItem, live: Live) -> tuple[str, list[Event]]:
+        """Create a room for the class's step. Return it, and the events that replace the lesson's question."""
+        lesson = self.lesson(item.name)
+        step = _step_or_first(lesson, live.step)
+        room = self.rooms.begin(lesson.opening(step.id, show=False), class_id)
+        closing_events: list[Event] = [events.QuestionAdvanced("closed")] if live.poll and live.poll.asked.step else []
+        if step.id == live.step and step.kind != "predict":
+            return room, closing_events
+        return room, [*closing_events, *self._step_events(item, step.id, Live())]
+
+    def _check_can_be_stage(self, access: Access, room: str) -> None:
+        row = self.rooms.row(room)
+        if row.realm != access.class_id:
+            raise Refused("other_class", "room")
+        if row.is_recording:
+            raise Refused("is_recording", "room")
+
+    def moved(self, access: Access, left: str | None, room: str, *, is_new: bool) -> None:
+        """Update the class after someone has moved to another room.
+
+        If the teacher leaves the class cluster for a new room or one of its branches, the whole class follows. Other
+        rooms are just a visit. A student who tries on their own now has their copy in the new room.
+        """
+        with self.rooms.lock:
+            state = self.state_of(access.class_id)
+            if room == state.lectures.stage:
+                return
+            if access.role == "teacher" and left == state.lectures.stage:
+                if is_new or are_branches(self.rooms, left, room):
+                    self.record(access.class_id, access.actor, [StageChanged(room)])
+                return
+            is_solo = state.live.cluster_mode == "solo"
+            if access.member and is_solo and room != state.live.copies.get(access.member):
+                self.record(access.class_id, access.actor, [events.MemberPlaced(access.member, room)])
+
+    def _open_sped_up(self, access: Access, start: RoomStart, until_us: Us) -> str:
+        """Create a room that gets to a moment in a time that a class can wait."""
+        speed_needed = (until_us - start.clock_us) / (WATCHING_S * SECOND)
+        speed = min(SPEED_MAX, max(SPEED_DEFAULT, speed_needed))
+        return self.rooms.begin(structs.replace(start, speed=speed), access.class_id)
+
+    def _open_replay(self, access: Access, replay: jobs.Answer) -> str:
+        """Create a room that repeats the run of a challenge's job."""
+        start = RoomStart(scenario=convert(replay["scenario"], Scenario), seed=replay["seed"])
+        return self._open_sped_up(access, start, replay["until_us"])
+
+    def _unpack(self, access: Access, packed: str) -> str:
+        """Create a paused room."""
+        return self._sharing.unpack(packed, access.actor, access.class_id)
+
+    def _run_clock(self, room: str) -> None:
+        if not self.rooms.current_run(room).pace.running:
+            self.rooms.submit(room, "teacher", RunClock())
+
+    # Items
+
+    def _go_to_item(self, access: Access, state: ClassState, command: commands.GoToItem) -> None:
+        live = state.live
+        items = state.coursework.chapter(command.chapter).items
+        if command.place >= len(items):
+            raise Refused("unknown_item", "place")
+        item = items[command.place]
+        started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour)
+        room_left = live.sandboxes_left.get((command.chapter, item)) if isinstance(item, SandboxItem) else None
+        if room_left and not self.rooms.is_read_only(room_left):
+            first_events = self._resume_sandbox(access, room_left)
+        else:
+            first_events = self._begin_item(access, item, command.step)
+        with self._locked(access) as state:
+            # The chapter may have been edited while the item's room was being created.
+            if state.coursework.chapter(command.chapter).items is not items:
+                raise Refused("not_now")
+            self._record(access, live, [started, *first_events])
+        self._show_question(access, state)
+
+    def _resume_sandbox(self, access: Access, room: str) -> list[Event]:
+        """Return the events that take the class back to a sandbox. A vote that it left no longer stops the clock."""
+        if self.rooms.current_run(room).stops:
+            self.rooms.submit(room, access.actor, SetStops(()))
+            self._run_clock(room)
+        return [StageChanged(room)]
+
+    def _begin_item(self, access: Access, item: Item, step_id: str | None) -> list[Event]:
+        """Create an item's room, if it has one, and return the events that begin the item."""
+        match item:
+            case LessonItem(name=slug):
+                lesson = self.lesson(slug)
+                step_id = _step_or_first(lesson, step_id).id
+                room = self.rooms.begin(lesson.opening(step_id, show=False), access.class_id)
+                return [StageChanged(room), *self._step_events(item, step_id, Live())]
+            case SandboxItem(name=name, packed=packed):
+                room = self._unpack(access, packed) if packed else self.rooms.open(name, None, access.class_id)
+                self._run_clock(room)
+                return [StageChanged(room)]
+            case QuestionItem(operation=None, name=""):
+                return [QuestionAsked(LETTERS, item.title)]
+            case QuestionItem(operation=None, name=name):
+                # The seed must be secret, because the course tells anyone the answer for a seed.
+                drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)
+                start = structs.replace(drawn.start, is_paused=True)
+                room = self._open_sped_up(access, start, drawn.answer.until_us)
+                return [StageChanged(room), _question_event(drawn.card, drawn.answer)]
+            case QuestionItem():
+                room = self._unpack(access, item.packed)
+                asked = self._about_next(room, item.next_operation)
+                return [StageChanged(room), structs.replace(asked, text=item.title)]
+            case ChallengeItem():
+                room = self._open_replay(access, self.run_job(PoseChallenge(item)))
+                return [StageChanged(room), ModeChanged("solo")]
+        return []
+
+    def _step_events(self, item: Item | None, step_id: str, live: Live) -> list[Event]:
+        """Return the events that take the class to a step of its lesson."""
+        if not isinstance(item, LessonItem):
+            raise Refused("not_now")
+        if step_id == live.step:
+            return []
+        experiment = self.lesson(item.name).experiment
+        place = experiment.place(step_id)
+        step = experiment.steps[place]
+        mode: events.Mode = "solo" if step.kind == "puzzle" else "watch"
+        step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
+
+        if step.kind == "predict":
+            right = step.choices.index(step.right) if step.right in step.choices else None
+            return [*step_events, QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)]
+        if live.poll is None or live.poll.phase == "running":
+            return step_events
+
+        # The steps after a prediction find its answer. Any other move closes the question.
+        asked_at = live.poll.asked.step
+        finds_answer = live.poll.is_voting and asked_at is not None and experiment.place(asked_at) < place
+        return [*step_events, events.QuestionAdvanced("running" if finds_answer else "closed")]
+
+    def _show_run(self, access: Access, live: Live, group: int) -> None:
+        """Let everyone watch a group's run in Be the node, or the best solution to the live challenge.
+
+        Group 0 is the algorithm's run. If no student has solved the challenge, its own best solution is shown.
+        """
+        if live.activity and live.activity.is_over and (group == 0 or group in live.activity.groups):
+            start = RoomStart(scenario=live.activity.run(group).scenario, seed=be_the_node.SEED)
+            new_stage = StageChanged(self.rooms.begin(start, access.class_id), group)
+        elif isinstance(live.item, ChallengeItem) and group == 0:
+            best = min(live.solutions.values(), key=lambda solved: solved.score, default=None)
+            solution = json.decode(best.proof, type=Solution) if best else None
+            replay = self.run_job(JudgeChallenge(live.item, solution, with_run=True))
+            room = self._open_replay(access, replay)
+            new_stage = StageChanged(room, group, convert(replay["shown"], events.ShownSolution))
+        else:
+            raise Refused("not_now")
+        self._record(access, live, [new_stage, ModeChanged("watch")])
+
+    # Questions
+
+    def _ask_text(self, access: Access, state: ClassState, typed: str) -> None:
+        """Close the current question, and ask one that only has a text and the choices A to D."""
+        text = line(typed, "text", QUESTION_MAX) if typed.strip() else ""
+        self._advance_question(access, state, "closed")
+        self._record(access, state.live, [ModeChanged("watch"), QuestionAsked(LETTERS, text)])
+
+    def _ask_about_operation(self, access: Access, state: ClassState, operation: NextOperation) -> None:
+        """Pause the class cluster, and ask about its next operation. If that's refused, undo the pause."""
+        live = state.live
+        room = state.lectures.stage
+        if isinstance(live.item, LessonItem) or (live.poll and not live.poll.is_answered):
+            raise Refused("not_now")
+        mode_before = live.mode
+        was_running = self.rooms.current_run(room).pace.running
+        self.rooms.current_run(room).first.simulation.check(operation)
+
+        # Students who work together mustn't start anything between the pause and the question.
+        self._record(access, live, [] if mode_before == "watch" else [ModeChanged("watch")])
+        if was_running:
+            self.rooms.submit(room, access.actor, Pause())
+        try:
+            asked = self._about_next(room, operation)
+            with self.rooms.lock:
+                # It can't be loaded under the lock.
+                is_same_run = self.rooms.is_loaded(room) and self.rooms.current_run(room).seq == asked.seq
+                if state.lectures.stage != room or not is_same_run:
+                    raise Refused("not_now")
+                self._record(access, live, [asked])
+        except Refused:
+            if was_running:
+                self._run_clock(room)
+            if mode_before != "watch" and state.live is live:
+                self._set_mode(access, state, mode_before)
+            raise
+        self._show_question(access, state)
+
+    def _show_question(self, access: Access, state: ClassState) -> None:
+        """Start the operation that the class votes on, if there is one, and let its messages wait on their way."""
+        poll = state.live.poll
+        if poll is None or poll.asked.operation is None:
+            return
+        self._start_operation(access, state.lectures.stage, poll.asked)
+        # A stop without goals comes before the next event, so no message arrives.
+        self.rooms.submit(state.lectures.stage, access.actor, SetStops(((),)))
+        self._run_clock(state.lectures.stage)
+
+    def _start_operation(self, access: Access, room: str, asked: QuestionAsked) -> None:
+        """Start a question's operation, unless it has none, or the room already has it."""
+        _, entries = self.rooms.log(room)
+        commands_since_question = (COMMAND_DECODER.decode(entry.command) for entry in entries[asked.seq :])
+        if asked.operation and asked.operation not in commands_since_question:
+            self.rooms.submit(room, access.actor, asked.operation)
+
+    def _about_next(self, room: str, operation: NextOperation) -> QuestionAsked:
+        """Return a question about a room's next operation. Copies of its cluster run ahead to find the answer."""
+        run = self.rooms.current_run(room)
+        with self.rooms.quotas.turn():
+            seq = run.seq
+
+            def yield_control() -> None:
+                self.rooms.yield_control()
+                # Another tab may have changed the cluster while it's being copied.
+                if run.seq != seq:
+                    raise Refused("not_now")
+
+            card, answer = ask_next(run.first, operation, yield_control)
+        return structs.replace(_question_event(card, answer), operation=operation, seq=seq)
+
+    def _advance_question(self, access: Access, state: ClassState, phase: events.Phase) -> None:
+        """Take the question to a later phase. If it's about the class cluster and the vote is over, let that run."""
+        poll = state.live.poll
+        room = state.lectures.stage
+        phase_events = polls.advance_question(state, phase)
+        if poll is None or not phase_events:
+            return
+
+        is_about_cluster = poll.asked.until_us is not None
+        starts_clock = is_about_cluster and not poll.is_answered and phase != "voting_again"
+        # After a crash, the operation may be missing. It comes first, so that there's no answer without its run.
+        if starts_clock and phase != "closed":
+            self._start_operation(access, room, poll.asked)
+
+        self._record(access, state.live, phase_events)
+        if not starts_clock:
+            return
+        # A fast teacher ends the vote before the clock has reached its stop.
+        if self.rooms.current_run(room).stops:
+            self.rooms.submit(room, access.actor, SetStops(()))
+        self._run_clock(room)
+
+    def due(self, state: ClassState) -> list[Event]:
+        """Return the event that shows a question's answer, once the class cluster has got there."""
+        poll = state.live.poll
+        if poll is None or poll.phase != "running" or not poll.asked.until_us:
+            return []
+        has_passed = self.rooms.clock_us(state.lectures.stage) >= poll.asked.until_us
+        return [events.QuestionAdvanced("answered")] if has_passed else []
+
+    # Places for students
+
+    def _set_mode(self, access: Access, state: ClassState, mode: events.Mode) -> None:
+        """Let students watch or try. Trying closes the question, and must wait if that's about the cluster's run."""
+        live = state.live
+        students_try = mode != "watch"
+        awaits_run = live.poll is not None and not live.poll.is_answered and live.poll.asked.until_us is not None
+        if students_try and (awaits_run or live.activity):
+            raise Refused("not_now")
+        if mode == "together":
+            if isinstance(live.item, LessonItem | ChallengeItem):
+                raise Refused("not_now")
+            # Students can't start the clock.
+            self._run_clock(state.lectures.stage)
+
+        run = self.rooms.current_run(state.lectures.stage)
+        closing_events = polls.advance_question(state, "closed") if students_try else []
+        self._record(access, live, [*closing_events, ModeChanged(mode, run.now_us, run.seq)])
+
+    def _place(self, access: Access, state: ClassState) -> None:
+        """Find a place for a student who has none, but only one, even if two tabs ask."""
+        live = state.live
+        member = access.actor
+        if state.lectures.room_of(member) is not None:
+            return
+        before = _basis_of_places(state)
+        if live.mode == "solo":
+            placed = events.MemberPlaced(member, self._new_copy(access.class_id, live))
+        else:
+            placed = events.MemberPlaced(member, state.lectures.stage, self._pick_client(state, member))
+        with self._locked(access) as state:
+            # The class may have moved on. Then this place is no longer needed.
+            if _basis_of_places(state) == before:
+                self.record(access.class_id, member, [placed])
+
+    def _new_copy(self, class_id: str, live: Live) -> str:
+        """Create a student's own room: a copy of the class cluster, or the start of a puzzle or a reached goal."""
+        assert live.origin is not None
+        room, moment = live.origin
+        if isinstance(live.item, LessonItem) and live.step:
+            lesson = self.lesson(live.item.name)
+            step = lesson.experiment.steps[lesson.experiment.place(live.step)]
+            if step.kind == "puzzle" or (step.kind == "goal" and self._has_met(room, step)):
+                return self.rooms.begin(lesson.opening(live.step, show=False), class_id)
+        key = room, moment.at_us, moment.seq, class_id
+        checkpoint = self._checkpoints.get(key) or self._sharing.checkpoint(*key)
+        self._checkpoints.put(key, checkpoint, checkpoint.run.memory_bytes + log_bytes(checkpoint.entries))
+        return self._sharing.open_checkpoint(checkpoint)
+
+    def _has_met(self, room: str, step: LessonStep) -> bool:
+        """Return True if a room has met all that a goal's text asks for."""
+        states = (self.rooms.current_run(room).first.goal(goal.id) for goal in step.impossible or step.tasks)
+        return all(state is not None and state.done_us is not None for state in states)
+
+    def forget_copies(self) -> None:
+        """Forget all starting points, because a class was deleted. The others are read from their logs again."""
+        self._checkpoints.clear()
+
+    def _pick_client(self, state: ClassState, member: str) -> str:
+        """Pick a free client of the class cluster, or a new one, or else the least used one."""
+        students_by_client = Counter(state.live.clients.values())
+        clients = self._clients(state.lectures.stage)
+        if all(students_by_client[client] for client in clients) and len(clients) < CLIENTS_MAX:
+            self.rooms.submit(state.lectures.stage, "class", AddClient())
+            clients = self._clients(state.lectures.stage)
+        # If several are equally free, pick the one that the student had before.
+        previous_client = state.people.members[member].client
+        return min(clients, key=lambda client: (students_by_client[client], client != previous_client))
+
+    def _clients(self, room: str) -> list[str]:
+        return [change.id for change in self.rooms.peek(room).changes if isinstance(change.fields, ClientState)]
+
+
+def _step_or_first(lesson: Lesson, step_id: str | None) -> LessonStep:
+    """Return a step, or else the first one. The lesson may have changed since the class was there."""
+    steps = lesson.experiment.steps
+    return next((step for step in steps if step.id == step_id), steps[0])
+
+
+def _basis_of_places(state: ClassState) -> object:
+    """Return what students' places depend on."""
+    live = state.live
+    cluster = live.origin if live.mode == "solo" else state.lectures.stage
+    return live.started, live.step, live.mode, cluster
+
+
+def _question_event(card: QuestionCard, answer: RightAnswer) -> QuestionAsked:
+    """Return the event for a question about the class cluster. That shows its own state, so the card needs none."""
+    choices = tuple(choice for choice, _ in card.choices)
+    right = choices.index(answer.right)
+    card_without_state = structs.replace(card, changes=[])
+    return QuestionAsked(
+        choices,
+        card=card_without_state,
+        right=right,
+        why=answer.why,
+        until_us=answer.until_us,
+        possible=answer.possible,
+    )

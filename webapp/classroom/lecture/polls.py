@@ -1,0 +1,32 @@
+"""The votes on a live question, and its phases. Pure."""
+
+from typing import get_args
+
+from engine.model.outcomes import Refused
+from webapp.classroom.model import commands, events
+from webapp.classroom.model.events import Event, Phase
+from webapp.classroom.model.state import ClassState
+
+_PHASES: tuple[Phase, ...] = get_args(Phase)
+
+
+def advance_question(state: ClassState, phase: Phase) -> list[Event]:
+    """Take the question to a phase, unless there's none, or it has already got there."""
+    poll = state.live.poll
+    if poll is None or _PHASES.index(phase) <= _PHASES.index(poll.phase):
+        return []
+    return [events.QuestionAdvanced(phase)]
+
+
+def vote(state: ClassState, member: str, command: commands.Vote) -> list[Event]:
+    poll = state.live.poll
+    if poll is None or poll.number != command.number:
+        raise Refused("poll_closed", "number")
+    # Students resend a vote if they don't know whether it arrived.
+    if poll.votes[-1].get(member) == command.choice:
+        return []
+    if not poll.is_voting:
+        raise Refused("poll_closed", "number")
+    if command.choice >= len(poll.asked.choices):
+        raise Refused("unknown_choice", "choice")
+    return [events.Voted(member, command.choice)]

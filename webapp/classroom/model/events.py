@@ -1,0 +1,367 @@
+"""The events of a class. They make up its log, and ``state`` computes its state from them.
+
+Fields in ``_ms`` are in ms since 1970.
+"""
+
+import re
+from typing import Any, Literal, TypeAlias
+
+import msgspec
+from msgspec import Struct
+
+from engine.model.commands import Misbehavior
+from engine.model.outcomes import Refused
+from engine.model.sentence import Sentence
+from engine.model.units import Us
+from webapp.classroom.model.chapters import ClassChapter
+from webapp.lessons.question import NextOperation, QuestionCard
+
+Door: TypeAlias = Literal["open", "ask", "closed"]
+Mode: TypeAlias = Literal["watch", "solo", "together"]
+Phase: TypeAlias = Literal["voting", "voting_again", "running", "answered", "closed"]
+Reply: TypeAlias = Literal["correct", "silent", Misbehavior]
+
+Outcome: TypeAlias = Literal["solved", "wrong", "self_reported", "not_passing"]
+"""The server has checked that a hand-in is ``solved`` or ``wrong``. For the lab, the student's browser says that the
+code passes, or that it doesn't."""
+
+
+ANY_CHAPTER = ""
+"""The chapter of a solution to one of the site's lessons or challenges. It counts wherever that item is assigned."""
+
+# How many events to read under the lock. That takes a few milliseconds.
+EVENTS_AT_ONCE = 125
+
+
+def snake_case(name: str) -> str:
+    """Return the ``type`` of a command or event in JSON: ``SetDoor`` becomes ``set_door``."""
+    return re.sub(r"(?<!^)(?=[A-Z])", "_", name).lower()
+
+
+class _Event(Struct, frozen=True, tag_field="type", tag=snake_case, omit_defaults=True):
+    pass
+
+
+# The class
+
+
+class ClassNamed(_Event, frozen=True):
+    title: str
+
+
+class DoorSet(_Event, frozen=True):
+    door: Door
+
+
+class LinkReplaced(_Event, frozen=True):
+    """Only the tokens with this ID work for teachers and projectors. Version 2.0 counted them instead."""
+
+    token_id: str = ""
+
+
+class AddedToAccount(_Event, frozen=True):
+    """The class's account didn't create it, but got it with the link for teachers."""
+
+
+class ChapterSaved(_Event, frozen=True):
+    """A teacher's own chapter has new content, or was deleted (None)."""
+
+    chapter: str
+    content: ClassChapter | None
+
+
+class MemberJoined(_Event, frozen=True):
+    member: str
+    name: str
+    token_id: str = ""
+
+
+class MemberLinkReplaced(_Event, frozen=True):
+    member: str
+    token_id: str
+
+
+class ClaimChanged(_Event, frozen=True):
+    """A student says that they've joined before, as the student ``earlier``. None: that was rejected.
+
+    Attributes:
+        skipped_door: Whether they only got in because of that.
+    """
+
+    member: str
+    earlier: str | None
+    skipped_door: bool = False
+
+
+class MemberEdited(_Event, frozen=True):
+    member: str
+    name: str
+    student_id: str
+
+
+class MemberRemoved(_Event, frozen=True):
+    """A student was removed. If they had joined twice, the student ``into`` gets their results and their link."""
+
+    member: str
+    into: str | None = None
+
+
+class MemberRestored(_Event, frozen=True):
+    """A student's removal or merge was undone."""
+
+    member: str
+
+
+class LogRewritten(_Event, frozen=True):
+    """Earlier events have changed, so a process that has read them must start over."""
+
+
+class DataErased(_Event, frozen=True):
+    """Replaces an event with personal data that was deleted.
+
+    Attributes:
+        answered: For a hand-in, its chapter and its item's key. Its student may have seen the right answer.
+    """
+
+    answered: tuple[str, str] | None = None
+
+
+# Live
+
+
+class LiveChanged(_Event, frozen=True):
+    """The class has gone live with a chapter, or with only a sandbox (None). Or it has stopped being live."""
+
+    is_on: bool
+    chapter: str | None = None
+
+
+class Attended(_Event, frozen=True):
+    member: str
+
+
+class ItemStarted(_Event, frozen=True):
+    """The class has moved to an item of a chapter. Its ``place`` counts from 0."""
+
+    chapter: str
+    place: int
+    key: str
+    is_detour: bool = False
+
+
+class StepChanged(_Event, frozen=True):
+    step: str
+
+
+class ShownSolution(Struct, frozen=True):
+    """A challenge's solution in words: the `story` of its faults and their effect, and the settings of a `design`."""
+
+    story: tuple[Sentence, ...]
+    design: dict[str, bool | int | str]
+
+
+class StageChanged(_Event, frozen=True):
+    """Everyone now watches another room. If it replays a ``run``, that's as in the command ``ShowRun``."""
+
+    room: str
+    run: int | None = None
+    solution: ShownSolution | None = None
+
+
+class ModeChanged(_Event, frozen=True):
+    """Students watch or try. Their copies start from the class cluster at ``at_us``, after ``seq`` log entries."""
+
+    mode: Mode
+    at_us: Us = 0
+    seq: int = 0
+
+
+class MemberPlaced(_Event, frozen=True):
+    """A student got their own copy, or a client in the class cluster."""
+
+    member: str
+    room: str
+    client: str | None = None
+
+
+class QuestionAsked(_Event, frozen=True):
+    """A question with a ``card``, the prediction in a lesson's ``step``, or only a teacher's ``text``.
+
+    Attributes:
+        choices: The IDs of the choices. ``right`` is the position of one.
+        operation: What the class votes on. It starts when the class cluster's log has ``seq`` entries.
+        until_us: When the class cluster will have shown the answer. Nothing may change it until then.
+        possible: The results that can happen, if the answer is that it depends.
+    """
+
+    choices: tuple[str, ...]
+    text: str = ""
+    step: str | None = None
+    card: QuestionCard | None = None
+    right: int | None = None
+    why: Sentence | None = None
+    operation: NextOperation | None = None
+    seq: int = 0
+    until_us: Us | None = None
+    possible: tuple[Sentence, ...] = ()
+
+
+class QuestionAdvanced(_Event, frozen=True):
+    phase: Phase
+
+
+class Voted(_Event, frozen=True):
+    """A student's choice, which replaces their earlier one."""
+
+    member: str
+    choice: int
+
+
+class Solved(_Event, frozen=True):
+    """A student has solved the live puzzle or challenge. A lower ``score`` is better. ``proof`` is JSON, or empty."""
+
+    member: str
+    score: int
+    proof: str = ""
+
+
+class ActivityAdvanced(_Event, frozen=True):
+    """Be the node has moved to its next step."""
+
+
+class GroupJoined(_Event, frozen=True):
+    """A student is a node in Be the node. Groups count from 1, and positions from 0."""
+
+    member: str
+    group: int
+    position: int
+
+
+class MessageAnswered(_Event, frozen=True):
+    """A node has handled the current message. If ``reply`` is None, the algorithm did it."""
+
+    group: int
+    node: str
+    reply: Reply | None = None
+
+
+# Assignments
+
+
+class Assigned(_Event, frozen=True):
+    """A chapter is due at a time, or was withdrawn (None).
+
+    ``keys`` has its items. Version 2.0 only stored the optional ones, as ``extras``.
+    """
+
+    chapter: str
+    due_ms: int | None
+    extras: tuple[str, ...] = ()
+    keys: tuple[str, ...] | None = None
+
+
+class AnswerShown(_Event, frozen=True):
+    """Students have seen the answer to a teacher's own question in the live class."""
+
+    chapter: str
+    key: str
+
+
+class LateWorkCounted(_Event, frozen=True):
+    """The hand-ins with these receipts count in an assignment although they're late, or no longer do."""
+
+    chapter: str
+    receipts: tuple[str, ...]
+    counts: bool
+
+
+class HandedIn(_Event, frozen=True, gc=False):
+    """A student's attempt at an item, which arrived at ``at_ms``.
+
+    ``answer`` is their code, or their choice in the question with this ``seed``. ``was_shown_elsewhere`` says that the
+    class had already seen that question's answer in another chapter. It's stored, so that older work keeps its points.
+    """
+
+    member: str
+    chapter: str
+    key: str
+    at_ms: int
+    receipt: str
+    outcome: Outcome
+    answer: str = ""
+    seed: int = 0
+    was_shown_elsewhere: bool = False
+
+    @property
+    def is_code(self) -> bool:
+        return self.outcome in ("self_reported", "not_passing")
+
+
+class PlatformCourse(Struct, frozen=True):
+    """A course of a learning platform. The ID of its ``context`` is only unique within the rest."""
+
+    issuer: str
+    client_id: str
+    deployment: str
+    context: str
+
+
+class PlatformConnected(_Event, frozen=True):
+    course: PlatformCourse
+    title: str
+
+
+class PlatformDisconnected(_Event, frozen=True):
+    pass
+
+
+class Launched(_Event, frozen=True):
+    """A launch was accepted, and the chapter's points go to the URL ``line_item``.
+
+    This names no student, so erasing one doesn't allow a replay.
+    """
+
+    nonce: str
+    chapter: str
+    line_item: str | None
+
+
+class MemberLinked(_Event, frozen=True):
+    """A student is the platform's ``user``."""
+
+    member: str
+    user: str
+
+
+class GradeSent(_Event, frozen=True):
+    member: str
+    user: str
+    line_item: str
+    points: int
+    points_max: int
+
+
+Event: TypeAlias = (
+    ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
+    | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
+    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
+    | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
+)  # fmt: skip
+
+_DECODER = msgspec.json.Decoder(Event)
+
+
+def read_event(text: str) -> Event:
+    """Decode an event from JSON. Raises Refused("class_outdated") for one of version 1.0."""
+    try:
+        return _DECODER.decode(text)
+    except msgspec.ValidationError:
+        return _without_run(msgspec.json.decode(text))
+
+
+def _without_run(fields: dict[str, Any]) -> QuestionAsked:
+    """Return what results need of a question whose card or operation this engine can't read."""
+    if fields.get("type") != snake_case(QuestionAsked.__name__):
+        raise Refused("class_outdated")
+    return QuestionAsked(tuple(fields["choices"]), fields.get("text", ""), right=fields.get("right"))

@@ -1,0 +1,217 @@
+"""What a class is doing live, and what remains of its earlier lectures.
+
+The *stage* is the room of the class cluster, which everyone watches.
+"""
+
+from collections.abc import Mapping
+from contextlib import suppress
+from sys import intern
+
+from msgspec import Struct, field
+
+from engine.model.outcomes import Refused
+from webapp.classroom.model import events
+from webapp.classroom.model.be_the_node import BeTheNode
+from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem, ClassChapter, Item, QuestionItem, SandboxItem
+from webapp.classroom.model.events import Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
+
+
+class Poll(Struct):
+    """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes."""
+
+    number: int
+    asked: QuestionAsked
+    asked_ms: int
+    item: Item | None
+    phase: Phase = "voting"
+    votes: list[dict[str, int]] = field(default_factory=lambda: [{}])
+    is_answered: bool = False
+
+    @property
+    def choices(self) -> dict[str, int]:
+        """Each student's final choice. A student who misses the second vote keeps their first."""
+        return self.votes[0] | self.votes[-1]
+
+    @property
+    def is_voting(self) -> bool:
+        return self.phase in ("voting", "voting_again")
+
+
+class Live(Struct):
+    """What the class is doing live. Each item begins with a new one.
+
+    Attributes:
+        started: The number of the event that began it.
+        item: None until the chapter has begun, or if there's only a sandbox.
+        is_detour: Whether the item has left the chapter's bookmark where it was.
+        origin: The room and the moment that students' copies start from.
+        copies: The students' own rooms. They stay while the students watch.
+        clients: The students' clients in Work together.
+        solutions: Each student's best one, in the order in which they were found.
+        run: Which run the class cluster replays, as in the command ``ShowRun``.
+        sandboxes_left: By chapter and item: the room of each sandbox that this live class has left.
+    """
+
+    is_on: bool = False
+    chapter: str | None = None
+    started: int = 0
+    place: int = 0
+    item: Item | None = None
+    is_detour: bool = False
+    step: str | None = None
+    mode: Mode = "watch"
+    origin: tuple[str, ModeChanged] | None = None
+    copies: dict[str, str] = {}
+    clients: dict[str, str] = {}
+    poll: Poll | None = None
+    solutions: dict[str, events.Solved] = {}
+    activity: BeTheNode | None = None
+    run: int | None = None
+    solution: events.ShownSolution | None = None
+    sandboxes_left: dict[tuple[str, SandboxItem], str] = {}
+
+    @property
+    def cluster_mode(self) -> Mode:
+        """The mode for the class's clusters. A challenge has its own board."""
+        return "watch" if isinstance(self.item, ChallengeItem) else self.mode
+
+    @property
+    def own_question(self) -> QuestionItem | None:
+        """The item, if it's a teacher's own question with a right answer, and they haven't gone on to another one."""
+        item = self.item
+        asked = self.poll.asked.operation if self.poll else None
+        if not (asked and isinstance(item, QuestionItem) and item.operation):
+            return None
+        # The engine may no longer have its operation.
+        with suppress(Refused):
+            return item if asked == item.next_operation else None
+        return None
+
+    def remove(self, member_id: str) -> None:
+        """Take a student out of what the class is doing."""
+        self.solutions.pop(member_id, None)
+        self.clients.pop(member_id, None)
+        # Results that everyone has seen don't change.
+        if self.poll and self.poll.is_voting:
+            for vote in self.poll.votes:
+                vote.pop(member_id, None)
+        if self.activity:
+            self.activity.remove(member_id)
+
+
+class Bookmark(Struct, frozen=True):
+    """Where and when the class stopped in a chapter."""
+
+    place: int
+    step: str | None
+    at_ms: int
+
+
+class Lectures:
+    """The live lecture, where the class stopped in each chapter, and all questions so far."""
+
+    def __init__(self, chapters: Mapping[str, ClassChapter]) -> None:
+        # Not a copy, because a teacher can edit a chapter during a lecture.
+        self._chapters = chapters
+        self.stage = ""
+        self.live = Live()
+        self.progress: dict[str, Bookmark] = {}
+        self.polls: list[Poll] = []
+
+    def room_of(self, member_id: str) -> str | None:
+        """Return the room where a student is, or None if they still need a place."""
+        if self.live.cluster_mode == "solo":
+            return self.live.copies.get(member_id)
+        if self.live.cluster_mode == "together" and member_id not in self.live.clients:
+            return None
+        return self.stage
+
+    def apply(self, event: Event, seq: int, wall_ms: int) -> None:
+        """Apply what the event with the number ``seq`` means for the lectures, if anything."""
+        live = self.live
+        match event:
+            case events.LiveChanged(chapter=str(chapter_id)) | events.ItemStarted(chapter_id) if (
+                chapter_id not in self._chapters
+            ):
+                # The course no longer has this chapter.
+                self.live = Live(started=seq)
+            case events.LiveChanged(is_on, chapter_id):
+                self.live = Live(is_on, chapter_id, seq)
+            case events.MemberRemoved(member_id):
+                live.remove(member_id)
+            case events.ItemStarted():
+                self._start_item(event, seq, wall_ms)
+            case events.StepChanged(step):
+                live.step = step
+                live.origin = None
+                live.solutions = {}
+                self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
+            case events.StageChanged(room, run, solution):
+                self.stage = room
+                live.run = run
+                live.solution = solution
+                live.clients = {}
+                # A question about the previous cluster's run ends with it.
+                if live.poll and live.poll.asked.until_us is not None:
+                    live.poll = None
+            case ModeChanged():
+                self._change_mode(event)
+            case MemberPlaced(member_id, room, None):
+                live.copies[member_id] = room
+            case MemberPlaced(member_id, _, str(client)):
+                live.clients[member_id] = client
+            case QuestionAsked():
+                live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
+                self.polls.append(live.poll)
+            case events.QuestionAdvanced(phase) if live.poll:
+                live.poll.phase = phase
+                if phase == "voting_again":
+                    live.poll.votes.append({})
+                elif phase == "answered":
+                    live.poll.is_answered = True
+                elif phase == "closed":
+                    live.poll = None
+            case events.Voted(member_id, choice) if live.poll:
+                live.poll.votes[-1][intern(member_id)] = choice
+            case events.Solved(member_id):
+                # Remove it first, so that the new one comes last.
+                live.solutions.pop(member_id, None)
+                live.solutions[member_id] = event
+            case events.ActivityAdvanced() | events.GroupJoined() | events.MessageAnswered() if live.activity:
+                live.activity.apply(event)
+
+    def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
+        item = self._chapters[event.chapter].find(event.key, event.place)
+        activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
+        left = self.live
+        sandboxes_left = dict(left.sandboxes_left)
+        if left.chapter and isinstance(left.item, SandboxItem):
+            sandboxes_left[left.chapter, left.item] = self.stage
+        if isinstance(item, SandboxItem):
+            sandboxes_left.pop((event.chapter, item), None)
+        self.live = Live(
+            is_on=True,
+            chapter=event.chapter,
+            started=seq,
+            place=event.place,
+            item=item,
+            is_detour=event.is_detour,
+            activity=activity,
+            sandboxes_left=sandboxes_left,
+        )
+        if not event.is_detour:
+            self.progress[event.chapter] = Bookmark(event.place, None, wall_ms)
+
+    def _change_mode(self, event: ModeChanged) -> None:
+        live = self.live
+        live.mode = event.mode
+        live.clients = {}
+        if event.mode != "solo":
+            return
+        # Students keep their copies, unless the teacher has changed the cluster since.
+        if live.origin is not None:
+            room, moment = live.origin
+            if room == self.stage and moment.seq == event.seq:
+                return
+        live.origin = (self.stage, event)
+        live.copies = {}

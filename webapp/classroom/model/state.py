@@ -1,0 +1,88 @@
+"""Compute a class's state from its log. Pure: no clock, no randomness, no store. ``_ms`` is in ms since 1970."""
+
+from collections.abc import Callable, Iterable
+from typing import TypeAlias
+
+from webapp.classroom.model import events
+from webapp.classroom.model.coursework import Coursework
+from webapp.classroom.model.events import Event
+from webapp.classroom.model.lectures import Lectures, Live
+from webapp.classroom.model.people import People
+
+
+class ClassState:
+    """The state of a class after ``seq`` events. Each of its three parts gets every event, and changes only itself."""
+
+    def __init__(self) -> None:
+        self.seq = 0
+        self.title = ""
+        # In the tokens of teachers and projectors.
+        self.token_id = "0"
+        self.was_added_to_account = False
+
+        self.people = People()
+        self.coursework = Coursework()
+        self.lectures = Lectures(self.coursework.chapters)
+
+        self.platform: events.PlatformConnected | None = None
+        self.last_course: events.PlatformCourse | None = None
+        self.nonces: set[str] = set()
+        # By chapter: the URL that takes its points.
+        self.line_items: dict[str, str] = {}
+        # By user and line item: the points that were last sent, and their maximum.
+        self.grades_sent: dict[tuple[str, str], tuple[int, int]] = {}
+
+    @property
+    def live(self) -> Live:
+        return self.lectures.live
+
+    def asks_homework(self, wall_ms: int) -> bool:
+        """Return True if the live question is in an open assignment, and gives a point until its answer is shown."""
+        item = self.live.own_question
+        return item is not None and self.coursework.is_open_homework(item, wall_ms)
+
+    def apply(self, event: Event, wall_ms: int = 0) -> None:
+        """Apply an event that was logged at ``wall_ms``."""
+        self.seq += 1
+        self.people.apply(event, self.seq, wall_ms)
+        self.coursework.apply(event, wall_ms)
+        self.lectures.apply(event, self.seq, wall_ms)
+        match event:
+            case events.ClassNamed(title):
+                self.title = title
+            case events.LinkReplaced(token_id):
+                # Version 2.0 stored no ID, and counted the replacements instead.
+                self.token_id = token_id or str(int(self.token_id) + 1)
+            case events.AddedToAccount():
+                self.was_added_to_account = True
+            case events.PlatformConnected():
+                self._connect(event)
+            case events.PlatformDisconnected():
+                self.platform = None
+                self.line_items = {}
+            case events.Launched(nonce, chapter_id, line_item):
+                self.nonces.add(nonce)
+                if line_item is not None:
+                    self.line_items[chapter_id] = line_item
+            case events.GradeSent(_, user, line_item, points, points_max):
+                self.grades_sent[user, line_item] = points, points_max
+
+    def _connect(self, event: events.PlatformConnected) -> None:
+        # Another platform can have the same IDs for other people.
+        if self.last_course not in (None, event.course):
+            self.people.forget_platform_users()
+        self.platform = event
+        self.last_course = event.course
+
+
+ReadState: TypeAlias = Callable[[], ClassState]
+"""Returns a class's current state. A streamed response asks for it again for each piece, and keeps only IDs. Otherwise,
+a client that doesn't read would keep the class in memory after it was unloaded."""
+
+
+def fold(log: Iterable[Event]) -> ClassState:
+    """Return the state after these events."""
+    state = ClassState()
+    for event in log:
+        state.apply(event)
+    return state
