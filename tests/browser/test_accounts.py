@@ -115,7 +115,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     other.get_by_role("button", name="Sign out", exact=True).click()
     expect(other.locator("h1")).to_have_text("Sign in")
     # The next user of this computer finds nothing.
-    other.wait_for_load_state("networkidle")
+    other.wait_for_function("localStorage['quorumscope.classes'] === '[]' && !localStorage['quorumscope.signing-out']")
     assert tokens(other) == []
     other.goto(f"{site.address}teach")
     expect(other.locator("#teach-create")).to_have_text("Sign in to create a class")

@@ -18,7 +18,7 @@ from tests.support.browser.lecture_hall import (
     solve_slow_mail,
     solve_the_puzzle,
 )
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import PHONE, Open, laid_out
 from tests.support.classroom import new_class
 from tests.support.server import Server, StartServer
 
@@ -189,7 +189,8 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: S
     own_link = page.input_value("#own-link")
     link_to(page, QUESTION).click()
     expect(page.locator("g.node").first).to_be_visible()
-    page.wait_for_load_state("networkidle")
+    expect(page.locator(".choice").first).to_be_visible()
+    laid_out(page)
     server.kill()
     answer(page)
     expect(page.locator(".toast").first).to_contain_text("isn’t handed in yet")

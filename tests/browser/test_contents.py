@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -44,7 +44,8 @@ PROGRESS = json.dumps({"version": 1, "lessons": {"five-masters": BEGUN}})
 def test_it_fits_and_is_accessible(server: Server, open_page: Open, path: str, viewport: dict, scheme: str) -> None:
     page = open_page(server.address + path, viewport, scheme, ready=lambda _: None)
     page.evaluate("text => localStorage.setItem('quorumscope.progress', text)", PROGRESS)
-    page.reload(wait_until="networkidle")
+    page.reload()
+    laid_out(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
     check_accessible(page)
 

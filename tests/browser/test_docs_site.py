@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.docs import search_and_play
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import Open, laid_out
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.deploy]
@@ -19,7 +19,7 @@ def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> 
 
 def test_the_first_result_answers_a_question_in_the_readers_words(server: Server, open_page: Open) -> None:
     page = open_page("about:blank", ready=bool)
-    page.goto(f"{server.address}docs/", wait_until="networkidle")
+    page.goto(f"{server.address}docs/")
     page.get_by_role("button", name="Search").click()
     for words, title in (
         ("What are tombstones?", "Tombstones: why"),
@@ -49,7 +49,8 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
 def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     for path in ("", "start/python/", "guides/class/", "reference/settings/"):
-        page.goto(f"{server.address}docs/{path}", wait_until="networkidle")
+        page.goto(f"{server.address}docs/{path}")
+        laid_out(page)
         assert page.get_attribute("body", "data-md-color-scheme") == {"light": "default", "dark": "slate"}[scheme]
         assert page.evaluate("document.documentElement.scrollWidth") <= width
         check_accessible(page)
@@ -58,7 +59,7 @@ def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width
 @pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
 def test_the_open_search_is_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
-    page.goto(f"{server.address}docs/", wait_until="networkidle")
+    page.goto(f"{server.address}docs/")
     page.locator(".md-search__button, header [for=__search]").filter(visible=True).click()
     # The second search replaces the results of the first.
     for words, title in (("backup", "Back up and restore"), ("packet loss", "Simulate packet loss")):

@@ -5,9 +5,9 @@ import sqlite3
 from contextlib import closing
 
 import pytest
-from playwright.sync_api import Browser, Page, WebSocketRoute, expect
+from playwright.sync_api import Browser, Page, Request, WebSocketRoute, expect
 
-from tests.support.browser.pages import Open, address_of
+from tests.support.browser.pages import Open, address_of, laid_out
 from tests.support.clients import Client
 from tests.support.server import Server, StartServer
 
@@ -26,7 +26,20 @@ fetch = (url, options) => losesTexts && String(url).includes("/words/") ? Promis
 def is_connected(page: Page) -> None:
     page.wait_for_selector("g.node")
     page.wait_for_selector("#link:is([data-state=live], [data-state=paused])", state="attached")
-    page.wait_for_load_state("networkidle")
+    laid_out(page)
+
+
+def requests_of_visit(page: Page, address: str) -> list[str]:
+    """Return what a page with a cluster requests, including the parts that it loads on demand."""
+    requests: list[Request] = []
+    page.on("request", lambda request: requests.append(request))
+    page.goto(address)
+    is_connected(page)
+    # The list grows if a part needs another.
+    for request in requests:
+        request.response()
+        laid_out(page)
+    return [request.url for request in requests]
 
 
 def rooms_of(server: Server) -> int:
@@ -107,9 +120,10 @@ def test_a_refused_room_is_explained_and_the_next_click_tries_again(own_server: 
 
 def test_a_visit_takes_few_requests_and_stores_nothing(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
-    open_page(server.address, ready=lambda page: page.wait_for_load_state("networkidle"))
+    open_page(server.address, ready=lambda page: page.wait_for_selector("#promise.loaded"))
     for path in ("sandbox", "lessons/data-centers", "lessons/read-by-majority"):
-        page = open_page(server.address + path, ready=is_connected)
+        page = open_page("about:blank", ready=bool)
+        assert len(requests_of_visit(page, server.address + path)) <= REQUESTS_MAX
         assert page.evaluate("performance.getEntriesByType('resource').length") + 1 <= REQUESTS_MAX
         assert rooms_of(server) == 0, path
     page.click("#lesson-next")

@@ -219,25 +219,27 @@ def test_in_an_address(server: Server, page: Page) -> None:
             page.goto(f"{server.address}{path}")
             untouched(page)
     quoted = quote(DATA, safe="")
-    for path in (
-        f"run#{quoted}",
-        f"embed#{quoted}",
-        f"embed#scenario=overlap&goal=stale_read&task={quoted}",
-        f"embed#{quoted}=1",
-        f"embed?view={quoted}",
-        f"lessons/one-leader#{quoted}",
-        f"course/scale/questions#{quoted}",
-        f"class/{week.id}#student={quoted}",
-        f"teach/{week.id}#teacher={quoted}",
-        f"teach/{week.id}/chapter#chapter={quoted}&add={quoted}",
-        f"class/{week.id}/questions/replication#{quoted}",
-        f"challenges/slow_mail?assignment={quoted}",
-        f"class/{week.id}/projector#viewer={quoted}",
-        f"teach#{quoted}",
+    # Each page with what it shows once it has dealt with its address.
+    for path, outcome in (
+        (f"run#{quoted}", "#caption:has-text('Couldn’t replay')"),
+        (f"embed#{quoted}", "#caption:has-text('Couldn’t show')"),
+        (f"embed#scenario=overlap&goal=stale_read&task={quoted}", "body:has(g.node) #task-text"),
+        (f"embed#{quoted}=1", "#caption:has-text('planted')"),
+        (f"embed?view={quoted}", "text=is unknown"),
+        (f"lessons/one-leader#{quoted}", "body:has(g.node) #link[data-state=live]"),
+        (f"course/scale/questions#{quoted}", ".choice"),
+        (f"class/{week.id}#student={quoted}", "#assignments .lead"),
+        (f"teach/{week.id}#teacher={quoted}", ".class-grid"),
+        (f"teach/{week.id}/chapter#chapter={quoted}&add={quoted}", ".editor-note.problem"),
+        (f"class/{week.id}/questions/replication#{quoted}", "#assignments .lead"),
+        (f"challenges/slow_mail?assignment={quoted}", "g.node"),
+        (f"class/{week.id}/projector#viewer={quoted}", "text=can’t open the projector"),
+        (f"teach#{quoted}", "#teach-classes li"),
     ):
         page.goto("about:blank")
         page.goto(f"{server.address}{path}")
-        page.wait_for_load_state("networkidle")
+        page.wait_for_selector(outcome, state="attached")
+        page.evaluate("new Promise(requestAnimationFrame)")
         untouched(page)
 
 

@@ -40,10 +40,11 @@ def new_tab(page: Page, address: str) -> Page:
     return tab
 
 
-def restart(page: Page) -> None:
+def restart(page: Page, student: str) -> None:
     """Lose what a browser loses when it quits, and come back."""
+    # The page only shows the name once its cookies are up to date.
+    works_as(page, student)
     address = address_of(page)
-    page.wait_for_load_state("networkidle")
     page.evaluate("sessionStorage.clear()")
     page.goto("about:blank")
     for cookie in page.context.cookies():
@@ -68,13 +69,13 @@ def test_a_link_lasts_for_the_session_unless_you_say_so(below_path: Server, open
     assert page.evaluate("document.cookie") == ""
     with new_tab(page, f"{below_path.address}es/class/{known.id}") as tab:
         expect(tab.locator("#working-as")).to_contain_text("Fay")
-    restart(page)
+    restart(page, "Fay")
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
 
     page.goto(f"{home(known)}#student={token}")
     page.get_by_label(REMEMBER).check()
     agree(page)
-    restart(page)
+    restart(page, "Fay")
     works_as(page, "Fay")
 
 
@@ -90,7 +91,7 @@ def test_a_student_can_join_for_one_session_and_be_remembered_later(server: Serv
     press(page, "Join")
     press(page, "Remember me")
     expect(page.locator(".toast")).to_contain_text("remembers you")
-    restart(page)
+    restart(page, "Fay")
     works_as(page, "Fay")
 
 
@@ -262,7 +263,7 @@ def test_a_guest_does_not_take_the_owners_point(server: Server, open_page: Open)
     page = knock(open_page, week.known, "Gus")
     works_as(page, "Gus")
     visit(page, link)
-    restart(page)
+    restart(page, "Eve")
     expect(dialog(page)).to_contain_text("Continue as Gus")
     page.goto(f"{server.address}challenges/slow_mail")
     solve_slow_mail(page)

@@ -21,7 +21,7 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner, undo
-from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, live, reveal, watch
+from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, laid_out, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly
 from tests.support.browser.webkit import WebKit
@@ -397,7 +397,10 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
         assert size <= FIRST_CLICK_BYTES_MAX
         room, host.missing = address_of(page), ()
         page.get_by_role("link", name="Course").click()
-        page.wait_for_load_state("networkidle")
+        page.wait_for_selector("body:has(#sandboxes a) #offline:not([hidden])", state="attached")
+        page.wait_for_load_state()
+        laid_out(page)
+        assert page.evaluate("navigator.serviceWorker.getRegistrations()") == []
         assert "service-worker.js" not in [file.name for file in host.sent], "no one has asked for it"
         save_for_offline(page)
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")

@@ -13,7 +13,7 @@ from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, live, reveal
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live, reveal
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED, latin_words, vocabulary
@@ -109,12 +109,19 @@ def test_a_lesson(
 @LANGUAGES
 @SCREENS
 @pytest.mark.parametrize(
-    "path", ["course", "course/replication", "course/replication/questions", "challenges/slow_mail", "sandbox"]
+    ("path", "last_part"),
+    [
+        ("course", "#saved:not([hidden])"),
+        ("course/replication", "[data-progress][data-state]"),
+        ("course/replication/questions", "body:has(g.node) .choice"),
+        ("challenges/slow_mail", "g.node"),
+        ("sandbox", "body:has(#link[data-state=live]) [data-guarantee]"),
+    ],
 )
-def test_another_page(server: Server, open_page: Open, code: str, viewport: dict, path: str) -> None:
-    page = open_page(
-        f"{server.address}{code}/{path}", viewport, ready=lambda page: page.wait_for_load_state("networkidle")
-    )
+def test_another_page(server: Server, open_page: Open, code: str, viewport: dict, path: str, last_part: str) -> None:
+    page = open_page(f"{server.address}{code}/{path}", viewport, ready=bool)
+    page.wait_for_selector(last_part, state="attached")
+    laid_out(page)
     check_screen(page, code, path.replace("/", "-"))
     assert page.locator(".main-places").evaluate("links => links.scrollWidth <= links.clientWidth")
 

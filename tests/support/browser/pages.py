@@ -115,6 +115,12 @@ def settled(page: Page) -> None:
     )
 
 
+def laid_out(page: Page) -> None:
+    """Wait until the page has its fonts, and is drawn with them, so that it can be measured."""
+    page.evaluate("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
+    settled(page)
+
+
 def in_scheme(page: Page, scheme: str) -> None:
     """Switch the system to "light" or "dark"."""
     page.emulate_media(color_scheme=scheme)
