@@ -1,0 +1,140 @@
+/**
+ * The keyboard shortcuts of the page, and of the things on the stage. The help lists both.
+ *
+ * Shortcuts are off while the user types, while a dialog or menu is open, and for keys that the focused element uses.
+ * Users can turn off all single-character shortcuts, as WCAG 2.1.4 requires.
+ *
+ * @import { App } from "../app.js"
+ * @import { Thing } from "../model/selection.js"
+ * @import { Travel } from "./time/time.js"
+ */
+import { startDialog } from "../lib/dialogs.js";
+import { byId, hasModifier } from "../lib/dom.js";
+import { isBusy, usedBy } from "../lib/keyboard.js";
+import { showRow } from "../lib/rows.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { focusedThing } from "./inspector/inspector.js";
+import { isPresenting } from "./presentation.js";
+
+/** Two presses make it ten times faster. */
+const FASTER = 10 ** 0.5;
+const STORAGE_KEY = "single-keys";
+
+/**
+ * All shortcuts of the page: the browser's names of the keys, the code of the help text, and the action. `shift`:
+ * whether Shift must be pressed; undefined: either way.
+ * @type {readonly { keys: string[], shift?: boolean, code: string, press: (page: { app: App, travel: Travel }) =>
+ *   void }[]}
+ */
+const PAGE_KEYS = [
+  { keys: [" "], code: "keys.run", press: ({ travel }) => travel.toggle() },
+  { keys: ["ArrowRight"], shift: false, code: "keys.forward", press: ({ travel }) => travel.forward() },
+  { keys: ["ArrowLeft"], shift: false, code: "keys.back", press: ({ travel }) => travel.back() },
+  { keys: ["ArrowRight"], shift: true, code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["ArrowLeft"], shift: true, code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["PageDown"], code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["PageUp"], code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["Home"], code: "keys.first", press: ({ travel }) => travel.first() },
+  { keys: ["End"], code: "keys.live", press: ({ travel }) => travel.live() },
+  { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => multiplySpeed(app, travel, FASTER) },
+  { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => multiplySpeed(app, travel, 1 / FASTER) },
+  {
+    // A presenter's remote sends this to blank the screen.
+    keys: ["b"],
+    code: "keys.branches",
+    press: ({ app }) => hasBranches(app) && !isPresenting() && byId("branches", HTMLButtonElement).click(),
+  },
+  { keys: ["1"], code: "keys.values", press: () => showRow("how") },
+  { keys: ["2"], code: "keys.history", press: () => showRow("history") },
+  { keys: ["3"], code: "keys.measure", press: () => showRow("measure") },
+  { keys: ["v"], code: "keys.view", press: nextView },
+  { keys: ["p"], code: "keys.present", press: () => document.dispatchEvent(new CustomEvent("present")) },
+  { keys: ["?"], code: "keys.help", press: () => byId("open-keys", HTMLButtonElement).click() },
+];
+
+/**
+ * The shortcuts of the focused or selected thing, with the codes of their actions (thing_actions.js). They don't
+ * overlap with those of the page.
+ * @type {Record<Thing["kind"] | "any", Record<string, string>>}
+ */
+const THING_KEYS = {
+  any: { i: "inspect", m: "menu" },
+  node: { c: "crash", x: "crash_lost", f: "freeze", s: "slow", g: "gossip", o: "cut_off", l: "promote" },
+  client: { w: "write", r: "read", o: "cut_off" },
+  message: { h: "hold", d: "drop", u: "duplicate", n: "deliver" },
+  link: { c: "cut_both", ">": "cut_there", "<": "cut_back" },
+  operation: {},
+};
+
+/** @param {App} app */
+const hasBranches = (app) => app.can("arrange") && app.introduced?.has("branches") !== false;
+
+/** @param {App} app @param {Travel} travel */
+export function startKeys(app, travel) {
+  const root = document.documentElement;
+  root.dataset.keys = readStored(STORAGE_KEY) === "off" ? "off" : "on";
+  const blockSingleKeys = (/** @type {KeyboardEvent} */ event) => {
+    if (root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target)) event.stopPropagation();
+  };
+  // Run before all other key handlers.
+  addEventListener("keydown", blockSingleKeys, true);
+  document.addEventListener("keydown", (event) => {
+    if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
+    const thing = focusedThing() ?? app.selection.thing;
+    if (thing && pressOn(app, thing, event.key)) return event.preventDefault();
+    const shortcut = PAGE_KEYS.find(
+      ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
+    );
+    if (!shortcut || usedBy(event.target, event.key)) return;
+    event.preventDefault();
+    shortcut.press({ app, travel });
+  });
+  startDialog(
+    "keys-dialog",
+    "open-keys",
+    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)),
+  );
+  const field = byId("single-keys", HTMLInputElement);
+  field.checked = root.dataset.keys === "on";
+  field.addEventListener("change", () => {
+    root.dataset.keys = field.checked ? "on" : "off";
+    writeStored(STORAGE_KEY, root.dataset.keys);
+  });
+}
+
+/**
+ * Press a key on a thing, and return true if it has that shortcut.
+ * @param {App} app
+ * @param {Thing} thing
+ * @param {string} key
+ */
+function pressOn(app, thing, key) {
+  if (key === "m") {
+    const { left, top, width, height } = (document.activeElement ?? document.body).getBoundingClientRect();
+    document.dispatchEvent(
+      new CustomEvent("menu", { detail: { ...thing, at: { x: left + width / 2, y: top + height / 2 } } }),
+    );
+    return true;
+  }
+  if (!(key in THING_KEYS[thing.kind])) return false;
+  void import("./inspector/thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
+  return true;
+}
+
+/** @param {KeyboardEvent} event */
+function isCharacter(event) {
+  return event.key.length === 1 && event.key !== " " && !hasModifier(event);
+}
+
+/** @param {App} app @param {Travel} travel @param {number} factor */
+function multiplySpeed({ playhead, boot }, travel, factor) {
+  const nextSpeed = Math.min(boot.speed.max, Math.max(boot.speed.min, playhead.speed * factor));
+  travel.setSpeed(Number(nextSpeed.toPrecision(3)));
+}
+
+function nextView() {
+  const views = /** @type {HTMLInputElement[]} */ ([
+    ...byId("views", HTMLElement).querySelectorAll(":not([hidden]) > input"),
+  ]);
+  views[(views.findIndex((view) => view.checked) + 1) % views.length]?.click();
+}
