@@ -12,8 +12,8 @@ import msgspec
 
 from engine.checks import History, HistoryError, from_json
 from engine.checks.formats.drawing import read_drawings
-from engine.checks.formats.jepsen import events_in_edn, history_of_events
-from engine.checks.formats.jepsen_log import EVENT_IN_LINE, NOT_UTF8, events_in
+from engine.checks.formats.jepsen import TYPES, events_in_edn, history_of_events
+from engine.checks.formats.jepsen_log import EVENT_IN_LINE, NOT_UTF8, RESEMBLES_EVENT, events_in
 from engine.checks.formats.porcupine import read_picture
 from engine.checks.history import DIGITS_MAX, Note, WriteId, json_error
 
@@ -21,7 +21,12 @@ from engine.checks.history import DIGITS_MAX, Note, WriteId, json_error
 Found: TypeAlias = tuple[int, History | HistoryError]
 
 _JSON = re.compile(r'[\[{][\[{\s]*+"')
-_EDN = re.compile(r"(?:[\[(\s,]++|;.*+|#[\w.]++(?=\s*+\{))*+\{\s*+:")
+_EDN_SPACE = r"(?:[\s,]++|;.*+)*+"
+# Brackets, comments, and tags, and then the start of an event: a map, or a vector such as [0 :invoke :read nil].
+_EDN_MAP = rf"(?:[\[(\s,]++|;.*+|#[\w./:$-]++)*+\{{{_EDN_SPACE}:"
+_EDN_VECTOR = rf'{_EDN_SPACE}[\[(](?:[\[(\s,]++|;.*+)*+[\w:."-]++[\s,]++:(?:{"|".join(TYPES)})\b'
+_EDN = re.compile(f"{_EDN_MAP}|{_EDN_VECTOR}")
+_HTML = re.compile(r"<(?:!doctype html|html|head|body|script)\b", re.IGNORECASE)
 _NOTHING = re.compile(r"(?:[\[\]()\s]++|;.*+)*+")
 _DRAWING = re.compile(r'^[^{"\n]*\|(-(?!INFO|WARN|ERROR)|[WR][a-z]\w*+[|>])', re.MULTILINE)
 _JSON_EVENT = re.compile(r'"(?:process|f)"\s*+:')
@@ -115,21 +120,22 @@ def _read_whole(text: str, name: str, initial: WriteId | None) -> Iterator[Found
     notes: list[Note] = []
     if not start:
         raise HistoryError("empty", "")
-    is_markup_or_data = start.startswith("<") or _JSON.match(start) or _EDN.match(start)
+    is_html = start.startswith("<") and _HTML.search(start)
+    is_markup_or_data = is_html or _JSON.match(start) or _EDN.match(start)
     if not is_markup_or_data and EVENT_IN_LINE.search(text):
         yield 1, history_of_events(events_in(enumerate(text.split("\n"), start=1), notes), name, initial, notes)
     elif NOT_UTF8 in text:
         # Only a log has lines that aren't part of the history.
         raise HistoryError("not_utf8", "").at(text.count("\n", 0, text.index(NOT_UTF8)) + 1)
-    elif start.startswith("<"):
+    elif is_html:
         yield 1, read_picture(text, name, initial)
-    elif _JSON.match(start):
-        yield from _read_json(text, name, initial)
     elif _EDN.match(start):
         yield 1, history_of_events(events_in_edn(text), name, initial, notes)
+    elif _JSON.match(start):
+        yield from _read_json(text, name, initial)
     elif _DRAWING.search(text):
         yield from read_drawings(text, initial)
-    elif "jepsen" in text or _NOTHING.fullmatch(text):
+    elif ("jepsen" in text and not RESEMBLES_EVENT.search(text)) or _NOTHING.fullmatch(text):
         raise HistoryError("no_operations", "")
     else:
         raise HistoryError("unknown_format", "")
@@ -160,6 +166,12 @@ def _json_parts(text: str) -> list[tuple[int, bytes]]:
     except (msgspec.DecodeError, RecursionError) as error:
         if not is_array and any(line.startswith(b"{") and isinstance(_decoded(line), dict) for _, line in lines):
             return lines
+        # jq prints one indented value after another.
+        values = re.split(rb"\n(?=[\[{])", data.strip())
+        if not any(isinstance(_decoded(value), HistoryError) for value in values):
+            if is_array:
+                raise HistoryError("unknown_format", "") from None
+            return list(_with_line_numbers(values, data))
         offset = re.search(r"\(byte (\d+)\)", str(error))
         last_number, _ = lines[-1]
         raise json_error(error).at(_line_at(data, int(offset[1])) if offset else last_number) from None

@@ -53,6 +53,13 @@ class Map(dict[str, Any]):
     line: int
 
 
+class _List(list[Any]):
+    """A vector or a list, and the line where it begins."""
+
+    __slots__ = ("line",)
+    line: int
+
+
 class _OpenCollection(Struct):
     """A collection whose closing bracket hasn't come yet. ``outer_items`` belong to the collection around it."""
 
@@ -137,7 +144,9 @@ def _collection(bracket: str, items: list[Any], line: int) -> object:
     if bracket == "#{":
         return Other("#{…}")
     if bracket != "{":
-        return items
+        sequence = _List(items)
+        sequence.line = line
+        return sequence
     if len(items) % 2:
         raise HistoryError("odd_map", "").at(line)
     pairs = zip(items[::2], items[1::2], strict=True)
@@ -149,12 +158,14 @@ def _map(pairs: list[tuple[str, Any]], line: int) -> Map:
     fields = Map(pairs)
     fields.line = line
     if len(fields) < len(pairs):
-        # Other maps may have both :a and "a". In an event, this happens if two lines have become one.
-        seen: set[str] = set()
-        for name, _ in pairs:
-            if name in seen and name in ("process", "type", "f", "value"):
+        # In an event, a field comes twice if two lines have become one. But :type and "type" are different keys.
+        seen: set[tuple[type, str]] = set()
+        for name, value in pairs:
+            if (type(name), name) in seen and name in ("process", "type", "f", "value"):
                 raise HistoryError("field_twice", f":{name}").at(line)
-            seen.add(name)
+            seen.add((type(name), name))
+            if type(name) is Keyword:
+                fields[name] = value
     return fields
 
 

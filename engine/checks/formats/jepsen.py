@@ -14,7 +14,7 @@ from typing import Any, TypeAlias
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.formats.edn import Keyword, Map, Other, is_number, read_forms, written
+from engine.checks.formats.edn import Keyword, Other, is_number, read_forms, written
 from engine.checks.history import (
     COMPARES,
     ONLY_KEY,
@@ -36,13 +36,24 @@ Event: TypeAlias = Mapping[str, Any]
 TYPES = ("invoke", "ok", "fail", "info")
 KINDS: dict[str, Kind] = {kind: kind for kind in OPERATION_TYPES}
 KINDS |= {"get": "read", "put": "write", "append": "append"}
+_VECTOR_FIELDS = ("process", "type", "f", "value")
 
 
 def events_in_edn(text: str) -> Iterator[tuple[int, object]]:
     """Yield the events of a sequence, also those in a vector or a list, with their lines. Raises HistoryError."""
     for line, form in read_forms(text):
-        for event in form if isinstance(form, list) else (form,):
-            yield event.line if isinstance(event, Map) else line, event
+        is_sequence = isinstance(form, list) and not any(type(item) is Keyword for item in form[:2])
+        for item in form if is_sequence else (form,):
+            event = dict(zip(_VECTOR_FIELDS, item, strict=False)) if _is_event_vector(item) else item
+            yield getattr(item, "line", line), event
+
+
+def _is_event_vector(form: object) -> bool:
+    """Return True for an event as in early Knossos files, such as [0 :ok :read 1]."""
+    if not isinstance(form, list) or len(form) < 4 or type(form[1]) is not Keyword:
+        return False
+    has_error = len(form) == 5 and form[1] in ("fail", "info")
+    return len(form) == 4 or has_error
 
 
 def history_of_events(

@@ -43,7 +43,7 @@ EVENT_IN_LINE = re.compile(
 )
 _REMAINS = re.compile(rf"[ \t]*+(?:\d++(?:[ \t]++:|[ \t]*+$)|:(?:{_TYPE})(?:\t|[ ]++:(?:{_F})\b))")
 # A type and a function, with any punctuation.
-_RESEMBLES = re.compile(rf'\b(?:{_TYPE})\W{{1,9}}(?:f\W{{1,9}})?(?:{_F})\b|[:"]f\W{{1,9}}(?:{_F})\b')
+RESEMBLES_EVENT = re.compile(rf'\b(?:{_TYPE})\W{{1,9}}(?:f\W{{1,9}})?(?:{_F})\b|[:"]f\W{{1,9}}(?:{_F})\b')
 # From here on, Jepsen prints its checkers' results, which quote events.
 _ANALYSIS = re.compile(r"\bjepsen\.core\W++(?:Run complete|Analyzing|valid\?)")
 _COLOR = re.compile(r"\x1b\[[0-9;]{0,20}m")
@@ -126,7 +126,7 @@ class _LogScanner:
         return has_event_logger or self._resembles_event(line) or self._resembles_event(readable)
 
     def _resembles_event(self, line: str) -> bool:
-        return not self._is_in_analysis and bool(_RESEMBLES.search(line))
+        return not self._is_in_analysis and bool(RESEMBLES_EVENT.search(line))
 
     def _accept(self, number: int, prefix: str, match: re.Match[str]) -> Event | HistoryError:
         """Return the event that was found after a kind of prefix, or an error."""
@@ -205,16 +205,19 @@ def _event(match: re.Match[str]) -> tuple[Event | HistoryError, bool]:
                 return _damaged(match[0]), False
             return event, bool(message)
     except HistoryError as error:
-        return error, False
-    return event, bool(message) or not _is_one_form(value)
+        # If the whole line is EDN, no bracket is missing: it has an event in a notation that we don't know.
+        is_foreign = error.code == "not_edn" and _count_forms(match.string) > 0
+        return HistoryError("unknown_format", "") if is_foreign else error, False
+    # Only the values of invocations and successes have to be EDN. Anything but one form includes an error message.
+    return event, bool(message) or _count_forms(value) != 1
 
 
-def _is_one_form(text: str) -> bool:
-    """Return False if an error follows a value. Only the values of invocations and successes have to be EDN."""
+def _count_forms(text: str) -> int:
+    """Return the number of EDN forms in a text, or 0 if it isn't EDN."""
     try:
-        return len(_forms(text)) == 1
+        return len(_forms(text))
     except HistoryError:
-        return False
+        return 0
 
 
 def _forms(text: str) -> list[Any]:

@@ -12,7 +12,7 @@ from msgspec import Struct
 from engine.checks import History, HistoryError, Operation
 from engine.checks.history import DIGITS_MAX, Kind, WriteId, beginning_with, clipped, json_error
 
-_DATA = re.compile(r"const data = (\{.*)")
+_DATA = re.compile(r"const data = ([\[{].*)")
 # What follows the key. Keys and values aren't escaped, so the key ends at the first separator, and the value is as long
 # as possible. Each pattern has only one part of any length, which keeps it linear.
 _VERSION = rf"', '(?P<version>[0-9]{{1,{DIGITS_MAX}}})'"
@@ -76,12 +76,14 @@ def _shown_operations(page: str) -> dict[str, _ShownOperation]:
     if len(data) != 1:
         raise HistoryError("several_pictures" if data else "not_a_picture", "")
     try:
-        picture = msgspec.json.decode(data[0].rstrip().removesuffix(";"), type=_Picture)
+        picture = msgspec.json.decode(data[0].rstrip().removesuffix(";"), type=_Picture | list[_Partition])
     except (msgspec.DecodeError, RecursionError) as error:
         raise json_error(error) from None
+    # Older versions of Porcupine have only the list.
+    partitions = picture if isinstance(picture, list) else picture.partitions
     return {
         f"Partitions[{partition_index}].History[{index}]": shown
-        for partition_index, partition in enumerate(picture.partitions)
+        for partition_index, partition in enumerate(partitions)
         for index, shown in enumerate(partition.history)
     }
 

@@ -134,7 +134,7 @@ def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
         (
             "j",
             b"[{:process 0, :type :invoke, :f :txn, :value []}]",
-            ":f is :txn, so this history isn’t about registers.",
+            ":f is :txn. The checker only knows these operations:",
         ),
     ):
         (tmp_path / name).write_bytes(content)

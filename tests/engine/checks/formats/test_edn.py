@@ -11,7 +11,7 @@ from engine.checks.formats.edn import DEPTH_MAX, Other, is_number, read_forms, w
     [
         ('[nil 1N :a "é" b 1.5 ##Inf]', '[nil 1 :a "é" b 1.5 ##Inf]'),
         ("(#{1} #a 2 #:b{:c 3})", "[#{…} 2 {:c 3}]"),
-        ('{:a 1 "a" 2 3 4 :b 5}', "{:a 2, :b 5}"),
+        ('{:a 1 "a" 2 3 4 :b 5}', "{:a 1, :b 5}"),
         ("#_ 1 #_ [2] 3", "3"),
         ("[1 2 #_ 3 #_ #_ 4 5 6]", "[1 2 6]"),
         (r'"\ud83d"', r'"\\ud83d"'),

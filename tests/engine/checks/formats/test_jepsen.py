@@ -60,7 +60,7 @@ def test_history_txt_and_a_log_as_json() -> None:
 
 @pytest.mark.parametrize("prefix", ["", *PREFIXES])
 def test_a_log_of_a_counter_is_not_about_registers(prefix: str) -> None:
-    assert "line 1: :f is :add, so" in refusal(f"{prefix}0 :invoke :add 1\n{prefix}0 :ok :add 1\n")
+    assert "line 1: :f is :add. The checker only knows" in refusal(f"{prefix}0 :invoke :add 1\n{prefix}0 :ok :add 1\n")
 
 
 def test_a_log_names_the_lines_that_it_skips() -> None:
@@ -100,8 +100,8 @@ def test_compare_and_set_with_a_key(cas: str) -> None:
 @pytest.mark.parametrize(
     ("events", "expected"),
     [
-        (["0 invoke txn [[:r 1 nil]]", "0 ok txn [[:r 1 2]]"], "line 1: :f is :txn, so this history isn’t about"),
-        ([*READ_NIL, ":a invoke enqueue 1"], "line 3: :f is :enqueue, so"),
+        (["0 invoke txn [[:r 1 nil]]", "0 ok txn [[:r 1 2]]"], "line 1: :f is :txn. The checker only knows"),
+        ([*READ_NIL, ":a invoke enqueue 1"], "line 3: :f is :enqueue. The checker only knows"),
         (["0 invoke read nil", "0 ok read #{1 2}"], "line 2: :value is #{…}. The checker only knows registers"),
         (["0 invoke read nil", "0 ok read {:a [1]}"], "line 2: :value is {:a [1]}."),
         (
