@@ -11,13 +11,12 @@ from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
-from engine.model.spelling import ExplainsAttributes, advice_on, nearest, suggestion
+from engine.model.spelling import suggestion
 from quorumscope import _advice
 from quorumscope._errors import explained
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_text
-from quorumscope._topics import TOPICS
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
 from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
@@ -36,7 +35,7 @@ if TYPE_CHECKING:
     from webapp.rooms.standalone import ShownVerdict
 
 
-class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only=True):
+class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
     """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:
@@ -56,8 +55,6 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     # The run as it was checked. Its simulation may have continued since.
     _log: RunLog | None = None
     _guarantee: Guarantee = "linearizability"
-
-    _advice = _advice.VERDICT
 
     @property
     def operations(self) -> int:
@@ -121,12 +118,12 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
 
         >>> import quorumscope as qs
         >>> sim = qs.Simulation(nodes=3, strategy="leader", follower_reads=True)
-        >>> sim.apply(qs.Crash("n3"))
-        >>> write = sim.apply(qs.Write("A", "x", "apple"))
+        >>> sim.crash("n3")
+        >>> write = sim.write("x", "apple")
         >>> sim.run()
-        >>> sim.apply(qs.Partition([["n1", "n2"], ["n3"]]))
-        >>> sim.apply(qs.Restart("n3"))
-        >>> read = sim.apply(qs.Read("B", "x", via="n3"))
+        >>> sim.partition(["n1", "n2"], ["n3"])
+        >>> sim.restart("n3")
+        >>> read = sim.read("x", client="B", via="n3")
         >>> sim.run()
         >>> verdict = qs.check(sim)
         >>> verdict.word, verdict.witness
@@ -135,10 +132,7 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
         'ok'
     """
     if guarantee not in GUARANTEES:
-        instead = suggestion(guarantee, GUARANTEES)
-        if not nearest(guarantee, GUARANTEES):
-            instead = f"{instead} {advice_on(str(guarantee), TOPICS) or ''}".rstrip()
-        raise ValueError(f"guarantee: There's no {guarantee!r}. {instead}")
+        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, GUARANTEES)}")
     history = history_of(subject)
     judgment = judge_guarantee(guarantee, history, subject._engine if isinstance(subject, Simulation) else None)
     verdict = judgment.verdict

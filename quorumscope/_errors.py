@@ -10,11 +10,9 @@ from msgspec import Struct, structs
 
 from engine import Refused
 from engine.checks import HistoryError
-from engine.model.commands import COMMANDS
-from engine.model.spelling import advice_on, example_call, instead_of, wrong_call
+from engine.model.spelling import did_you_mean, suggestion
 from quorumscope import _advice
-from quorumscope._topics import PROCESSES, TOPICS
-from webapp.arguments import message_of, setting_with
+from webapp.arguments import EXAMPLES, message_of, setting_with
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -48,10 +46,8 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
                 refused.__traceback__ = None
                 raise
             except (TypeError, ValueError, HistoryError) as error:
-                if problem := wrong_call(function, args, kwargs, TOPICS):
-                    valid = f"A valid call is {example or example_call(function)}."
-                    misplaced = None if name == "apply" else _misplaced([*args, *kwargs.values()])
-                    error.args = (f"{name}: {problem} {misplaced or valid}",)
+                if problem := _wrong_call(function, args, kwargs):
+                    error.args = (f"{name}: {problem} A valid call is {example or example_call(function)}.",)
                 if problem or _is_raised_by_api(error):
                     error.__traceback__ = None
                 raise
@@ -68,13 +64,51 @@ def explain_refusal(refused: Refused, given: Mapping[str, object]) -> None:
     refused.__suppress_context__ = True
 
 
-def check_keywords(
-    names: Iterable[str], choices: Sequence[str], noun: str, topics: Mapping[str, str] = TOPICS, otherwise: str = ""
-) -> None:
-    """Raise Refused("invalid") for a keyword that isn't one of the choices. ``instead_of`` says what to write."""
+def check_keywords(names: Iterable[str], choices: Sequence[str], noun: str, listed: str = "") -> None:
+    """Raise Refused("invalid") for a keyword that isn't one of the choices. ``listed`` replaces a long list of them."""
     for name in names:
         if name not in choices:
-            raise Refused("invalid", name, reason=f"Unknown {noun}. {instead_of(name, choices, topics, otherwise)}")
+            instead = did_you_mean(name, choices) or listed or suggestion(name, choices)
+            raise Refused("invalid", name, reason=f"Unknown {noun}. {instead}")
+
+
+def unknown_attribute(owner: object, name: str) -> AttributeError:
+    """Return an error with the nearest name. Python only suggests one in its own tracebacks, not in a notebook's."""
+    problem = f"{type(owner).__name__} has no attribute {name}."
+    # Pickle and notebooks probe for many private names.
+    if name.startswith("_"):
+        return AttributeError(problem)
+    public = [other for other in dir(owner) if not other.startswith("_")]
+    return AttributeError(f"{problem} {suggestion(name, public)}")
+
+
+def example_call(function: Callable[..., object]) -> str:
+    """Return a call with the required arguments, such as ``qs.Crash(node="n1")`` or ``sim.inspect(node="n1")``."""
+    required = [parameter.name for parameter in _parameters(function) if parameter.default is parameter.empty]
+    arguments = ", ".join(f"{name}={EXAMPLES.get(name, '...')}" for name in required)
+    owner = "sim" if "." in function.__qualname__ else "qs"
+    return f"{owner}.{function.__name__}({arguments})"
+
+
+def _wrong_call(function: Callable[..., object], args: tuple[object, ...], kwargs: Mapping[str, object]) -> str:
+    """Say why arguments don't fit a function's signature. Return "" if they do."""
+    signature = inspect.signature(function)
+    names = [parameter.name for parameter in _parameters(function)]
+    takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in signature.parameters.values())
+    for name in kwargs:
+        if name not in names and not takes_any:
+            problem = f"There's no argument {name}."
+            return f"{problem} {suggestion(name, names)}" if names else problem
+    try:
+        signature.bind(*args, **kwargs)
+    except TypeError as error:
+        return f"{str(error).capitalize()}."
+    return ""
+
+
+def _parameters(function: Callable[..., object]) -> list[inspect.Parameter]:
+    parameters = inspect.signature(function).parameters.values()
+    return [each for each in parameters if each.name != "self" and each.kind is not each.VAR_KEYWORD]
 
 
 def _remedy(refused: Refused, given: Mapping[str, object]) -> str | None:
@@ -92,28 +126,9 @@ def _remedy(refused: Refused, given: Mapping[str, object]) -> str | None:
     value = given[field]
     if advice := next((text for fields, text in _advice.WRONG_VALUE.items() if field in fields.split()), None):
         return advice
-    if isinstance(value, str) and field not in _FREE_TEXT:
-        return _meant_by(value, field)
-    return None if field == "operations" else _misplaced([value])
-
-
-def _meant_by(text: str, field: str) -> str | None:
-    """Say which other setting has a text among its choices, or else what to write for the text's topic."""
-    advice = advice_on(text, TOPICS)
-    if not advice and (owner := setting_with(text)) and owner[0] != field:
+    owner = setting_with(value) if isinstance(value, str) and field not in _FREE_TEXT else None
+    if owner and owner[0] != field:
         return f'That belongs to another setting. Write qs.Simulation({owner[0]}="{owner[1]}").'
-    return advice
-
-
-def _misplaced(values: Iterable[object]) -> str | None:
-    """Say what to do with a command or a process that was passed to something that doesn't take it."""
-    for value in values:
-        if isinstance(value, COMMANDS):
-            return f"To send a command, write sim.apply(qs.{value!r})."
-        if inspect.isgenerator(value) or inspect.iscoroutine(value) or inspect.isfunction(value):
-            return PROCESSES
-        if isinstance(value, list | tuple) and any(isinstance(item, COMMANDS) for item in value):
-            return "To send several commands, write: for command in commands: sim.apply(command)"
     return None
 
 

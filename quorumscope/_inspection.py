@@ -6,16 +6,12 @@ from msgspec import structs
 
 from engine.model import inspection
 from engine.model.changes import RecordState
-from engine.model.spelling import ExplainsAttributes
-from quorumscope import _advice
 
 
-class Inspection(inspection.Inspection, ExplainsAttributes, frozen=True, kw_only=True):
+class Inspection(inspection.Inspection, frozen=True, kw_only=True):
     """A node at one moment. ``values`` has what it stores for each key: a value, or a tuple if there are siblings."""
 
     values: dict[str, str | tuple[str, ...]]
-
-    _advice = _advice.INSPECTION
 
     def __repr__(self) -> str:
         leader = "" if self.term is None else f", log={self.log}, term={self.term}, leader={self.leader}"

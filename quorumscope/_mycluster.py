@@ -4,7 +4,6 @@ from typing import Any, get_args, get_type_hints
 
 from engine.model.outcomes import Refused
 from engine.model.spelling import nearest
-from quorumscope import _advice
 from quorumscope._errors import check_keywords, explained
 from webapp.arguments import checked, checked_fields
 from webapp.mycluster import assessment
@@ -42,5 +41,5 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
     is_one_word = keyspace is not None and keyspace.isalpha()
     if is_one_word and (preset := nearest(keyspace, get_args(get_type_hints(Choices)["preset"]))):
         raise Refused("invalid", "keyspace", reason=f'Expected CQL. For the preset, write qs.assess(preset="{preset}")')
-    check_keywords(choices, Choices.__struct_fields__, "argument", _advice.ASSESS)
+    check_keywords(choices, Choices.__struct_fields__, "argument")
     return assessment.assess(set_up(checked_fields(Choices(**choices)), keyspace))

@@ -1,10 +1,9 @@
 """Look up the names of the package: the public ones, those of earlier versions, and unknown ones."""
 
 from engine.counterexamples import SearchSpace
-from engine.model.spelling import instead_of
+from engine.model.spelling import did_you_mean
 from quorumscope import _api, protocol
 from quorumscope._errors import deprecated
-from quorumscope._topics import OVERVIEW, TOPICS
 
 # By old name: the object, and what to write instead.
 _OLD: dict[str, tuple[object, str]] = {
@@ -41,5 +40,5 @@ def look_up(name: str, namespace: dict[str, object], *, is_import: bool) -> obje
         if not is_import and not isinstance(name, _StarredName):
             deprecated(f"quorumscope.{name}", instead, calls=2)
         return thing
-    instead = instead_of(name, _api.__all__, TOPICS, otherwise=OVERVIEW)
+    instead = did_you_mean(name, _api.__all__) or "To get started, see help(quorumscope.Simulation)."
     raise (ImportError if is_import else AttributeError)(f"quorumscope has no {name}. {instead}")

@@ -8,11 +8,9 @@ from typing import Any, NoReturn
 from engine.model.changes import OperationState
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
-from engine.model.spelling import ExplainsAttributes
 from engine.model.units import MS, Us
-from quorumscope import _advice
+from quorumscope._errors import unknown_attribute
 from quorumscope._run import LoggedRun
-from quorumscope._topics import PROCESSES, ROWS
 from webapp.histories.verdicts import run_rows
 
 # The fields that each answer changes.
@@ -36,7 +34,7 @@ def _latency_ms(op: "LiveOperation") -> float | None:
 
 # It's a dataclass so that pandas makes a column of each field.
 @dataclass(init=False, repr=False, eq=False)
-class LiveOperation(ExplainsAttributes):
+class LiveOperation:
     """An operation of a simulation. Its fields, such as ``outcome`` and ``value``, change as the simulation runs.
 
     It also has the other fields of its ``state``, such as ``version`` and ``answers``.
@@ -64,8 +62,6 @@ class LiveOperation(ExplainsAttributes):
     latency_ms: float | None = _computed(_latency_ms)
     is_stale: bool | None = _computed(lambda op: op._run.cluster.is_stale(op.id))
 
-    _advice = _advice.OPERATION
-
     def __init__(self, run: LoggedRun, operation_id: str) -> None:
         self._run = run
         self.id = operation_id
@@ -78,15 +74,12 @@ class LiveOperation(ExplainsAttributes):
 
     def __getattr__(self, name: str) -> Any:
         if name not in _FIELDS:
-            raise self._unknown(name)
+            raise unknown_attribute(self, name)
         state = self.state if name in _DETAILS else self._run.operations()[self.id]
         return getattr(state, name)
 
     def __dir__(self) -> list[str]:
         return [*_FIELDS, "state"]
-
-    def __await__(self) -> NoReturn:
-        raise TypeError(PROCESSES)
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, LiveOperation) or self.id != other.id:
@@ -108,16 +101,7 @@ COLUMNS = tuple(column.name for column in fields(LiveOperation))
 _FIELDS = {*COLUMNS, *OperationState.__struct_fields__, *_DETAILS, "kind"}
 
 
-class _OperationId(str):
-    """The ID of an operation. A loop over ``sim.operations`` gives these, and it's easy to take them for operations."""
-
-    __slots__ = ()
-
-    def __getattr__(self, name: str) -> NoReturn:
-        raise AttributeError(f"An ID has no attribute {name}. Write: for op in sim.operations.values()")
-
-
-class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
+class Operations(Mapping[str, LiveOperation]):
     """The operations that a simulation has started so far, by ID."""
 
     def __init__(self, run: LoggedRun) -> None:
@@ -130,23 +114,17 @@ class Operations(Mapping[str, LiveOperation], ExplainsAttributes):
         is_known = operation_id in self._run.operations()
         if not is_known or int(operation_id.removeprefix("op")) > self._count:
             raise KeyError(operation_id)
-        return LiveOperation(self._run, str(operation_id))
+        return LiveOperation(self._run, operation_id)
 
     def __iter__(self) -> Iterator[str]:
-        return (_OperationId(f"op{number}") for number in range(1, self._count + 1))
+        return (f"op{number}" for number in range(1, self._count + 1))
 
     def __len__(self) -> int:
         return self._count
 
-    def _instead_of(self, name: str) -> str:
-        return f"It's like a dict by ID. {ROWS}"
-
-    def __call__(self) -> NoReturn:
-        raise TypeError("Write sim.operations without parentheses, or sim.rows().")
-
     def __array__(self, *_: object, **__: object) -> NoReturn:
         # Otherwise, pandas would silently make a table of the IDs.
-        raise TypeError(ROWS)
+        raise TypeError("For a table of the operations, write pandas.DataFrame(sim.rows()).")
 
     def __repr__(self) -> str:
         shown = [repr(self[f"op{number}"]) for number in range(1, min(self._count, _OPERATIONS_SHOWN) + 1)]

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any, get_args
 
 from msgspec import Meta, structs
 
-from engine import Refused, Scenario, counterexamples
+from engine import SCENARIOS, Refused, Scenario, counterexamples
 from engine.cluster.protocol import declared_settings
 from engine.counterexamples import RUNS_DEFAULT, SearchSpace
 from engine.counterexamples.space import FaultKind
@@ -14,8 +14,7 @@ from engine.model.changes import ClusterState
 from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.guarantees import CheckedGuarantee
 from engine.model.settings import named
-from engine.model.spelling import ExplainsAttributes
-from quorumscope import _advice
+from engine.model.spelling import nearest
 from quorumscope._checks import Verdict, history_of
 from quorumscope._errors import explain_refusal, explained
 from quorumscope._showing import RunLog, ShowsRun
@@ -30,7 +29,7 @@ if TYPE_CHECKING:
 _LISTED_FAULTS_MAX = 4
 
 
-class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttributes, frozen=True):
+class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
 
     As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
@@ -38,8 +37,6 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
     """
 
     verdict: Verdict
-
-    _advice = _advice.COUNTEREXAMPLE
 
     def replay(self) -> Simulation:
         """Return the run at its end."""
@@ -69,7 +66,7 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, ExplainsAttribute
         return [self._summary(), *self.replay()._description()]
 
 
-class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, frozen=True):
+class SearchResult(counterexamples.SearchResult, ShowsRun, frozen=True):
     """How far a search has come. The ``status`` is searching, found, none, or out_of_runs. Only found is truthy.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
@@ -77,8 +74,6 @@ class SearchResult(counterexamples.SearchResult, ShowsRun, ExplainsAttributes, f
     """
 
     counterexample: Counterexample | None = None
-
-    _advice = _advice.SEARCH_RESULT
 
     def _run_log(self) -> RunLog | None:
         return self.counterexample._run_log() if self.counterexample else None
@@ -154,9 +149,10 @@ def search(
     Raises:
         Refused: As in ``find``, but possibly only once you iterate.
     """
+    guarantees = get_args(CheckedGuarantee)
     for argument in (scenario, faults_max):
-        if isinstance(argument, str) and argument in get_args(CheckedGuarantee):
-            raise Refused("invalid", "guarantee", reason=f'Expected a keyword. Write guarantee="{argument}"')
+        if isinstance(argument, str) and (intended := nearest(argument, [*SCENARIOS, *guarantees])) in guarantees:
+            raise Refused("invalid", "guarantee", reason=f'Expected a keyword. Write guarantee="{intended}"')
     if faults_max is not None:
         faults_max = checked("faults_max", faults_max, Annotated[int, Meta(ge=0)])
     runs_max = checked("runs_max", runs_max, Annotated[int, Meta(ge=1)])

@@ -16,7 +16,6 @@ from engine import ENGINE_VERSION, Refused, Scenario, Scripted
 from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
-from quorumscope._topics import IMAGES
 from webapp.i18n.catalog import explain
 from webapp.rooms.scenarios import entries_of, text_of
 from webapp.store.log_store import RoomRow
@@ -83,7 +82,7 @@ class ShowsRun:
             OSError: The file can't be written.
         """
         if Path(path).suffix.casefold() not in ("", ".html", ".htm"):
-            raise ValueError(f"{path}: the name has to end in .html. {IMAGES}")
+            raise ValueError(f"{path}: the name has to end in .html. For a picture, open link(), and click Share.")
         Path(path).write_text(self._page(self._required_log()), encoding="utf-8", newline="\n")
 
     @explained()

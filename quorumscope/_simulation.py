@@ -24,17 +24,16 @@ from engine.model.changes import (
 from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, combined
 from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
-from engine.model.spelling import ExplainsAttributes, example_call, instead_of
 from engine.model.units import MS, Us
 from engine.model.values import Key, NodeId
 from quorumscope import _advice
-from quorumscope._errors import check_keywords, deprecated, explained
+from quorumscope._errors import check_keywords, deprecated, example_call, explained, unknown_attribute
 from quorumscope._inspection import Inspection, with_values
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._run import LoggedRun
+from quorumscope._shortcuts import Shortcuts
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._text import Table, as_text
-from quorumscope._topics import APPLY, CHECK, OVERVIEW, READ, ROWS, TOPICS
 from webapp.arguments import checked, checked_fields, checked_settings
 from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
@@ -45,13 +44,18 @@ KEYS_SHOWN = 5
 
 _KINDS = [state.kind for state in STATES]
 
+_COMMANDS_BY_TYPE = {command.__struct_config__.tag: command for command in COMMANDS}
+_APPLY = 'sim.apply(qs.Write("A", "x", "apple"))'
+
 _PLAIN_TYPES = frozenset((str, int, type(None)))
 
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
-class Simulation(ShowsRun, ExplainsAttributes):
-    """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run`` or ``run_until``.
+class Simulation(Shortcuts, ShowsRun):
+    """A simulated cluster. Send it commands, and advance its clock with ``run`` or ``run_until``.
+
+    The common commands are methods, such as ``write`` and ``crash``. For the others, there's ``apply``.
 
     The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
     print it. In a notebook, it appears on the stage.
@@ -76,10 +80,10 @@ class Simulation(ShowsRun, ExplainsAttributes):
 
         >>> import quorumscope as qs
         >>> sim = qs.Simulation(nodes=3, w=2, r=2)
-        >>> write = sim.apply(qs.Write("A", "x", "apple"))
+        >>> write = sim.write("x", "apple")
         >>> sim.run()
-        >>> sim.apply(qs.Crash("n1"))
-        >>> read = sim.apply(qs.Read("B", "x"))
+        >>> sim.crash("n1")
+        >>> read = sim.read("x", client="B")
         >>> sim.run()
         >>> read.outcome, read.value
         ('ok', 'apple')
@@ -162,7 +166,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def apply(self, command: OperationCommand) -> LiveOperation: ...
     @overload
     def apply(self, command: Command) -> LiveOperation | None: ...
-    @explained(APPLY)
+    @explained(_APPLY)
     def apply(self, command: Command) -> LiveOperation | None:
         """Run a command now, without advancing the clock. If it starts an operation, return that.
 
@@ -191,7 +195,7 @@ class Simulation(ShowsRun, ExplainsAttributes):
     def check(self, command: Command) -> None:
         """The old name of ``validate``. To check consistency, use ``quorumscope.check``."""
         if isinstance(command, str):
-            raise Refused("invalid", reason=CHECK)
+            raise Refused("invalid", reason='To check a run, write qs.check(sim), or qs.check(sim, "no_lost_writes")')
         deprecated("Simulation.check", "Simulation.validate", calls=2)
         self._engine.check(_command_from(command))
 
@@ -256,11 +260,11 @@ class Simulation(ShowsRun, ExplainsAttributes):
         """Return the latest version of every existing entity."""
         return self._run.with_details().simulation.snapshot()
 
-    @explained(f'sim.get("node", "n1"). {READ.removesuffix(".")}')
+    @explained(f'sim.get("node", "n1"). {_advice.READ.removesuffix(".")}')
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
         if kind not in _KINDS:
-            reason = f"Expected one of {', '.join(_KINDS)}. {READ}"
+            reason = f"Expected one of {', '.join(_KINDS)}. {_advice.READ}"
             raise Refused("invalid", "kind", reason=reason)
         if kind in ("message", "operation", "coordination"):
             self._run.with_details()
@@ -292,36 +296,20 @@ class Simulation(ShowsRun, ExplainsAttributes):
             raise AttributeError(f"To change a setting, write sim.apply(qs.Configure({name}={value!r})).")
         is_new = not name.startswith("_") and name not in ("scenario", "seed") and not hasattr(self, name)
         if is_new and type(self) is Simulation:
-            warnings.warn(f"Setting {name} has no effect on the run. {self._instead_of(name)}", stacklevel=2)
+            warnings.warn(f"Setting {name} has no effect on the run.", stacklevel=2)
         super().__setattr__(name, value)
 
-    def _instead_of(self, name: str) -> str:
-        if name in declared_settings():
-            return f"Write sim.settings.{name}." + (f" {ROWS}" if name == "latency" else "")
-        public = [other for other in dir(self) if not other.startswith("_")]
-        return instead_of(name, public, TOPICS, otherwise=OVERVIEW)
-
-    # Otherwise, type checkers would accept these uses.
+    # Otherwise, type checkers would accept any name.
     if not TYPE_CHECKING:
 
-        def __len__(self) -> int:
-            raise TypeError(f"A Simulation has no length. Write len(sim.operations), or sim.settings.nodes. {ROWS}")
-
-        def __bool__(self) -> bool:
-            return True
-
-        def __getitem__(self, key: object, value: object = None) -> None:
-            raise TypeError(
-                f"A Simulation has no items. To write a key, write {APPLY}. {READ} For a node's data, write"
-                f' sim.inspect("n1").values. {ROWS}'
-            )
-
-        __setitem__ = __getitem__
-
-        def __enter__(self, *_: object) -> None:
-            raise TypeError("A Simulation needs no closing. Write sim = qs.Simulation(nodes=3).")
-
-        __exit__ = __enter__
+        def __getattr__(self, name: str) -> Any:
+            if name in _COMMANDS_BY_TYPE:
+                intended = f"sim.apply({example_call(_COMMANDS_BY_TYPE[name])})"
+            elif name in SETTINGS:
+                intended = f"sim.settings.{name}"
+            else:
+                raise unknown_attribute(self, name)
+            raise AttributeError(f"Simulation has no attribute {name}. Did you mean {intended}?")
 
     def __repr__(self) -> str:
         return f"<Simulation {self._summary()}>"
@@ -397,7 +385,7 @@ def settings_from(keywords: Mapping[str, object], other_arguments: tuple[str, ..
     # No help lists the settings that a protocol from a file has added.
     listed = ", ".join([_advice.MAIN_SETTINGS, *(name for name in declared if name not in SETTINGS)])
     overview = f"Choose from {listed}. {_advice.OTHER_SETTINGS}"
-    check_keywords(keywords, (*other_arguments, *declared), "setting", otherwise=overview)
+    check_keywords(keywords, (*other_arguments, *declared), "setting", overview)
     return checked_settings(keywords)
 
 
@@ -408,7 +396,7 @@ def _command_from(command: object) -> Command:
     if isinstance(command, type) and command in COMMANDS:
         reason = f"Expected a command, such as {example_call(cast(type, command))} with its parentheses"
     else:
-        reason = f"Expected a command, got {type(command).__name__}. For example, write {APPLY}"
+        reason = f"Expected a command, got {type(command).__name__}. For example, write {_APPLY}"
     raise Refused("invalid", "command", reason=reason)
 
 

@@ -7,8 +7,6 @@ from msgspec import Struct
 
 from engine import Refused, pbs
 from engine.kernel.latency import PROFILES, Profile
-from engine.model.spelling import ExplainsAttributes
-from quorumscope import _advice
 from quorumscope._errors import deprecated, explained
 from quorumscope._simulation import Simulation
 from webapp.arguments import checked
@@ -35,7 +33,7 @@ class _ByNumber(dict[float, float]):
         return float(key)
 
 
-class Staleness(Struct, ExplainsAttributes, frozen=True):
+class Staleness(Struct, frozen=True):
     """How stale reads are, and how long operations take.
 
     Attributes:
@@ -54,8 +52,6 @@ class Staleness(Struct, ExplainsAttributes, frozen=True):
     write_ms: float
     k_staleness: dict[float, float]
     trials: int
-
-    _advice = _advice.STALENESS
 
     def __repr__(self) -> str:
         shares = [f"{at_ms:g} ms: {share:.1%}" for at_ms, share in self.consistent_at.items()]

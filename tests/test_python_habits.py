@@ -1,5 +1,6 @@
 """What people try in Python without the docs either works, or the error says what to write instead."""
 
+import inspect
 import pickle
 import re
 import traceback
@@ -12,10 +13,7 @@ import pandas as pd
 import pytest
 
 import quorumscope as qs
-from engine.model.commands import COMMANDS
-from engine.model.spelling import advice_on
 from quorumscope import _advice, protocol
-from quorumscope import _topics as topics
 
 
 def evaluated(expression: str) -> Any:
@@ -75,7 +73,7 @@ def test_numpy_and_lists_give_the_same_run_as_plain_numbers_and_tuples() -> None
         "qs.find('leader-dies', nodes=5, follower_reads=True).counterexample.replay().settings.n == 5",
         "sim.inspect('n1').values == {'x': 'apple'}",
         "repr(qs.Configure(w=1)) == 'Configure(w=1)'",
-        "not hasattr(sim, 'write') and 'latency_ms' in dir(op)",
+        "not hasattr(sim, 'xyzzy') and 'latency_ms' in dir(op)",
     ],
 )
 def test_a_first_guess_works(claim: str) -> None:
@@ -85,47 +83,33 @@ def test_a_first_guess_works(claim: str) -> None:
 @pytest.mark.parametrize(
     ("guess", "advice"),
     [
-        ("qs.Cluster", "qs.Simulation(nodes=3"),
+        ("qs.Cluster", "help(quorumscope.Simulation)"),
         ("qs.write", "Did you mean Write?"),
         ("qs.Simulation(3, 2, 2)", "Simulation(nodes=3, w=2, r=2)"),
         ("qs.Simulation(N=3)", "N: Unknown setting. Did you mean n?"),
         ("qs.Simulation(num_nodes=3)", "Did you mean nodes?"),
         ("qs.Simulation(timeout=3)", "Did you mean timeout_us?"),
-        ("qs.Simulation(loss=0.1)", "qs.Link("),
         ("qs.Simulation(read_repair=True)", "read_repair: Expected one of 'async', 'blocking', 'off', got True."),
         ("qs.Simulation(latency=5)", "latency: Expected one of 'LNKD-DISK'"),
         ("qs.Simulation(latency='wan')", "Did you mean WAN"),
         ("qs.Simulation('leader_dies')", "Did you mean leader-dies?"),
-        ("qs.Write('x', 'apple')", 'Write(client="A", key="x", value="apple")'),
-        ("qs.Write(key='x', val='apple')", "There's no argument val. Did you mean value?"),
-        ("qs.Crash('n1', at=5)", "run_until("),
-        ("qs.Configure(W=1)", "Did you mean w?"),
-        ("qs.Partition(['n1'], ['n2'])", 'groups=[["A", "n1"], '),
         ("sim.apply(qs.Partition(['n1', 'n2']))", "groups: Expected a list of lists"),
         ("sim.apply(qs.Write('A', 'x', 1))", "value: Expected text of 1 to 64 characters, got 1. Write '1'."),
         ("sim.apply(qs.Write('Ada', 'x', 'pear'))", "Did you mean A instead of Ada?"),
         ("sim.apply(qs.Crash(1))", "node: Expected a node, such as 'n1', got 1."),
-        ("sim.apply([qs.Heal()])", "for command in commands"),
+        ("sim.apply([qs.Heal()])", "Expected a command, got list"),
         ("sim.run(until=5)", "sim.run_until("),
         ("sim.run_untill", "Did you mean run_until?"),
-        ("sim.crash_node", 'sim.apply(qs.Crash("n1"))'),
+        ("sim.crash_node", "Did you mean crash?"),
         ("sim.add_node", "sim.apply(qs.AddNode())"),
-        ("sim.get('A', 'x')", "qs.Read("),
-        ("sim.to_dataframe", "sim.rows()"),
-        ("sim.get_latencies", "sim.rows()"),
+        ("sim.get('A', 'x')", "sim.read("),
         ("sim.check()", "qs.check(sim)"),
-        ("sim.check_linearizability", "qs.check(sim)"),
         ("setattr(sim, 'w', 2)", "qs.Configure(w=2)"),
         ("sim.operations[0]", '"op1"'),
-        ("[op.outcome for op in sim.operations]", "sim.operations.values()"),
         ("pd.DataFrame(sim.operations)", "sim.rows()"),
-        ("op['value']", "Write .value."),
-        ("sim.operations()", "without parentheses"),
         ("sim.apply(qs.Write('A', 'x', b'pear'))", "value: Expected text"),
         ("qs.Simulation(strategy='leaderless')", "Did you mean client"),
-        ("qs.SCENARIOS['overlap'].run", "Simulation(scenario)"),
         ("op.latency", "Did you mean latency_ms?"),
-        ("qs.check(sim).ok", "verdict.word"),
         ("qs.check(sim, 'linearizable')", "Did you mean linearizability?"),
         ("qs.check(sim, guarantee='convergence', condition='one_winner')", "There's no argument condition."),
         ("qs.find(sim, 'convergence')", 'guarantee="convergence"'),
@@ -134,45 +118,34 @@ def test_a_first_guess_works(claim: str) -> None:
         ("qs.staleness('disk')", "Did you mean LNKD-DISK"),
         ("qs.assess('riak')", 'preset="riak"'),
         ("qs.lab.check(qs.lab.Node)", "%%writefile"),
-        # A topic is found by any word of a name, wherever the name appears.
-        ("sim.set_latency", "qs.Slow("),
-        ("qs.SetLatency", "qs.Slow("),
-        ("qs.Link('n1', 'n2', latency=200)", "qs.Slow("),
-        ("qs.Simulation(clock_skew=5)", "qs.Skew("),
-        ("qs.Simulation(conflict='vector_clock')", 'versions="vector"'),
-        ("qs.Simulation(leader='A')", 'strategy="leader"'),
-        ("qs.find_counterexample", "qs.find("),
-        ("qs.availability", "qs.assess("),
-        ("qs.assess(nodes=5, w=3)", "write_level="),
-        ("qs.check(sim, 'serializable')", "no transactions"),
-        ("sim.is_converged", '"convergence"'),
-        ("sim.url", "sim.link()"),
-        ("sim.process", "no processes"),
-        ("sim.get_rows", "did you mean rows?"),
-        ("sim.save", "no images"),
-        ("sim.save_html('run.png')", "no images"),
-        ("qs.Simulation(sloppy_quorum=True)", "sloppy=True"),
-        ("qs.Workload(100, clients=4)", "Choose from rate"),
-        ("sim.undo", "sim.fork()"),
-        # What fits no topic gets an overview.
-        ("qs.xyzzy", topics.OVERVIEW),
-        ("sim.xyzzy", topics.OVERVIEW),
+        ("sim.get_rows", "Did you mean rows?"),
+        ("sim.save", "Did you mean save_html?"),
+        ("sim.w", "Did you mean sim.settings.w?"),
+        ("sim.save_html('run.png')", "click Share"),
+        ("qs.Simulation(sloppy_quorum=True)", "Did you mean sloppy?"),
+        ("qs.find('stale read', n=3)", 'guarantee="linearizability"'),
+        ("qs.find('leader_dies')", "Did you mean leader-dies?"),
+        ("sim.write('x')", 'sim.write(key="x", value="apple")'),
+        ("sim.write('x', val='apple')", "There's no argument val. Did you mean value?"),
+        ("sim.write('x', None)", "value: Expected text"),
+        ("sim.read('A', 'x', client='B')", "Too many positional arguments"),
+        ("sim.read('x', client='Ben')", "Did you mean B instead of Ben?"),
+        ("sim.restart('n1')", "n1"),
+        ("sim.partition(['n1'])", "at least two groups"),
+        ("sim.partition('n1', 'n2')", "Expected a list of lists"),
+        # If no name is near, nothing is guessed.
+        ("sim.load_balancer", "load_balancer. Choose from apply"),
+        ("qs.assess(nodes=5, w=3)", "Choose from"),
+        ("qs.check(sim, 'serializable')", "Choose from linearizability"),
         ("qs.Simulation(xyzzy=1)", "help(qs.Configure) has the others"),
         # A value that belongs elsewhere
         ("qs.Simulation(nodes=['tokyo', 'paris'])", "nodes=3"),
         ("qs.Simulation(w='quorum')", 'write_level="QUORUM"'),
         ("qs.Simulation(latency=(5, 50))", "qs.Slow("),
         ("qs.Simulation(strategy='blocking')", 'qs.Simulation(read_repair="blocking")'),
-        ("qs.Simulation(versions='lww')", 'versions="clock"'),
+        ("qs.Simulation(versions='lww')", "'clock'"),
         ("qs.Simulation(datacenters=[{'name': 'us', 'n': 1, 'racks': [['n1']]}])", "nodes=4"),
-        ("sim.run(qs.Workload(rate=50))", "sim.apply(qs.Workload(rate=50))"),
-        ("sim.run_until(qs.Heal())", "sim.apply(qs.Heal())"),
-        ("sim.apply(step for step in ())", "no processes"),
         ("sim.apply(qs.Crash('B'))", "are clients"),
-        # Python's own operators
-        ("len(sim)", "len(sim.operations)"),
-        ("sim['x']", "qs.Read("),
-        ("sim.settings['w']", "sim.settings.w"),
         ("qs.SCENARIOS['leader_dies']", "Did you mean leader-dies?"),
     ],
 )
@@ -270,9 +243,9 @@ def is_open(code: str) -> bool:
 
 
 def all_advice() -> list[str]:
-    tables = [topics.TOPICS, *(table for name, table in vars(_advice).items() if name.isupper())]
+    tables = [table for name, table in vars(_advice).items() if name.isupper()]
     texts = [text for table in tables for text in (table.values() if isinstance(table, dict) else [table])]
-    return sorted({*texts, topics.OVERVIEW})
+    return sorted(set(texts))
 
 
 @pytest.mark.slow
@@ -289,9 +262,37 @@ def test_each_suggested_call_can_be_pasted(text: str, tmp_path: Path, monkeypatc
         exec(call, names)
 
 
-@pytest.mark.parametrize("command", COMMANDS)
-def test_each_command_has_a_topic(command: Any) -> None:
-    assert advice_on(command.__name__, topics.TOPICS) or hasattr(qs.Simulation, command.__name__.casefold())
+@pytest.mark.parametrize(
+    ("call", "command"),
+    [
+        ("write('x', 1)", qs.Write("A", "x", "1")),
+        ("write('x', np.float64(0.5), client='B', w=2)", qs.Write("B", "x", "0.5", w=2)),
+        ("write('B', 'x', 'pear', via='n2', level='ONE')", qs.Write("B", "x", "pear", via="n2", level="ONE")),
+        ("write('B', key='x', value='pear', ttl_us=5)", qs.Write("B", "x", "pear", ttl_us=5)),
+        ("write('x', value='pear', timestamp_us=7)", qs.Write("A", "x", "pear", timestamp_us=7)),
+        ("read('x', read_from='one')", qs.Read("A", "x", read_from="one")),
+        ("read('x', client='B', r=3)", qs.Read("B", "x", r=3)),
+        ("read('B', 'x', via='n2', level='ALL')", qs.Read("B", "x", via="n2", level="ALL")),
+        ("delete('x', w=2, timestamp_us=7)", qs.Delete("A", "x", w=2, timestamp_us=7)),
+        ("delete('B', 'x', via='n2', level='ONE')", qs.Delete("B", "x", via="n2", level="ONE")),
+        ("crash('n1')", qs.Crash("n1")),
+        ("crash('n1', disk='lost')", qs.Crash("n1", disk="lost")),
+        ("restart('n3')", qs.Restart("n3")),
+        ("partition(['A', 'n1'], {'n3', 'n2'})", qs.Partition((("A", "n1"), ("n2", "n3")))),
+        ("partition([['A', 'n1'], ['n2']])", qs.Partition((("A", "n1"), ("n2",)))),
+        ("heal()", qs.Heal()),
+        ("gossip()", qs.Gossip()),
+        ("gossip('n1')", qs.Gossip("n1")),
+    ],
+)
+def test_a_method_only_applies_its_command(call: str, command: qs.Command) -> None:
+    sim = qs.Simulation(nodes=3, strategy="cassandra" if "level" in call else "coordinator", versions="clock")
+    sim.crash("n3")
+    other = sim.fork()
+    assert eval(f"sim.{call}", {"sim": sim, "np": np}) == other.apply(command)
+    assert (sim.now_us, sim._run.log) == (0, other._run.log)
+    method = getattr(sim, call.partition("(")[0])
+    assert set(inspect.signature(method).parameters) == set(command.__struct_fields__)
 
 
 def test_a_violation_of_convergence_says_if_messages_may_still_arrive() -> None:
@@ -322,7 +323,7 @@ def test_an_error_in_the_users_own_code_keeps_its_traceback() -> None:
     ("guess", "advice"),
     [
         ("sim.apply(qs.Workload(rate=100)), sim.run()", "run_until"),
-        ("setattr(sim, 'loss', 0.1)", "qs.Link"),
+        ("setattr(sim, 'loss', 0.1)", "no effect"),
         ("qs.Simulation(write_level='ONE')", 'strategy="cassandra"'),
         ("qs.Simulation(strategy='cassandra', w=1)", "write_level"),
     ],

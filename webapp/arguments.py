@@ -14,7 +14,7 @@ from engine import SCENARIOS, Refused
 from engine.cluster.protocol import PROTOCOLS, declared_settings
 from engine.kernel.latency import PROFILES
 from engine.model.outcomes import invalid
-from engine.model.spelling import EXAMPLES, nearest, suggestion
+from engine.model.spelling import nearest, suggestion
 from engine.model.units import MS
 from webapp.i18n.catalog import explain
 
@@ -32,6 +32,29 @@ _CHOICES_FACTS = {
     "unknown_level": "levels",
     "unknown_node": "nodes",
     "unknown_strategy": "strategies",
+}
+# Values for the examples in error messages.
+EXAMPLES = {
+    "client": '"A"',
+    "key": '"x"',
+    "value": '"apple"',
+    "node": '"n1"',
+    "actor": '"n1"',
+    "source": '"A"',
+    "target": '"n1"',
+    "message": '"m1"',
+    "groups": '[["A", "n1"], ["B", "n2", "n3"]]',
+    "operations": '[qs.Write("A", "x", "apple"), qs.Read("B", "x")]',
+    "faults": '["crash", "loss"]',
+    "script": '[qs.Scripted(20 * qs.MS, qs.Crash("n1"))]',
+    "command": 'qs.Crash("n1")',
+    "path": '"history.edn"',
+    "at_ms": "[0, 10]",
+    "rate": "100",
+    "factor": "10",
+    "at_us": "20 * qs.MS",
+    "skew_us": "20 * qs.MS",
+    "duration_us": "3600 * qs.SECOND",
 }
 
 
@@ -157,7 +180,7 @@ def _mismatch(name: str, value: object, kind: Any, *, is_python: bool) -> str:
     if not is_python:
         return f"{reason} Times are in microseconds." if name.endswith("_us") else reason
     if expected.startswith("a list") and name in EXAMPLES:
-        return f"{reason} For example, write {name}={EXAMPLES[name]}."
+        return f"{reason} For example, write {EXAMPLES[name]}."
     if name.endswith("_us"):
         return f"{reason} Times are in microseconds, as in 2.5 * qs.MS or 2.5 * qs.SECOND."
     if expected.startswith("text") and isinstance(value, int | float):

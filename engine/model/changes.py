@@ -8,7 +8,7 @@ the changes would grow with the square of the nodes.
 """
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING, ClassVar, Literal, TypeAlias, TypeVar, get_args
+from typing import ClassVar, Literal, TypeAlias, TypeVar, get_args
 
 from msgspec import UNSET, Struct, UnsetType, structs
 
@@ -16,7 +16,6 @@ from engine.model.datatypes import Part
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
 from engine.model.settings import OwnSettings, Settings, named
-from engine.model.spelling import nearest
 from engine.model.units import Us
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
 from engine.model.vectors import Vectors, vectors_of
@@ -77,13 +76,6 @@ class ClusterState(Settings, frozen=True, kw_only=True, tag_field="kind", tag="c
         """Name only the settings that differ from their defaults."""
         changed = [f"{name}={value!r}" for name, value in named(self).items() if _DEFAULTS.get(name) != value]
         return f"ClusterState({', '.join(changed)}, ...)"
-
-    # ExplainsAttributes would slow down the protocols, which read settings all the time.
-    if not TYPE_CHECKING:
-
-        def __getitem__(self, key: object) -> object:
-            name = nearest(key, self.__struct_fields__) or "w"
-            raise TypeError(f"The settings are attributes, not items. Write sim.settings.{name}.")
 
 
 _DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}

@@ -10,13 +10,12 @@ from collections.abc import Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, defstruct
 
 from engine.model.datacenters import DatacenterName
 from engine.model.datatypes import Draft
 from engine.model.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.model.settings import SETTINGS, Count, OwnSettings, named
-from engine.model.spelling import ExplainsCalls
 from engine.model.units import DAY, SECOND, Us
 from engine.model.values import (
     ActorId,
@@ -44,7 +43,6 @@ Misbehavior: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 class _Command(
     Struct,
-    metaclass=ExplainsCalls,
     frozen=True,
     tag_field="type",
     forbid_unknown_fields=True,
@@ -533,8 +531,8 @@ _OPTIONAL = {name: kind | None for name, kind in (SETTINGS | {"own": OwnSettings
 if TYPE_CHECKING:
     _OptionalSettings = _Command
 else:
-    _namespace = {"__annotations__": _OPTIONAL, "__module__": __name__, **dict.fromkeys(_OPTIONAL)}
-    _OptionalSettings = ExplainsCalls("_OptionalSettings", (_Command,), _namespace, kw_only=True)
+    _fields = [(name, kind, None) for name, kind in _OPTIONAL.items()]
+    _OptionalSettings = defstruct("_OptionalSettings", _fields, bases=(_Command,), module=__name__, kw_only=True)
 
 
 class Configure(_OptionalSettings, frozen=True, tag="configure"):

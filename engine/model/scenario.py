@@ -7,7 +7,6 @@ from msgspec import Meta, Struct
 from engine.model.commands import Command, Configure
 from engine.model.goals import GOALS_MAX, Goal, Measure
 from engine.model.settings import CLIENTS_MAX, Count
-from engine.model.spelling import ExplainsAttributes, ExplainsCalls
 from engine.model.units import MS, Us
 from engine.model.values import ClientId
 
@@ -27,15 +26,7 @@ def timed(*steps: tuple[float, Command]) -> tuple[Scripted, ...]:
     return tuple(Scripted(round(at_ms * MS), command) for at_ms, command in steps)
 
 
-class Scenario(
-    Struct,
-    ExplainsAttributes,
-    metaclass=ExplainsCalls,
-    frozen=True,
-    kw_only=True,
-    forbid_unknown_fields=True,
-    omit_defaults=True,
-):
+class Scenario(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
     """A cluster and what happens to it.
 
     ``settings`` has the settings that differ from the defaults. By default, every node stores every key, and w and r
@@ -55,8 +46,6 @@ class Scenario(
     ends_us: _Time = 0
     goals: Annotated[tuple[Goal, ...], Meta(max_length=GOALS_MAX)] = ()
     measures: Annotated[tuple[Measure, ...], Meta(max_length=GOALS_MAX)] = ()
-
-    _advice = {"run play show": "First make a simulation of it: sim = qs.Simulation(scenario)."}
 
     def __repr__(self) -> str:
         return f"<Scenario {self.name}: {self.title}, nodes={self.nodes}, script of {len(self.script)}>"

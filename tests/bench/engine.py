@@ -60,7 +60,7 @@ def ours(operations: int, drain: bool = False) -> Simulation:
 
 
 def public(operations: int) -> qs.Simulation:
-    """Run the same operations with the guide's loop, and read each result."""
+    """Run the same operations with the public API, and read each result."""
     sim = qs.Simulation(nodes=5, w=3, r=3, latency="LNKD-SSD")
     for number in range(operations):
         operation = sim.apply(operation_of(number))
@@ -85,19 +85,21 @@ def fastest(*contenders: Callable[[], float]) -> list[float]:
 
 
 def compare(operations: int) -> None:
-    counts = delivered(public(operations)), delivered(ours(operations)), quorum_simpy.run(operations)
+    counts = [delivered(public(operations)), delivered(ours(operations))]
+    counts += [quorum_simpy.plain(operations), quorum_simpy.with_inboxes(operations)]
     if len(set(counts)) > 1:
         raise SystemExit(f"The workloads differ: the API, the engine, and SimPy deliver {counts} messages.")
     contenders = {
         "apply and run, reading each result": partial(public, operations),
-        "the same work in SimPy": partial(quorum_simpy.run, operations),
+        "plain SimPy": partial(quorum_simpy.plain, operations),
+        "SimPy with an inbox for each node": partial(quorum_simpy.with_inboxes, operations),
         "the engine, recording every change": partial(ours, operations),
         "the engine, with the changes as JSON": partial(ours, operations, drain=True),
     }
     times = fastest(*(partial(seconds, work) for work in contenders.values()))
     print(f"operations a second: {operations:,} on 5 nodes, w = r = 3, {counts[0]:,} messages on each side")
     for name, took in zip(contenders, times, strict=True):
-        print(f"  {name:38} {operations / took:7,.0f}   {times[1] / took:5.2f} x SimPy")
+        print(f"  {name:38} {operations / took:7,.0f}   {times[1] / took:5.2f} x plain SimPy")
 
 
 def growth(sizes: Sequence[int]) -> None:

@@ -67,6 +67,8 @@ def _options_of(context: click.Context) -> list[str]:
 
 def _instead_of_option(name: str, context: click.Context) -> str:
     options = _options_of(context)
+    if options == ["--help"]:
+        return "This command has no options. To see what it does, add --help."
     if "--set" in options:
         settings = [setting for setting in declared_settings() if f"--{setting}" not in options]
         intended = nearest(name, [*options, *settings])

@@ -12,7 +12,6 @@ from engine.model.changes import ClusterState, Fact, OperationState, operations_
 from engine.model.commands import OperationCommand, Read, Write
 from engine.model.guarantees import Guarantee
 from engine.model.sentence import Sentence
-from engine.model.spelling import ExplainsAttributes
 from engine.model.units import MS, SECOND
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.mycluster.card import advice, claim_of, real_rows
@@ -71,7 +70,7 @@ _SHORT_NAMES: dict[Guarantee, str] = {
 }
 
 
-class Assessment(Struct, ExplainsAttributes, frozen=True):
+class Assessment(Struct, frozen=True):
     """What can go wrong in a cluster. To read it, print it.
 
     Attributes:

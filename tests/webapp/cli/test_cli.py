@@ -129,6 +129,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["find", "--write-quorum", "1"], "Did you mean --w?"),
         (["run", "rumor", "--replicas", "3"], "Did you mean --n?"),
         (["check", "--model", "register"], "Did you mean --guarantee?"),
+        (["export", "stale-read", "--gif"], "This command has no options."),
         (["chek"], "Did you mean check?"),
         (["help"], "Did you mean --help?"),
         (["lab", "chek"], "Did you mean check? Choose from check, list"),
