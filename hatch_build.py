@@ -93,6 +93,7 @@ class BrowserLibraries(BuildHookInterface):  # type: ignore[type-arg]
 def build_docs(root: Path, work: Path) -> None:
     """Build dist/docs from a copy in ``work``, so that no page of an earlier build gets into the wheel."""
     shutil.copytree(root / "docs", work / "docs", ignore=shutil.ignore_patterns(".env"))
+    shutil.copytree(root / "examples", work / "examples")  # A page includes one of them.
     shutil.copy(root / "mkdocs.yml", work)
     subprocess.run([sys.executable, "-m", "zensical", "build", "--strict"], cwd=work, check=True)
 

@@ -22,6 +22,7 @@ markdown_extensions:
   - tables
   - toc: { permalink: true }
   - pymdownx.highlight
+  - pymdownx.snippets: { check_paths: true }
   - pymdownx.superfences
 
 nav:
@@ -54,6 +55,7 @@ nav:
           - recipes/README.md
   - Ideas:
       - ideas/leaderless.md
+      - ideas/listing.md
       - Reading list: ideas/reading.md
       - ideas/simplifications.md
       - ideas/real-databases.md

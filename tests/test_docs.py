@@ -126,6 +126,15 @@ def test_contributing_names_files_and_functions_that_exist() -> None:
         assert re.search(defined, (ROOT / file).read_text(), re.M), f"{file} has no {function}"
 
 
+def test_the_readme_leads_to_the_lines_that_decide() -> None:
+    rows = re.findall(r"^\| (.+) \| `(\S+)` \| `(\S+)` in \[.+\]\((.+)\) \|$", (ROOT / "README.md").read_text(), re.M)
+    assert len(rows) == 2
+    for rule, in_example, in_engine, engine_file in rows:
+        for file, name in (("examples/leaderless.py", in_example), (engine_file, in_engine)):
+            _, _, rest = (ROOT / file).read_text().partition(f"def {name.split('.')[-1]}(")
+            assert f"# {rule}" in rest.partition("def ")[0], f"{name} in {file}"
+
+
 def test_every_link_and_path_in_the_docs_leads_somewhere() -> None:
     for page in PAGES:
         text = page.read_text()

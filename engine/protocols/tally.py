@@ -140,6 +140,7 @@ class Tally:
     def verdict(self) -> Verdict:
         """Whether all quorums are reached, one of them has lost too many replicas, or neither."""
         if self.have >= self.needed:
+            # A write becomes OK here, once w replicas have acknowledged its record. A read needs r replies.
             return "reached"
         for quorum in self.quorums:
             lost = sum(map(self.is_lost, quorum.replicas)) if self.no else 0

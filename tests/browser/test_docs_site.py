@@ -17,6 +17,13 @@ def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> 
     search_and_play(open_page("about:blank", ready=bool), server.address)
 
 
+@pytest.mark.parametrize(("language", "title"), [("", "Read the code"), ("es/", "Leer el código")])
+def test_the_essay_leads_to_the_listing(server: Server, open_page: Open, language: str, title: str) -> None:
+    page = open_page(server.address + language, ready=bool)
+    page.get_by_role("link", name=title).click()
+    expect(page.locator("article pre")).to_contain_text("# The higher version wins")
+
+
 def test_the_first_result_answers_a_question_in_the_readers_words(server: Server, open_page: Open) -> None:
     page = open_page("about:blank", ready=bool)
     page.goto(f"{server.address}docs/", wait_until="networkidle")
@@ -48,7 +55,7 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
 @pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
 def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
-    for path in ("", "start/python/", "guides/class/", "reference/settings/"):
+    for path in ("", "start/python/", "guides/class/", "ideas/listing/", "reference/settings/"):
         page.goto(f"{server.address}docs/{path}", wait_until="networkidle")
         assert page.get_attribute("body", "data-md-color-scheme") == {"light": "default", "dark": "slate"}[scheme]
         assert page.evaluate("document.documentElement.scrollWidth") <= width

@@ -443,6 +443,12 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     expect(learner.task("two-down")).not_to_have_class(re.compile(r"\bmet\b"))
 
 
+def test_the_essay_leads_to_the_listing(host: StaticHost, open_page: Open) -> None:
+    page = open_page(host.address, ready=loaded)
+    link = page.get_by_role("link", name="Read the code").evaluate("link => link.href")
+    assert "# The higher version wins" in page.request.get(link).text()
+
+
 def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}glossary/", ready=loaded)

@@ -104,6 +104,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
         carried = {Path(name) for name in archive.namelist()}
         stamp = archive.read("webapp/static/vendor/.stamp").decode()
         libraries = [archive.read(f"webapp/static/vendor/{name}") for name in vendored[:3]]
+        assert b"# The higher version wins" in archive.read("webapp/dist/docs/ideas/listing/index.html")
 
     carried = {file for file in carried if not file.parts[0].endswith(".dist-info")}
     docs = {file for file in carried if file.is_relative_to("webapp/dist/docs")}

@@ -17,7 +17,7 @@ from webapp.server.http.responses import page
 feature = Feature("search")
 
 # The other pages are for programmers. The docs' own search finds those.
-_DOCS = re.compile(r"(start|guides|recipes|ideas)/(?!engine-protocol)")
+_DOCS = re.compile(r"(start|guides|recipes|ideas)/(?!engine-protocol|listing)")
 
 
 @feature.get("/search")

@@ -27,6 +27,7 @@ def merge(stored: Siblings, new: Record) -> Siblings:
     if not stored:
         return (new,)
     if len(stored) == 1 and new.context is None:
+        # The higher version wins. The rest of this function is for version vectors.
         return stored if stored[0].version >= new.version else (new,)
     if any(supersedes(record, new) for record in stored):
         return stored
