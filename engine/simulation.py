@@ -60,6 +60,11 @@ class Simulation:
     # Time
 
     @property
+    def has_messages_in_flight(self) -> bool:
+        """Whether any message is on its way. Held ones don't count."""
+        return bool(self._cluster.network.in_flight)
+
+    @property
     def now_us(self) -> Us:
         """The virtual time, in microseconds since the start."""
         return self._schedule.now_us

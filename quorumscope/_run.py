@@ -4,6 +4,7 @@ It starts without *details*, which are the messages, the answers, and most notes
 its log.
 """
 
+from itertools import takewhile
 from typing import NamedTuple
 
 import engine
@@ -13,8 +14,8 @@ from engine.checks.judge import is_evidence
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
 from engine.model.changes import AnswerState, Change, ClusterState, OperationState
-from engine.model.commands import Command, Configure
-from engine.model.units import MS, Us
+from engine.model.commands import Command, Configure, Gossip
+from engine.model.units import MS, SECOND, Us
 from engine.protocols import BUILT_IN
 from quorumscope._interrupts import deferred_interrupt
 
@@ -144,6 +145,7 @@ class LoggedRun:
         """Play the scenario, wait for the operations that are then in progress, and go on to a full millisecond."""
         cluster = self.cluster
         simulation = cluster.simulation
+        self._finish_gossip()
         cluster.run_until(max(simulation.now_us, self._scenario_ends_us))
         cluster.collect()
         awaited = list(cluster.pending)
@@ -151,6 +153,16 @@ class LoggedRun:
             simulation.run_until(_next_full_ms(next_us) - 1)
             cluster.collect()
         simulation.run_until(_next_full_ms(simulation.now_us))
+
+    def _finish_gossip(self) -> None:
+        """If a round has just begun, wait for its messages. A busy network is never empty, so there's a limit."""
+        simulation = self.cluster.simulation
+        just_applied = takewhile(lambda entry: entry.at_us == simulation.now_us, reversed(self.log))
+        if not any(isinstance(entry.command, Gossip) for entry in just_applied):
+            return
+        until_us = simulation.now_us + SECOND
+        while simulation.has_messages_in_flight and simulation.now_us < until_us:
+            simulation.run_until(min(until_us, simulation.next_event_us or until_us))
 
     def operations(self) -> dict[str, OperationState]:
         """Return the current state of each operation. Without details, the answers may be incomplete."""

@@ -12,7 +12,7 @@ from engine.counterexamples import RUNS_DEFAULT, SearchSpace
 from engine.counterexamples.space import FaultKind
 from engine.model.changes import ClusterState
 from engine.model.commands import Configure, OperationCommand, combined
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from engine.model.settings import named
 from engine.model.spelling import nearest
 from quorumscope._checks import Verdict, history_of
@@ -94,7 +94,7 @@ def find(
     faults_max: int | None = None,
     runs_max: int = RUNS_DEFAULT,
     *,
-    guarantee: CheckedGuarantee | None = None,
+    guarantee: SearchableGuarantee | None = None,
     nodes: int | None = None,
     operations: Iterable[OperationCommand] | None = None,
     faults: Iterable[FaultKind] | None = None,
@@ -149,7 +149,7 @@ def search(
     Raises:
         Refused: As in ``find``, but possibly only once you iterate.
     """
-    guarantees = get_args(CheckedGuarantee)
+    guarantees = get_args(SearchableGuarantee)
     for argument in (scenario, faults_max):
         if isinstance(argument, str) and (intended := nearest(argument, [*SCENARIOS, *guarantees])) in guarantees:
             raise Refused("invalid", "guarantee", reason=f'Expected a keyword. Write guarantee="{intended}"')
@@ -196,7 +196,7 @@ def _results(space: SearchSpace, faults_max: int | None, runs_max: int) -> Itera
         raise
 
 
-def _with_sentence(run: counterexamples.Counterexample, guarantee: CheckedGuarantee) -> Counterexample:
+def _with_sentence(run: counterexamples.Counterexample, guarantee: SearchableGuarantee) -> Counterexample:
     """Return the engine's counterexample with a verdict that can describe itself."""
     sentence = violation_sentence(run.verdict)
     replayed = _replay(run)

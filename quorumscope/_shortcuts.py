@@ -135,7 +135,6 @@ class Shortcuts:
     def gossip(self, node: str | None = None) -> None:
         """Start a gossip round.
 
-        Without a ``node``, every node that is up starts one. No client waits for gossip, so follow it with
-        ``run_until``, not ``run``.
+        Without a ``node``, every node that is up starts one. Peers are random, so it may take several rounds.
         """
         self.apply(Gossip(node))

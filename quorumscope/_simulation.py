@@ -204,8 +204,8 @@ class Simulation(Shortcuts, ShowsRun):
         """Play the scenario to its end, and wait until the operations in progress have an outcome.
 
         The clock then stops at the next full millisecond. So the next operation starts after these have ended, and a
-        check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
-        A workload never ends, so use ``run_until`` for it.
+        check doesn't count them as concurrent. It also waits for a gossip round that has just begun. Other messages may
+        still be in flight. A workload never ends, so use ``run_until`` for it.
         """
         if self._has_just_started_workload() and not self.in_progress:
             warnings.warn(_advice.ENDLESS_WORKLOAD, stacklevel=3)

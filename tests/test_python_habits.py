@@ -123,7 +123,7 @@ def test_a_first_guess_works(claim: str) -> None:
         ("sim.w", "Did you mean sim.settings.w?"),
         ("sim.save_html('run.png')", "click Share"),
         ("qs.Simulation(sloppy_quorum=True)", "Did you mean sloppy?"),
-        ("qs.find('stale read', n=3)", 'guarantee="linearizability"'),
+        ("qs.find('stale read', n=3)", 'guarantee="fresh_reads"'),
         ("qs.find('leader_dies')", "Did you mean leader-dies?"),
         ("sim.write('x')", 'sim.write(key="x", value="apple")'),
         ("sim.write('x', val='apple')", "There's no argument val. Did you mean value?"),
@@ -213,6 +213,19 @@ def test_a_read_of_one_key_does_not_hide_a_lost_write_of_another() -> None:
         sim.run()
         verdict = qs.check(sim, "no_lost_writes")
         assert (verdict.word, verdict.facts["key"]) == ("violated", "y")
+
+
+def test_run_waits_for_a_gossip_round() -> None:
+    sim = qs.Simulation(nodes=3, latency="EVEN")
+    sim.crash("n3")
+    sim.write("x", "apple")
+    sim.run()
+    sim.restart("n3")
+    sim.gossip()
+    began_us = sim.now_us
+    sim.run()
+    assert qs.check(sim, "convergence")
+    assert sim.now_us - began_us == 3 * qs.MS
 
 
 def test_one_winner_needs_a_compare_and_set() -> None:

@@ -4,10 +4,10 @@ A verdict is ok, violated, or unknown. It comes with a reason, as a code and fac
 it. To ask whether a run has kept a guarantee, use ``judge``.
 """
 
+from engine.checks.convergence import converged
 from engine.checks.history import History, HistoryError, Operation, from_json, to_json
 from engine.checks.linearizability.monitor import linearizable
 from engine.checks.recorder import from_changes
-from engine.checks.records import converged
 from engine.checks.sessions import sessions
 from engine.checks.verdict import Verdict
 

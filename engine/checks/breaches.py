@@ -24,7 +24,10 @@ class Breach(Struct, frozen=True):
 
 
 class Finding(NamedTuple):
-    """A new breach. Without one, it takes back those of its ``subject``, as when a lost write turns up again."""
+    """A new breach. Without one, it takes back those of its ``subject``, as when a lost write turns up again.
+
+    A subject names what can be taken back as a whole: one write, one session, or all reads.
+    """
 
     guarantee: JudgedGuarantee
     subject: str

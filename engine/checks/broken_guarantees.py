@@ -80,7 +80,7 @@ class LiveGuarantees:
         while self._since_last_note:
             explained = self._since_last_note.pop()
             if explained.at_us == at_us:
-                explained.causes = self._causes.causes_of(explained.guarantee, explained.breach)
+                explained.causes = self._causes.explain(explained.guarantee, explained.breach)
                 self._outdated.add(explained.guarantee)
 
     def _observe_settings(self, at_us: Us, settings: ClusterState) -> None:
@@ -88,7 +88,7 @@ class LiveGuarantees:
         promises = _Promises(card_rows(settings), quorum_settings)
         if promises == self._promises:
             return
-        if self._causes.calls:
+        if self._causes.has_operations:
             self._causes.add("settings", at_us)
         self._promises = promises
         self._outdated.update(self._breaches)
@@ -102,7 +102,7 @@ class LiveGuarantees:
             breaches.pop(subject, None)
         # A breach with the current settings says more than one with earlier ones.
         elif subject not in breaches or self._had_other_settings(breaches[subject]):
-            causes = self._causes.causes_of(guarantee, breach)
+            causes = self._causes.explain(guarantee, breach)
             breaches[subject] = _ExplainedBreach(at_us, guarantee, breach, causes, self._promises)
             self._since_last_note.append(breaches[subject])
         self._outdated.add(guarantee)
@@ -136,7 +136,7 @@ class LiveGuarantees:
         current = (explained for explained in breaches if not self._had_other_settings(explained))
         first = next(current, None) or next(iter(breaches))
         breach = first.breach
-        client = self._causes.calls[breach.operation].client
+        client = self._causes.client_of(breach.operation)
         return BrokenGuaranteeState(
             breach.operation, client, breach.value, first.causes, self._had_other_settings(first)
         )

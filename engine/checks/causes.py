@@ -49,13 +49,15 @@ class CauseTracker:
     _settings: ClusterState
 
     def __init__(self) -> None:
-        self.calls: dict[str, _Call] = {}
+        self._calls: dict[str, _Call] = {}
         # By cause and key: a write that began until this time may have been hit.
         self._until_us: dict[tuple[BreachCause, str], float] = {}
         # By the ID of a stale read or of a lost write.
         self._of_operations: dict[str, set[BreachCause]] = {}
         # By key and value: the latest write of it that a client has known.
         self._known_writes: dict[tuple[str, str], tuple[str, Version | None]] = {}
+        # By key: the highest version that a client has known, and when its write began.
+        self._highest: dict[str, tuple[Version, Us]] = {}
         # By the ID of a record or a hint: its writes.
         self._stored: dict[str, tuple[str, ...]] = {}
         # The time and the write of each removal since the last note.
@@ -64,6 +66,13 @@ class CauseTracker:
     @property
     def has_promotion(self) -> bool:
         return ("promoted", _ANY_KEY) in self._until_us
+
+    @property
+    def has_operations(self) -> bool:
+        return bool(self._calls)
+
+    def client_of(self, operation_id: str) -> str:
+        return self._calls[operation_id].client
 
     def add(self, cause: BreachCause, until_us: float, key: str = _ANY_KEY) -> None:
         """Add a fault that may have hit the writes that began until a time."""
@@ -86,31 +95,41 @@ class CauseTracker:
             else:
                 self._removed += [(change.at_us, write_id) for write_id in self._stored.pop(change.id, ())]
 
-    def causes_of(self, guarantee: JudgedGuarantee, breach: Breach) -> tuple[BreachCause, ...]:
-        """Return the causes of a breach that has just been found."""
-        call = self.calls[breach.operation]
+    def explain(self, guarantee: JudgedGuarantee, breach: Breach) -> tuple[BreachCause, ...]:
+        """Return the causes of a breach that has just been found. Those of a lost write also go for later reads."""
+        call = self._calls[breach.operation]
         causes = {breach.cause}
-        since_us = 0
-        if guarantee in ("no_lost_writes", "stays_deleted"):
-            since_us = call.start_us
-        elif guarantee in ("fresh_reads", *_GOES_BACKWARD):
+        since_us = self._earliest_us(breach)
+        if guarantee in ("fresh_reads", *_GOES_BACKWARD):
             causes |= self._of_operations.get(breach.operation, set())
             write_id, version = self._known_writes.get((call.key, breach.value), ("", None))
-            if write_id:
-                since_us = self.calls[write_id].start_us
-                causes |= self._of_operations.get(write_id, set())
+            since_us = self._calls[write_id].start_us if write_id else 0
+            causes |= self._of_operations.get(write_id, set())
             if self._outranks(call.version, version):
                 causes.add("outranked")
+        # A write that asks for versions is outranked because it hasn't heard of the winner.
+        has_missed_winner = "outranked" in causes and self._settings.versions == "ask" and call.key in self._highest
+        if has_missed_winner:
+            _, winner_us = self._highest[call.key]
+            since_us = min(since_us, winner_us)
 
         for cause in get_args(BreachCause):
             if any(self._until_us.get((cause, key), -inf) >= since_us for key in (call.key, _ANY_KEY)):
                 causes.add(cause)
-        if guarantee not in _GOES_BACKWARD:
+        if guarantee not in _GOES_BACKWARD and not has_missed_winner:
             causes.discard("not_applied")
         ordered = tuple(cause for cause in get_args(BreachCause) if cause in causes)
         if guarantee == "no_lost_writes":
             self._of_operations[breach.operation] = set(ordered)
         return ordered
+
+    def _earliest_us(self, breach: Breach) -> Us:
+        """Return when the first operation began that a fault had to hit."""
+        verdict = breach.verdict
+        if verdict.code in ("sum_too_low", "sum_too_high"):
+            return 0  # Any increment may be the missing one.
+        witness = (breach.operation,) if verdict.code == "resurrected" else verdict.witness
+        return min(self._calls[name].start_us for name in witness if name in self._calls)
 
     def _outranks(self, version: Version | None, other: Version | None) -> bool:
         has_order = not has_siblings(self._settings) and not protocol_of(self._settings).has_leader
@@ -125,22 +144,25 @@ class CauseTracker:
             # The counters of a version vector start over after a purge, which hits later writes, too.
             is_lasting = code == "purged" and has_siblings(self._settings) and self._settings.tombstone_gc == "timeout"
             for removed_us, write_id in self._removed:
-                if removed_us == at_us and (write := self.calls.get(write_id)):
+                if removed_us == at_us and (write := self._calls.get(write_id)):
                     self.add(_REMOVALS[code], inf if is_lasting else write.ok_us or at_us, write.key)
         self._removed.clear()
 
     def _observe_operation(self, change: Change, state: OperationState) -> None:
-        earlier = self.calls.get(change.id)
+        earlier = self._calls.get(change.id)
         if earlier and (earlier.ok_us is not None or state.outcome != "ok"):
             return
         ok_us = state.responded_us if state.outcome == "ok" else None
-        self.calls[change.id] = _Call(state.client, state.key, state.invoked_us, ok_us, state.version, state.level)
+        self._calls[change.id] = _Call(state.client, state.key, state.invoked_us, ok_us, state.version, state.level)
         if ok_us is None:
             return
         effect = state.effect
         write_id = change.id if writes(effect.type) else effect.write
-        if write_id in self.calls:
+        if write_id in self._calls:
             self._known_writes[state.key, effect.value or TOMBSTONE] = write_id, effect.version
+            if effect.version:
+                known = effect.version, self._calls[write_id].start_us
+                self._highest[state.key] = max(known, self._highest.get(state.key, known))
         if state.applied is False and not state.level:
             # Without Paxos, it returns what it has found, but doesn't write that back.
             self.add("not_applied", change.at_us, state.key)
@@ -154,7 +176,7 @@ class CauseTracker:
                 causes.add("outranked")
             elif write.relation == "expired" or "expired" in write.lacking.values():
                 causes.add("expired")
-            elif self._had_smaller_quorum(self.calls[read_id], write):
+            elif self._had_smaller_quorum(self._calls[read_id], write):
                 causes.add("few_nodes")
 
     def _had_smaller_quorum(self, read: _Call, missed: ComparedWrite) -> bool:

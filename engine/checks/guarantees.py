@@ -17,7 +17,7 @@ from msgspec import Struct, structs
 from engine.cluster import PROTOCOLS, has_siblings, protocol_of
 from engine.model.changes import ClusterState
 from engine.model.datatypes import PARTS
-from engine.model.guarantees import Caveat, CheckedGuarantee, Guarantee, Guarantees, Need, Overlap, Rule, Survives
+from engine.model.guarantees import Caveat, Guarantee, Guarantees, Need, Overlap, Rule, SearchableGuarantee, Survives
 from engine.model.settings import majority
 
 _TABLES = [*dict.fromkeys(protocol.guarantees for protocol in PROTOCOLS.values() if protocol.guarantees)]
@@ -102,7 +102,7 @@ class CardRow(Struct, frozen=True):
     caveats: tuple[str, ...] = ()
 
 
-def promised_by(name: Guarantee, settings: ClusterState) -> tuple[CheckedGuarantee, ...]:
+def promised_by(name: Guarantee, settings: ClusterState) -> tuple[SearchableGuarantee, ...]:
     """Return the guarantees that a row of the card stands for. It's broken if one of them is."""
     if name == "availability":
         return ()

@@ -8,13 +8,13 @@ from collections.abc import Iterable
 from typing import get_args
 
 from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.convergence import converged
 from engine.checks.linearizability.monitor import linearizable
 from engine.checks.lost_writes import LiveLostWrites
 from engine.checks.miscounts import LiveMiscounts
 from engine.checks.missed_writes import LiveMissedWrites
 from engine.checks.read_reports import LiveReadReports
 from engine.checks.recorder import from_changes
-from engine.checks.records import converged
 from engine.checks.sessions import LiveSessions, sessions
 from engine.checks.verdict import Verdict
 from engine.checks.winners import LiveWinners
@@ -41,12 +41,12 @@ def is_evidence(change: Change) -> bool:
 class LiveJudge:
     """Find breaches while a run continues. It needs all changes in order, with the reports on reads and sessions."""
 
-    def __init__(self) -> None:
-        self._checks: list[GuaranteeCheck] = [check() for check in _CHECKS]
+    def __init__(self, only: JudgedGuarantee | None = None) -> None:
+        self.checks: list[GuaranteeCheck] = [check() for check in _CHECKS if only in (None, *check.guarantees)]
 
     def observe(self, change: Change) -> list[Finding]:
         """Add any change, and return what it shows."""
-        return [finding for check in self._checks if change.kind in check.kinds for finding in check.observe(change)]
+        return [finding for check in self.checks if change.kind in check.kinds for finding in check.observe(change)]
 
 
 def verdict_of(guarantee: JudgedGuarantee, changes: Iterable[Change], simulation: Simulation) -> Verdict:
@@ -58,9 +58,10 @@ def verdict_of(guarantee: JudgedGuarantee, changes: Iterable[Change], simulation
 
     evidence = list(filter(is_evidence, changes))
     all_settings = [change.fields for change in evidence if type(change.fields) is ClusterState]
-    is_register = all_settings[-1].datatype == "register"
-    if is_register == (guarantee == "changes_count_once"):
-        return Verdict("unknown", "other_datatype", {"datatype": all_settings[-1].datatype})
+    datatype = all_settings[-1].datatype
+    fitting_datatypes = ("counter", "set") if guarantee == "changes_count_once" else ("register",)
+    if datatype not in fitting_datatypes:
+        return Verdict("unknown", "other_datatype", {"datatype": datatype})
     if guarantee in get_args(SessionGuarantee) and not any(map(has_siblings, all_settings)):
         return sessions(from_changes(evidence))[guarantee]
     return _replay(guarantee, evidence)
@@ -70,15 +71,8 @@ def _replay(guarantee: JudgedGuarantee, evidence: list[Change]) -> Verdict:
     """Give a finished run to the live checks of one guarantee."""
     if guarantee in LiveMissedWrites.guarantees:
         evidence = LiveSessions().watch(LiveReadReports().watch(evidence))
-    checks: list[GuaranteeCheck] = [check() for check in _CHECKS if guarantee in check.guarantees]
-    findings = (
-        finding
-        for change in evidence
-        for check in checks
-        if change.kind in check.kinds
-        for finding in check.observe(change)
-        if finding.guarantee == guarantee
-    )
+    judge = LiveJudge(only=guarantee)
+    findings = (finding for change in evidence for finding in judge.observe(change) if finding.guarantee == guarantee)
     breaches: dict[str, Breach] = {}
     for _, subject, breach in findings:
         if breach:
@@ -86,4 +80,4 @@ def _replay(guarantee: JudgedGuarantee, evidence: list[Change]) -> Verdict:
         else:
             breaches.pop(subject, None)
     first = next(iter(breaches.values()), None)
-    return first.verdict if first else checks[-1].verdict_without_breach(guarantee)
+    return first.verdict if first else judge.checks[-1].verdict_without_breach(guarantee)

@@ -5,7 +5,7 @@ or all of them if versions have no order. A write is *kept* while a survivor is 
 Such a write has a higher version, and isn't older in real time. If versions have no order, its client must have seen
 the first one. A value that expires before its TTL is over isn't kept. A tombstone that was purged still is.
 
-A delete is *undone* if no survivor keeps it, and one of them is a value that it has replaced.
+A delete is *undone* if a survivor is a value that it has replaced, and no other survivor replaces that value.
 """
 
 from collections import Counter, defaultdict
@@ -44,12 +44,14 @@ class _Key(Struct):
 
     Attributes:
         acknowledged: The OK writes that no other OK write replaces.
+        deletes: The tombstones of the OK deletes that no other OK delete replaces.
         copies: How many records and hints there are of each write.
         purged: The tombstones that have been purged from some disk, and not replaced by an OK write.
         seen: For each client, those acknowledged, pending, or stored writes that it has written or read.
     """
 
     acknowledged: dict[str, None] = {}
+    deletes: list[Sibling] = []
     pending: set[str] = set()
     copies: Counter[Sibling] = field(default_factory=Counter)
     purged: set[Sibling] = set()
@@ -191,8 +193,11 @@ class LiveLostWrites(GuaranteeCheck):
 
     def _acknowledge(self, key: _Key, write_id: str) -> None:
         """Check a write that has just got OK. From now on, it stands for those that it replaces."""
-        self._check(key)
         write = self._writes[write_id]
+        if write.version and write.value == TOMBSTONE and self._is_register:
+            tombstone = Sibling(TOMBSTONE, write.version, write_id)
+            key.deletes = [*(other for other in key.deletes if not self._is_superseded(other, [tombstone])), tombstone]
+        self._check(key)
         if write.version is None:
             facts: dict[str, Fact] = {"key": write.key, "client": write.client, "operation": write_id}
             self._doubt = self._doubt or Verdict("unknown", "no_versions", facts, (write_id,))
@@ -216,10 +221,11 @@ class LiveLostWrites(GuaranteeCheck):
                 self._take_back(self._keeps_writes, write_id, is_back=is_back)
             elif (self._keeps_writes, write_id) not in self._breached_us:
                 self._report(self._keeps_writes, self._explained_loss(write_id, survivors))
-            if keepers:
-                self._take_back("stays_deleted", write_id, is_back=is_back)
-            elif resurrection := self._resurrection(write_id, survivors):
+        for tombstone in key.deletes:
+            if resurrection := self._resurrection(tombstone, survivors):
                 self._report("stays_deleted", resurrection)
+            else:
+                self._take_back("stays_deleted", tombstone.write, is_back=tombstone in survivors)
 
     def _report(self, guarantee: JudgedGuarantee, breach: Breach) -> None:
         if (guarantee, breach.operation) not in self._breached_us:
@@ -247,24 +253,27 @@ class LiveLostWrites(GuaranteeCheck):
         facts: dict[str, Fact] = {"key": write.key, "operation": write_id, "writer": write.client, "value": value}
         return Breach(Verdict("violated", code, facts, (write_id,)), write.value, cause)
 
-    def _resurrection(self, write_id: str, survivors: list[Sibling]) -> Breach | None:
-        """Return a breach if a write is a delete, and has replaced the value of a survivor."""
-        delete = self._writes[write_id]
-        if delete.value != TOMBSTONE or delete.version is None or not self._is_register:
-            return None
-        tombstone = Sibling(TOMBSTONE, delete.version, write_id)
+    def _resurrection(self, tombstone: Sibling, survivors: list[Sibling]) -> Breach | None:
+        """Return a breach if a value that a delete has replaced is going to win."""
+        delete = self._writes[tombstone.write]
         for copy in survivors:
-            if copy.value == TOMBSTONE:
-                continue
-            if self._replaces(tombstone, copy.write, copy.version) or self._descends_from(delete, copy.write):
+            was_deleted = copy.value != TOMBSTONE and self._is_superseded(copy, [tombstone])
+            if was_deleted and not self._is_superseded(copy, survivors):
                 facts: dict[str, Fact] = {"key": delete.key, "client": delete.client, "value": copy.value}
-                return Breach(Verdict("violated", "resurrected", facts, (write_id, copy.write)), copy.value)
+                return Breach(Verdict("violated", "resurrected", facts, (tombstone.write, copy.write)), copy.value)
         return None
 
-    def _descends_from(self, write: _StoredWrite, ancestor_id: str) -> bool:
+    def _is_superseded(self, copy: Sibling, others: list[Sibling]) -> bool:
+        """Return True if one of the others replaces a copy, however old that is."""
+        if any(self._replaces(other, copy.write, copy.version) for other in others):
+            return True
+        return any(self._descends_from(other.write, copy.write) for other in others if other != copy)
+
+    def _descends_from(self, write_id: str, ancestor_id: str) -> bool:
         """Return True if a write's client had seen another one, even indirectly. ``seen`` only has recent writes."""
         ancestor = self._writes.get(ancestor_id)
-        if ancestor is None or ancestor.began_us > write.began_us:
+        write = self._writes.get(write_id)
+        if write is None or ancestor is None or ancestor.began_us > write.began_us:
             return False
         visited: set[str] = set()
         generation = set(write.seen)

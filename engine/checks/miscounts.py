@@ -52,8 +52,11 @@ class LiveMiscounts(GuaranteeCheck):
         self._reads: dict[str, _PendingRead] = {}
         # By key, and by the ID of a record or a hint.
         self._stored: defaultdict[str, dict[str, frozenset[Version]]] = defaultdict(dict)
-        # By key and item: the clients that have added it.
-        self._adders: defaultdict[tuple[str, object], set[str]] = defaultdict(set)
+        # By key: the item of each add that no OK removal has seen.
+        self._standing: defaultdict[str, dict[str, object]] = defaultdict(dict)
+        # The standing adds that each client has seen of a key, and those that each removal in progress undoes.
+        self._seen: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+        self._undoes: dict[str, set[str]] = {}
         # The keys that have changed since their last complete read, each with the time.
         self._unread: dict[str, Us] = {}
 
@@ -90,6 +93,8 @@ class LiveMiscounts(GuaranteeCheck):
         if reads(state.type) and change.id not in self._reads:
             self._reads[change.id] = _PendingRead(self._stored[state.key].copy())
         for kind, operation in self._recorder.observe(change):
+            if self._datatype == "set":
+                self._follow_adds(kind, operation, state)
             if operation.writes:
                 self._count(kind, operation)
                 self._unread[state.key] = change.at_us
@@ -106,8 +111,23 @@ class LiveMiscounts(GuaranteeCheck):
             bounds.cancel(write)
         elif kind == "ok":
             bounds.respond(write)
-            if write.kind == "add_item":
-                self._adders[write.key, write.value].add(write.client)
+
+    def _follow_adds(self, kind: str, operation: Operation, state: OperationState) -> None:
+        standing = self._standing[operation.key]
+        seen = self._seen[operation.key, operation.client]
+        if operation.reads:
+            seen.update(part.write for part in state.parts or ())
+        elif operation.kind == "add_item":
+            if kind == "ok":
+                standing[operation.id] = operation.value
+                seen.add(operation.id)
+        elif kind == "invoke":
+            seen.intersection_update(standing)
+            self._undoes[operation.id] = {add for add in seen if operation.value in (None, standing[add])}
+        else:
+            undone = self._undoes.pop(operation.id)
+            for add in undone if kind == "ok" else ():
+                standing.pop(add, None)
 
     def _judge(self, read: Operation, *, is_complete: bool) -> Verdict | None:
         """Return how a read shows that a change didn't count once, or None."""
@@ -121,4 +141,4 @@ class LiveMiscounts(GuaranteeCheck):
     def _may_be_an_unseen_add(self, verdict: Verdict) -> bool:
         """A removal only has to undo the adds that its client has seen."""
         facts = verdict.facts
-        return verdict.code == "item_back" and self._adders[str(facts["key"]), facts["item"]] != {facts["writer"]}
+        return verdict.code == "item_back" and facts["item"] in self._standing[str(facts["key"])].values()

@@ -3,15 +3,25 @@
 That's the case if the writes alone, with the applied compare-and-sets, aren't linearizable. Reads may be stale.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from engine.checks.breaches import Breach, Finding, GuaranteeCheck
-from engine.checks.linearizability.monitor import Monitor
+from engine.checks.history import Operation
+from engine.checks.linearizability.monitor import Monitor, linearizable
 from engine.checks.recorder import Recorder
 from engine.checks.verdict import Verdict
 from engine.model.changes import Change, OperationState
 from engine.model.guarantees import JudgedGuarantee
 from engine.model.operations import reads
+
+
+def one_winner(history: Iterable[Operation]) -> Verdict:
+    """Return the verdict on a history that has no run."""
+    return _as_one_winner(linearizable(operation for operation in history if operation.writes))
+
+
+def _as_one_winner(of_writes: Verdict) -> Verdict:
+    return Verdict("ok", "one_winner") if of_writes.word == "ok" else of_writes
 
 
 class LiveWinners(GuaranteeCheck):
@@ -31,7 +41,7 @@ class LiveWinners(GuaranteeCheck):
         events = [(kind, operation) for kind, operation in self._recorder.observe(change) if operation.writes]
         if not events:
             return
-        self._values |= {operation.id: operation.label for _, operation in events if operation.compares}
+        self._values |= {operation.id: str(operation.label) for _, operation in events if operation.compares}
         before = self._monitor.verdict
         verdict = self._monitor.add(events)
         if verdict != before:
@@ -39,5 +49,4 @@ class LiveWinners(GuaranteeCheck):
             yield Finding("one_winner", "writes", breach)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
-        verdict = self._monitor.verdict
-        return Verdict("ok", guarantee) if verdict.word == "ok" else verdict
+        return _as_one_winner(self._monitor.verdict)

@@ -16,12 +16,12 @@ from engine.counterexamples.space import FaultKind, InjectedFault, Program, Sear
 from engine.counterexamples.trial import Trial
 from engine.kernel.network import Envelope
 from engine.model.commands import Crash, OperationCommand, Partition, Release, Restart, Skew, Wipe
-from engine.model.guarantees import LOST_DISKS_REASON, CheckedGuarantee, Guarantee
+from engine.model.guarantees import LOST_DISKS_REASON, Guarantee, SearchableGuarantee
 from engine.model.operations import reads
 from engine.model.plans import Intercept, Overlapping, Plan, PlanStep
 
 # The rows of the card whose plans can also violate a guarantee, if it isn't only the row with the same name.
-_ROWS: dict[CheckedGuarantee, tuple[Guarantee, ...]] = {
+_ROWS: dict[SearchableGuarantee, tuple[Guarantee, ...]] = {
     "linearizability": ("fresh_reads", "no_lost_writes", "monotonic_reads"),
     "fresh_reads": ("fresh_reads", "no_lost_writes"),
     "no_inversions": ("monotonic_reads",),

@@ -19,7 +19,7 @@ from engine.model.commands import (
     RemoveItem,
     Write,
 )
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario
 from engine.model.settings import Count
@@ -41,7 +41,7 @@ _A_READS = Read("A", "x")
 _B_READS = Read("B", "x")
 _A_BOOKS = CompareAndSet("A", "x", "apple")
 
-PROGRAMS: dict[CheckedGuarantee, tuple[Program, ...]] = {
+PROGRAMS: dict[SearchableGuarantee, tuple[Program, ...]] = {
     "linearizability": ((_A_WRITES, _B_READS), (_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS)),
     "fresh_reads": ((_A_WRITES, _B_READS), (_B_WRITES, _A_WRITES, _B_READS)),
     "no_inversions": ((_A_WRITES, _B_READS, Read("C", "x")), (_A_WRITES, _B_WRITES, _A_READS, _B_READS)),
@@ -98,7 +98,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True, repr_omit_defaults=True):
 
     nodes: Count = 3
     settings: Configure = Configure()
-    guarantee: CheckedGuarantee = "linearizability"
+    guarantee: SearchableGuarantee = "linearizability"
     operations: Program = ()
     old_value: Value | None = None
     faults: tuple[FaultKind, ...] = tuple(kind for kind in FAULT_KINDS if kind != "wipe")

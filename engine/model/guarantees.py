@@ -14,7 +14,7 @@ from engine.model.changes import ClusterState
 from engine.model.operations import Datatype
 from engine.model.plans import Plan
 
-CheckedGuarantee: TypeAlias = Literal[
+SearchableGuarantee: TypeAlias = Literal[
     "linearizability",
     "fresh_reads",
     "no_inversions",
@@ -26,11 +26,11 @@ CheckedGuarantee: TypeAlias = Literal[
     "changes_count_once",
     "convergence",
 ]
-Guarantee: TypeAlias = Literal[CheckedGuarantee, "availability"]
+Guarantee: TypeAlias = Literal[SearchableGuarantee, "availability"]
 """The table, the card, and the search all use these names. ``no_inversions`` is monotonic reads for all clients
 together. Availability has no check and no rules: only the card has it, and works it out from the settings."""
 SessionGuarantee: TypeAlias = Literal["read_your_writes", "monotonic_reads", "monotonic_writes", "writes_follow_reads"]
-JudgedGuarantee: TypeAlias = Literal[CheckedGuarantee, SessionGuarantee]
+JudgedGuarantee: TypeAlias = Literal[SearchableGuarantee, SessionGuarantee]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
 Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules", "skipped_days"]
 """A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
@@ -39,13 +39,13 @@ GUARANTEES: dict[Guarantee, str] = {
     "linearizability": "The cluster behaves like a single copy: once a value has been written or read, no client reads"
     " an older one.",
     "monotonic_reads": "A client never reads an older value than it has read before. The rows that need no session also"
-    " give `no_inversions`: nor than any other client has read.",
+    " give `no_inversions`: the same for all clients together.",
     "fresh_reads": "No read is stale: it returns the newest write that was OK before it began, or a newer one. Real"
     " time decides which write is newer. Only between concurrent writes does the higher version count.",
     "read_your_writes": "A client reads its own last OK write, or a newer one. Fresh reads include this.",
     "no_lost_writes": "An acknowledged write stays until a later write replaces it. It's also lost if an"
     " earlier write has a higher version.",
-    "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced.",
+    "stays_deleted": "After a delete is OK, no value that its tombstone has replaced outlives it.",
     "one_winner": "A compare-and-set is only applied if its key still has the value that it expects. The table"
     " assumes that the key has no plain writes or deletes. Quorums alone never guarantee it.",
     "changes_count_once": "A counter counts each acknowledged increment, and none twice. A set keeps each acknowledged"

@@ -19,7 +19,7 @@ from engine.counterexamples.trial import Trial
 from engine.model.changes import Change, CoordinationState, MessageState, OperationState, operations_in
 from engine.model.commands import Configure, Drop, Hold, Read, Release, Write
 from engine.model.datacenters import Datacenters
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from engine.model.operations import OperationKind, reads, writes
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario, Scripted
@@ -299,7 +299,7 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
     """A guarantee holds with up to four of these faults. Its text is ``challenges.requirement.<name>``."""
 
     name: str
-    guarantee: CheckedGuarantee
+    guarantee: SearchableGuarantee
     faults: tuple[FaultKind, ...]
     operations: Program = ()
 

@@ -43,7 +43,7 @@ from engine.model.changes import (
     operations_in,
 )
 from engine.model.commands import Configure, OperationCommand, combined
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from engine.model.outcomes import Refused
 from engine.model.settings import NODES_MAX, named
 from engine.model.spelling import nearest
@@ -243,7 +243,7 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @click.option("--zones", type=REAL_COUNT, help="The racks or zones in each data center. [default: unknown]")
 @click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
 @click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
-@click.option("--guarantee", type=OneOf(get_args(CheckedGuarantee)), default="linearizability", show_default=True)
+@click.option("--guarantee", type=OneOf(get_args(SearchableGuarantee)), default="linearizability", show_default=True)
 @click.option("--operations", help='Such as "Ada writes apple, Ben reads". [default: a few short sequences]')
 @click.option(
     "--fault",
@@ -267,7 +267,7 @@ def find(
     nodes: int | None,
     keyspace: IO[bytes] | None,
     settings: Configure,
-    guarantee: CheckedGuarantee,
+    guarantee: SearchableGuarantee,
     operations: str | None,
     faults: tuple[FaultKind, ...],
     max_faults: int | None,

@@ -3,9 +3,8 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple, get_args
 
-from msgspec import structs
-
 from engine.checks import History
+from engine.checks.winners import one_winner
 from engine.model.changes import Change
 from engine.model.guarantees import JudgedGuarantee
 from webapp.histories.verdicts import NO_ANSWERS, Judgment, coverage_of, judge
@@ -33,17 +32,17 @@ def judge_guarantee(guarantee: JudgedGuarantee, history: History, evidence: Evid
         raise ValueError("There's no compare-and-set, so one_winner has nothing to check.")
     if guarantee == "linearizability":
         return judge(history)
-    if evidence is None and guarantee == "one_winner":
-        writes = [operation for operation in history.operations if operation.writes]
-        return judge(structs.replace(history, operations=writes))
-    if evidence is None:
+    if evidence:
+        # A history file doesn't need the judge, which takes longer to import than most take to check.
+        from engine.checks.judge import verdict_of
+
+        verdict = verdict_of(guarantee, evidence.changes, evidence.simulation)
+    elif guarantee == "one_winner":
+        verdict = one_winner(history.operations)
+    else:
         raise ValueError(f"Only a simulation can be checked for {guarantee}, because that needs the nodes' versions.")
 
-    # A history file doesn't need the judge, which takes longer to import than most take to check.
-    from engine.checks.judge import verdict_of
-
     coverage = coverage_of(history)
-    verdict = verdict_of(guarantee, evidence.changes, evidence.simulation)
     if coverage.has_no_answers and guarantee != "convergence":
         verdict = NO_ANSWERS
     keys = {str(verdict.facts["key"]): verdict} if "key" in verdict.facts else {}

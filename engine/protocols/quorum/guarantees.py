@@ -151,10 +151,9 @@ def _consulted(settings: ClusterState) -> int:
 
 def _can_miss_a_known_write(settings: ClusterState, replies: int) -> bool:
     """Return True if this many nodes can all lack a write that was OK, or that a read has returned."""
-    if settings.sloppy and settings.nodes > settings.n:
-        return True
+    eligible = settings.nodes if settings.sloppy else settings.n
     copies_after_read = settings.n - settings.r + 1 if settings.read_repair == "blocking" else 1
-    return min(settings.w, copies_after_read) + replies <= settings.n
+    return min(settings.w, copies_after_read) + replies <= eligible
 
 
 def _orders_writes(settings: ClusterState) -> bool:

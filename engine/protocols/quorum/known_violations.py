@@ -145,7 +145,8 @@ def _few_nodes(attempt: Attempt) -> list[tuple[str, ...]]:
     first = nodes[(attempt.seed - 1) % len(nodes)]
     near = next((datacenter.nodes for datacenter in settings.datacenters if first in datacenter.nodes), ())
     nodes.sort(key=lambda node: (node != first, node not in attempt.replicas, node not in near))
-    return [tuple(nodes[:size]) for size in sorted({1, settings.w}) if size < len(nodes)]
+    after_read_repair = settings.n - settings.r + 1
+    return [tuple(nodes[:size]) for size in sorted({1, settings.w, after_read_repair}) if 0 < size < len(nodes)]
 
 
 def _unseen_write(attempt: Attempt, holders: tuple[str, ...]) -> Iterator[Plan]:

@@ -95,6 +95,11 @@ def test_a_fault_that_has_not_touched_the_missed_write_is_no_cause() -> None:
     assert broken(run.do(Read("B", "x", r=1))) == {"fresh_reads": "op4 plum few_nodes"}
 
 
+def test_a_wipe_that_hides_the_highest_version_from_a_later_write_is_a_cause() -> None:
+    run = CheckedRun(versions="ask").do(Crash("n3"), APPLE, PLUM, Wipe("n2"), Crash("n1"), Restart("n3"))
+    assert broken(run.do(Write("B", "x", "fig"))) == {"no_lost_writes": "op3 fig outranked wiped"}
+
+
 def test_a_write_is_lost_with_its_last_disk() -> None:
     run = CheckedRun().do(APPLE, *WIPE_ALL[:2])
     assert broken(run) == {}

@@ -25,7 +25,7 @@ from engine.counterexamples.claim import breach
 from engine.counterexamples.fault_plan import Replay
 from engine.model.changes import Change, RecordState
 from engine.model.commands import COMMANDS
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from tests.engine.properties.card import checked
 from tests.engine.properties.guarantees import calls_with_versions
 from tests.engine.properties.verdicts import small_run
@@ -37,7 +37,7 @@ from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
 
 RUNS = 5_000
-ON_THE_CARD: tuple[CheckedGuarantee, ...] = (
+ON_THE_CARD: tuple[SearchableGuarantee, ...] = (
     "fresh_reads",
     "no_inversions",
     "monotonic_reads",

@@ -11,7 +11,7 @@ from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.trial import Trial
 from engine.model.changes import Change
 from engine.model.commands import Configure, OperationCommand, Read, Write
-from engine.model.guarantees import CheckedGuarantee
+from engine.model.guarantees import SearchableGuarantee
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from webapp.challenges.catalog import BREAK, BUILD
@@ -34,7 +34,7 @@ WRITE, READ = Write("A", "x", "pear"), Read("B", "x")
 
 
 def space_of(
-    *operations: OperationCommand, guarantee: CheckedGuarantee = "linearizability", **settings: Any
+    *operations: OperationCommand, guarantee: SearchableGuarantee = "linearizability", **settings: Any
 ) -> SearchSpace:
     space = structs.replace(cluster_of({"nodes": 3} | settings), guarantee=guarantee, faults=("crash", "partition"))
     return with_operations(space, operations)
