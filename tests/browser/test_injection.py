@@ -239,7 +239,7 @@ def test_in_an_address(server: Server, page: Page) -> None:
         page.goto("about:blank")
         page.goto(f"{server.address}{path}")
         page.wait_for_selector(outcome, state="attached")
-        page.evaluate("new Promise(requestAnimationFrame)")
+        page.wait_for_function("new Promise(requestAnimationFrame)")
         untouched(page)
 
 

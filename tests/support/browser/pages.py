@@ -117,7 +117,7 @@ def settled(page: Page) -> None:
 
 def laid_out(page: Page) -> None:
     """Wait until the page has its fonts, and is drawn with them, so that it can be measured."""
-    page.evaluate("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
+    page.wait_for_function("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
     settled(page)
 
 
