@@ -11,16 +11,16 @@ from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.history import WriteId
-from engine.model.spelling import ExplainsAttributes, advice_on, nearest, suggestion
+from engine.model.guarantees import JudgedGuarantee
+from engine.model.spelling import suggestion
 from quorumscope import _advice
 from quorumscope._errors import explained
 from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_text
-from quorumscope._topics import TOPICS
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
-from webapp.histories.guarantees import GUARANTEES, Guarantee, judge_guarantee
+from webapp.histories.guarantees import GUARANTEES, Evidence, judge_guarantee
 from webapp.histories.verdicts import (
     NO_ANSWERS,
     coverage_of,
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from webapp.rooms.standalone import ShownVerdict
 
 
-class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only=True):
+class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
     """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:
@@ -55,9 +55,7 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
     in_progress: int = 0
     # The run as it was checked. Its simulation may have continued since.
     _log: RunLog | None = None
-    _guarantee: Guarantee = "linearizability"
-
-    _advice = _advice.VERDICT
+    _guarantee: JudgedGuarantee = "linearizability"
 
     @property
     def operations(self) -> int:
@@ -95,8 +93,10 @@ class Verdict(checks.Verdict, ShowsRun, ExplainsAttributes, frozen=True, kw_only
 
 
 @explained('qs.check(sim), or qs.check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
-def check(subject: Simulation | History | Iterable[Operation], guarantee: Guarantee = "linearizability") -> Verdict:
-    """Check a simulation as it is now, or a history.
+def check(
+    subject: Simulation | History | Iterable[Operation], guarantee: JudgedGuarantee = "linearizability"
+) -> Verdict:
+    """Check a simulation so far, or a history. The guarantees card and ``find`` ask the same judge.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
     effect at any later time, or never. If no operation got an answer, the verdict is unknown.
@@ -107,10 +107,9 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
             - linearizability: a single copy of the data could have given all answers (Herlihy and Wing, 1990).
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
               al., 1994), for each client and key.
-            - convergence: all replicas of each key have the same data.
-            - no_lost_writes: each acknowledged write is on a disk, unless a later one has replaced it. If the run ends
-              with reads of all replicas, each has to return the latest write of its key.
-            - stays_deleted, one_winner, changes_count_once: see docs/reference/guarantees.md.
+            - convergence: all replicas of each key have the same data now. The others are about the whole run.
+            - fresh_reads, no_inversions, no_lost_writes, stays_deleted, one_winner, changes_count_once: see
+              docs/reference/guarantees.md.
 
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
@@ -121,12 +120,12 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
 
         >>> import quorumscope as qs
         >>> sim = qs.Simulation(nodes=3, strategy="leader", follower_reads=True)
-        >>> sim.apply(qs.Crash("n3"))
-        >>> write = sim.apply(qs.Write("A", "x", "apple"))
+        >>> sim.crash("n3")
+        >>> write = sim.write("x", "apple")
         >>> sim.run()
-        >>> sim.apply(qs.Partition([["n1", "n2"], ["n3"]]))
-        >>> sim.apply(qs.Restart("n3"))
-        >>> read = sim.apply(qs.Read("B", "x", via="n3"))
+        >>> sim.partition(["n1", "n2"], ["n3"])
+        >>> sim.restart("n3")
+        >>> read = sim.read("x", client="B", via="n3")
         >>> sim.run()
         >>> verdict = qs.check(sim)
         >>> verdict.word, verdict.witness
@@ -135,12 +134,10 @@ def check(subject: Simulation | History | Iterable[Operation], guarantee: Guaran
         'ok'
     """
     if guarantee not in GUARANTEES:
-        instead = suggestion(guarantee, GUARANTEES)
-        if not nearest(guarantee, GUARANTEES):
-            instead = f"{instead} {advice_on(str(guarantee), TOPICS) or ''}".rstrip()
-        raise ValueError(f"guarantee: There's no {guarantee!r}. {instead}")
+        raise ValueError(f"guarantee: There's no {guarantee!r}. {suggestion(guarantee, GUARANTEES)}")
     history = history_of(subject)
-    judgment = judge_guarantee(guarantee, history, subject._engine if isinstance(subject, Simulation) else None)
+    evidence = Evidence(subject._engine, subject._run.cluster.evidence) if isinstance(subject, Simulation) else None
+    judgment = judge_guarantee(guarantee, history, evidence)
     verdict = judgment.verdict
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
     hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""

@@ -4,16 +4,18 @@ It starts without *details*, which are the messages, the answers, and most notes
 its log.
 """
 
+from itertools import takewhile
 from typing import NamedTuple
 
 import engine
 from engine import Scenario, Scripted
 from engine.checks import Operation
+from engine.checks.judge import is_evidence
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
-from engine.model.changes import AnswerState, Change, ClusterState, NoteState, OperationState
-from engine.model.commands import Command, Configure
-from engine.model.units import MS, Us
+from engine.model.changes import AnswerState, Change, ClusterState, OperationState
+from engine.model.commands import Command, Configure, Gossip
+from engine.model.units import MS, SECOND, Us
 from engine.protocols import BUILT_IN
 from quorumscope._interrupts import deferred_interrupt
 
@@ -38,7 +40,7 @@ class ObservedCluster:
         self.pending: dict[str, None] = {}
         self._untaken: list[Change] = []
         # The changes that checks need. Each check catches up with them when someone asks for its result.
-        self._checkable: list[Change] = []
+        self.evidence: list[Change] = []
         self._recorder = Recorder()
         self._recorded = 0
         self._events: list[Event] = []
@@ -62,6 +64,7 @@ class ObservedCluster:
         changes = self.simulation.take_changes()
         if self.has_details:
             self._untaken += changes
+        self.evidence += filter(is_evidence, changes)
         for change in changes:
             state = change.fields
             if type(state) is AnswerState:
@@ -69,13 +72,10 @@ class ObservedCluster:
                     self.operations[change.id] = state.added_to(self.operations[change.id])
             elif type(state) is OperationState:
                 self.operations[change.id] = state
-                self._checkable.append(change)
                 if state.outcome == "pending":
                     self.pending[change.id] = None
                 else:
                     self.pending.pop(change.id, None)
-            elif type(state) is ClusterState or (type(state) is NoteState and state.code == "purged"):
-                self._checkable.append(change)
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call. Without details, none are kept."""
@@ -87,17 +87,17 @@ class ObservedCluster:
     def history(self) -> list[Operation]:
         """Return what the clients saw."""
         self.collect()
-        for change in self._checkable[self._recorded :]:
+        for change in self.evidence[self._recorded :]:
             self._events += self._recorder.observe(change)
-        self._recorded = len(self._checkable)
+        self._recorded = len(self.evidence)
         return from_events(self._events)
 
     def is_stale(self, operation_id: str) -> bool | None:
         """Return True if a read has missed an acknowledged write. Counters and sets have no newest value: None."""
         self.collect()
-        for change in self._checkable[self._judged :]:
+        for change in self.evidence[self._judged :]:
             self._stale.update(read.operation.id for read in self._stale_reads.observe(change) if read.is_stale)
-        self._judged = len(self._checkable)
+        self._judged = len(self.evidence)
         settings = self.simulation.get("cluster", "cluster")
         assert isinstance(settings, ClusterState)
         return operation_id in self._stale if settings.datatype == "register" else None
@@ -145,6 +145,7 @@ class LoggedRun:
         """Play the scenario, wait for the operations that are then in progress, and go on to a full millisecond."""
         cluster = self.cluster
         simulation = cluster.simulation
+        self._finish_gossip()
         cluster.run_until(max(simulation.now_us, self._scenario_ends_us))
         cluster.collect()
         awaited = list(cluster.pending)
@@ -152,6 +153,16 @@ class LoggedRun:
             simulation.run_until(_next_full_ms(next_us) - 1)
             cluster.collect()
         simulation.run_until(_next_full_ms(simulation.now_us))
+
+    def _finish_gossip(self) -> None:
+        """If a round has just begun, wait for its messages. A busy network is never empty, so there's a limit."""
+        simulation = self.cluster.simulation
+        just_applied = takewhile(lambda entry: entry.at_us == simulation.now_us, reversed(self.log))
+        if not any(isinstance(entry.command, Gossip) for entry in just_applied):
+            return
+        until_us = simulation.now_us + SECOND
+        while simulation.has_messages_in_flight and simulation.now_us < until_us:
+            simulation.run_until(min(until_us, simulation.next_event_us or until_us))
 
     def operations(self) -> dict[str, OperationState]:
         """Return the current state of each operation. Without details, the answers may be incomplete."""

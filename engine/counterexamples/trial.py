@@ -4,7 +4,7 @@ A *program* is a few operations that run one after another. A *turn* is the inde
 and hits either a message or an *actor*, which is a node or a client.
 """
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from hashlib import blake2b
@@ -12,17 +12,18 @@ from hashlib import blake2b
 import msgspec
 from msgspec import Struct, structs
 
-from engine.checks import Operation, Verdict, converged, from_changes
+from engine.checks import Verdict, converged, from_changes
+from engine.checks.judge import OF_CLIENTS, OF_CLIENTS_AND_DISKS, verdict_of
+from engine.cluster import has_siblings
 from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
 from engine.cluster.preconditions import check
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
-from engine.counterexamples.verdicts import has_concurrent_values, is_violation, verdict_of
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.model import commands
-from engine.model.changes import Change, ClusterState, NoteState, OperationState
+from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario, Scripted
 from engine.model.units import DAY, MS, SECOND, Us
@@ -62,6 +63,11 @@ class Counterexample(Struct, frozen=True):
     faults: tuple[InjectedFault, ...]
     verdict: Verdict
     has_fewest_faults: bool = False
+
+
+def _is_violation(verdict: Verdict) -> bool:
+    """Return True if a verdict makes a counterexample. A read that returns siblings counts."""
+    return verdict.word == "violated" or verdict.code == "siblings"
 
 
 class Trial(Simulation):
@@ -114,12 +120,12 @@ class Trial(Simulation):
         if not self.is_repeat:
             self._end_faults()
             self._settle()
-            self.verdict = verdict_of(space.guarantee, self._history(), self)
+            self.verdict = self._verdict_so_far()
 
     @property
     def is_violation(self) -> bool:
         """Whether the run breaks the guarantee. A read that returns siblings counts."""
-        return not self.is_repeat and is_violation(self.verdict)
+        return not self.is_repeat and _is_violation(self.verdict)
 
     @property
     def effort(self) -> int:
@@ -138,8 +144,8 @@ class Trial(Simulation):
         recording = self.recording
         replay = Simulation(recording, self.seed)
         replay.run_until(recording.ends_us)
-        verdict = verdict_of(self._space.guarantee, from_changes(replay.take_changes()), replay)
-        return Counterexample(recording, self.seed, self.faults, verdict) if is_violation(verdict) else None
+        verdict = verdict_of(self._space.guarantee, replay.take_changes(), replay)
+        return Counterexample(recording, self.seed, self.faults, verdict) if _is_violation(verdict) else None
 
     def _play(self, seen: set[Hashable] | None) -> None:
         """Play each turn. Once all faults are over, stop in any state that another run has ``seen``."""
@@ -192,9 +198,12 @@ class Trial(Simulation):
         release_turns = tuple(until_turn for _, until_turn in held)
         results = tuple(
             (operation.id, operation.value, operation.version, operation.siblings, operation.end_us is None)
-            for operation in self._history()
+            for operation in from_changes(self._changes_of(OF_CLIENTS))
         )
-        return self._program, turn, results, cluster, release_turns, frozenset(self._stalled)
+        # A write that was lost stays a violation, whatever the disks have by now.
+        may_hide_a_loss = self._space.checks_disks and self._space.guarantee != "convergence" and turn > 1
+        so_far = self._verdict_so_far().word if may_hide_a_loss else None
+        return self._program, turn, results, so_far, cluster, release_turns, frozenset(self._stalled)
 
     def _do(self, command: commands.Command) -> None:
         self.run_until(self.now_us)  # A replay also runs all due events before a command.
@@ -320,13 +329,18 @@ class Trial(Simulation):
 
     # Verdicts
 
-    def _history(self) -> list[Operation]:
-        """Return the operations so far. Call it before ``snapshot``, which clears the journal's lines."""
-        kinds = OperationState, ClusterState, NoteState
-        lines = self._journal.lines
-        return from_changes(
-            Change(at_us, state.kind, str(name), state) for at_us, name, state in lines if isinstance(state, kinds)
-        )
+    def _verdict_so_far(self) -> Verdict:
+        kinds = OF_CLIENTS_AND_DISKS if self._space.checks_disks else OF_CLIENTS
+        return verdict_of(self._space.guarantee, self._changes_of(kinds), self)
+
+    def _changes_of(self, kinds: frozenset[str]) -> Iterator[Change]:
+        """Yield the changes of some kinds. Do that before ``snapshot``, which clears the journal's lines."""
+        for at_us, entity, content in self._journal.lines:
+            if isinstance(content, str):
+                if content in kinds:
+                    yield Change(at_us, content, str(entity), None)
+            elif content.kind in kinds:
+                yield Change(at_us, content.kind, str(entity), content)
 
     def _settle(self) -> None:
         """Do what it takes to show the state that the disks end up in."""
@@ -342,7 +356,7 @@ class Trial(Simulation):
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
         if guarantee == "convergence":
             self._wait_for_convergence()
-        elif not has_concurrent_values(settings):
+        elif settings.datatype != "register" or not has_siblings(settings):
             self._read_all_replicas()
 
     def _read_all_replicas(self) -> None:

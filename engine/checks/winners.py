@@ -1,0 +1,52 @@
+"""Notice a compare-and-set that was applied although its key no longer had the value that it expected.
+
+That's the case if the writes alone, with the applied compare-and-sets, aren't linearizable. Reads may be stale.
+"""
+
+from collections.abc import Iterable, Iterator
+
+from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.history import Operation
+from engine.checks.linearizability.monitor import Monitor, linearizable
+from engine.checks.recorder import Recorder
+from engine.checks.verdict import Verdict
+from engine.model.changes import Change, OperationState
+from engine.model.guarantees import JudgedGuarantee
+from engine.model.operations import reads
+
+
+def one_winner(history: Iterable[Operation]) -> Verdict:
+    """Return the verdict on a history that has no run."""
+    return _as_one_winner(linearizable(operation for operation in history if operation.writes))
+
+
+def _as_one_winner(of_writes: Verdict) -> Verdict:
+    return Verdict("ok", "one_winner") if of_writes.word == "ok" else of_writes
+
+
+class LiveWinners(GuaranteeCheck):
+    guarantees = ("one_winner",)
+    kinds = ("operation", "cluster")
+
+    def __init__(self) -> None:
+        self._recorder = Recorder()
+        self._monitor = Monitor()
+        # The value of each compare-and-set, by its ID.
+        self._values: dict[str, str] = {}
+
+    def observe(self, change: Change) -> Iterator[Finding]:
+        state = change.fields
+        if type(state) is OperationState and reads(state.type):
+            return
+        events = [(kind, operation) for kind, operation in self._recorder.observe(change) if operation.writes]
+        if not events:
+            return
+        self._values |= {operation.id: str(operation.label) for _, operation in events if operation.compares}
+        before = self._monitor.verdict
+        verdict = self._monitor.add(events)
+        if verdict != before:
+            breach = Breach(verdict, self._values.get(verdict.witness[0], "")) if verdict.word == "violated" else None
+            yield Finding("one_winner", "writes", breach)
+
+    def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
+        return _as_one_winner(self._monitor.verdict)

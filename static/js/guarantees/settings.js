@@ -1,0 +1,147 @@
+/**
+ * The most important settings: n, w, and r with their guarantees, and gossip.
+ *
+ * @import { App, Part, View } from "../app.js"
+ * @import { ClusterState } from "../wire.js"
+ *
+ * @typedef {Record<"n" | "w" | "r", number>} Quorum
+ */
+import { byId, setText, toast } from "../lib/dom.js";
+import { leads, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { t } from "../lib/words.js";
+import { RequestedSettings } from "../rooms/settings/requested.js";
+
+/** The interval of automatic gossip. It's long enough to follow at normal speed. */
+const GOSSIP_EVERY_US = 20_000;
+const NAMES = /** @type {const} */ (["n", "w", "r"]);
+
+/** @implements {Part} */
+export class SettingsControls {
+  /** @param {App} app */
+  constructor(app) {
+    const { actions } = app;
+    this.app = app;
+    this.sliders = NAMES.map((name) => byId(`set-${name}`, HTMLInputElement));
+    this.r = byId("set-r", HTMLInputElement);
+    this.fixedR = byId("fixed-r", HTMLElement);
+    this.reset = byId("quorum-was", HTMLButtonElement);
+    this.gossipRun = byId("gossip-run", HTMLInputElement);
+    this.catchUp = byId("catch-up", HTMLButtonElement);
+    this.gossip_every_us = GOSSIP_EVERY_US;
+    /** The run's first values. @type {Quorum} */
+    this.first = { n: 0, w: 0, r: 0 };
+    /** @type {ClusterState | null} */
+    this.cluster = null;
+    /** @type {Promise<import("./guarantees.js").GuaranteesCard> | null} */
+    this.card = null;
+    this.requested = new RequestedSettings(app);
+    for (const [i, slider] of this.sliders.entries()) {
+      slider.addEventListener("input", () => {
+        this.requested.hold(this.chosen(NAMES[i]));
+        this.show(this.chosen(NAMES[i]));
+      });
+      slider.addEventListener("change", () => void this.requested.send(this.chosen(NAMES[i])));
+    }
+    this.reset.addEventListener("click", () => {
+      // Move the focus before the button disappears.
+      this.sliders[0]?.focus();
+      void actions.configure(this.first);
+    });
+    byId("gossip", HTMLButtonElement).addEventListener("click", () => {
+      const canAsk = app.view?.scene.nodes.some(
+        ({ state }) => !["down", "frozen"].includes(state.status) && !leads(state),
+      );
+      // Such a round would leave no trace in the run, so the caption couldn't mention it.
+      if (canAsk) void actions.gossip();
+      else toast(t("gossip.no_one"));
+    });
+    this.catchUp.addEventListener("click", () => {
+      const isOn = this.catchUp.getAttribute("aria-checked") === "true";
+      void this.requested.send({ catch_up_on_restart: !isOn });
+    });
+    this.gossipRun.addEventListener(
+      "change",
+      () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }),
+    );
+  }
+
+  /** The first draw can't wait for its turn: until then, moving one slider would send wrong values for the others. */
+  get everyMs() {
+    return this.cluster ? undefined : 0;
+  }
+
+  /**
+   * Return the values of the sliders. Lowering n also lowers w and r, which can't be larger.
+   * @param {keyof Quorum} [moved]
+   * @returns {Quorum}
+   */
+  chosen(moved) {
+    const [n, w, shown] = /** @type {[number, number, number]} */ (this.sliders.map(({ value }) => Number(value)));
+    // The cluster keeps its r for when reads ask a quorum again.
+    const r = this.fixedR.hidden ? shown : (this.cluster?.r ?? shown);
+    return moved === "n" ? { n, w: Math.min(w, n), r: Math.min(r, n) } : { n: Math.max(n, w, r), w, r };
+  }
+
+  /** Data centers have their own sliders, whose sum is n. @param {ClusterState} cluster @param {string} name */
+  hasSlider(cluster, name) {
+    return uses(cluster, name) && !(name === "n" && cluster.datacenters.length);
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    const { cluster } = view.scene;
+    this.cluster = cluster;
+    const { n, w, r, nodes } = cluster;
+    const first = view.timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
+    this.first = { n: first.n, w: first.w, r: first.r };
+    for (const [i, slider] of this.sliders.entries()) {
+      slider.max = String(nodes);
+      /** @type {HTMLElement} */ (slider.parentElement).hidden = !this.hasSlider(cluster, String(NAMES[i]));
+    }
+    const asksOne = cluster.read_from === "one" && uses(cluster, "read_from");
+    this.fixedR.hidden = !asksOne;
+    setText(this.fixedR, asksOne ? t("quorum.fixed_r") : "");
+    // The page disables all sliders while it's offline.
+    this.r.disabled = asksOne || Boolean(this.sliders[0]?.disabled);
+    const shown = this.requested.shownIn(view);
+    this.show(shown);
+    const quorums = quorumsOf(cluster);
+    byId("quorum", HTMLElement).hidden = quorums.length === 0;
+    const hasAllSliders = NAMES.every((name) => this.hasSlider(cluster, name));
+    const isUnchanged = first.n === n && first.w === w && first.r === r;
+    this.reset.hidden = !hasAllSliders || isUnchanged;
+    setText(this.reset, t("quorum.was", this.first));
+    this.drawGossip(shown);
+  }
+
+  /** @param {ClusterState} cluster */
+  drawGossip(cluster) {
+    const { gossip_every_us } = cluster;
+    for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
+    this.catchUp.hidden = !uses(cluster, "catch_up_on_restart");
+    this.catchUp.setAttribute("aria-checked", String(cluster.catch_up_on_restart));
+    this.gossipRun.checked = gossip_every_us > 0;
+    if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
+    setText(
+      byId("gossip-every", HTMLElement),
+      gossip_every_us > 0 ? t("gossip.every", { ms: gossip_every_us / 1000 }) : "",
+    );
+  }
+
+  /** Move the sliders, and show the guarantees of these sizes. @param {Quorum} quorum */
+  show(quorum) {
+    const { cluster } = this;
+    const shown = { ...quorum, r: readQuorumOf({ ...cluster, ...quorum }) };
+    for (const [i, name] of NAMES.entries()) {
+      const slider = /** @type {HTMLInputElement} */ (this.sliders[i]);
+      const value = String(shown[name]);
+      if (slider.value !== value) slider.value = value;
+      setText(byId(`show-${name}`, HTMLElement), value);
+    }
+    if (!cluster || this.app.introduced?.has("quorum") === false) return;
+    this.card ??= import("./guarantees.js").then(
+      ({ GuaranteesCard }) => new GuaranteesCard(this.app, this.app.boot.settings),
+    );
+    void this.card.then((card) => card.update({ ...cluster, ...quorum }));
+  }
+}

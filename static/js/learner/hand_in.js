@@ -1,0 +1,285 @@
+/**
+ * Hand in work, on whichever page it was done. A proof waits in this browser until the server has answered, so a
+ * restart or a reload loses none. Each is sent on its own, so one that fails never holds up another.
+ *
+ * @import { AssignmentSheet, HandInReceipt, ItemResult, Error as Refusal } from "../wire.js"
+ * @import { SavedSolution } from "./stored_work.js"
+ * @typedef {Partial<HandInReceipt> & { error?: Refusal | null }} HandInAnswer
+ * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
+ */
+
+import { useAssignment } from "../lib/assignment.js";
+import { ClassRequests, mayRetry, whoCanReturn } from "../lib/class_requests.js";
+import { createElement, setText, toast } from "../lib/dom.js";
+import { engine } from "../lib/http.js";
+import {
+  classesAs,
+  ending,
+  hasToken,
+  isListStored,
+  loadSignIns,
+  signIns,
+  tokenFor,
+  updateSignIn,
+} from "../lib/sign_ins.js";
+import { readList, readStored, writeStored } from "../lib/storage.js";
+import { currentPath, urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+import { expectStudent, isSameName, keepSolution, LAST_NAME, WAITING } from "./stored_work.js";
+
+const RETRY_MS = 2000;
+/** An item: its class, its chapter, and its key. Without a chapter, it counts wherever it's assigned. */
+const ITEM = /^([\w-]{1,32})\/(\w{0,40})\/([\w-]{1,80})$/;
+/** The page of one of the site's own lessons or challenges. */
+const SITE_ITEM = /^(lesson|challenge)s\/(?!own-)([\w-]+)$/;
+
+/** @param {string} id the class */
+export const studentRequests = (id) => new ClassRequests(id, tokenFor(id, "student"));
+
+/** Return the address of a page that's open for an item. @param {string} path @param {string} item */
+export function addressFor(path, item) {
+  const url = new URL(urlOf(path));
+  url.searchParams.set("assignment", item);
+  return url.href;
+}
+
+/** @param {ItemResult | null | undefined} result */
+export function resultText(result) {
+  const text = t(`hand_in.result.${result?.word ?? "open"}`);
+  if (!result?.is_late) return text;
+  const late = t(result.is_after_answer ? "hand_in.after_answer" : "hand_in.late", { result: text });
+  return result.is_counted ? t("hand_in.counted", { result: late }) : late;
+}
+
+/**
+ * Send a proof until the server answers it. It stays with its author, because a computer can be shared.
+ * @param {string} item @param {object} proof @param {string} token @param {() => void} [onDelay]
+ * @returns {Promise<HandInAnswer>}
+ */
+export async function handIn(item, proof, token, onDelay) {
+  const entry = JSON.stringify([item, proof, ending(token)]);
+  // Up to version 3.0, an entry had the whole token.
+  const olderEntry = JSON.stringify([item, proof, token]);
+  const isCode = "passes" in proof;
+  const others = () => readList(WAITING).filter((other) => other !== entry && other !== olderEntry);
+  // The last code to arrive counts, so a version that's still waiting must not arrive after this one.
+  const isOlder = (/** @type {string} */ other) => {
+    const [otherItem, otherProof, otherToken] = JSON.parse(other);
+    return isCode && otherItem === item && ending(otherToken) === ending(token) && otherProof.passes === proof.passes;
+  };
+  writeStored(WAITING, JSON.stringify([...others().filter((other) => !isOlder(other)), entry]));
+  const isStored = readList(WAITING).includes(entry);
+
+  const [, id = "", chapter, key] = item.match(ITEM) ?? [];
+  const path = chapter
+    ? /** @type {const} */ (`assignments/${chapter}/${key}`)
+    : /** @type {const} */ (`solutions/${key}`);
+  for (let tries = 1; ; tries++) {
+    const answer = await new ClassRequests(id, token).ask(path, "POST", { proof });
+    if (!mayRetry(answer, tries)) {
+      writeStored(WAITING, JSON.stringify(others()));
+      return answer;
+    }
+    onDelay?.();
+    await new Promise((done) => setTimeout(done, RETRY_MS));
+    const wasReplaced = isCode && isStored && !readList(WAITING).includes(entry);
+    if (wasReplaced) return {};
+  }
+}
+
+/** Send what earlier pages couldn't. @param {() => void} [onDelay] @param {() => void} [onAnswer] */
+export async function handInWaiting(onDelay, onAnswer) {
+  await loadSignIns();
+  for (const entry of readList(WAITING)) {
+    const [item, proof, author] = JSON.parse(entry);
+    const token = signIns().find((signIn) => ending(signIn.token) === author)?.token ?? author;
+    // Its author's session has ended, so it waits until they're back.
+    if (!hasToken({ token })) continue;
+    void handIn(item, proof, token, onDelay).then(({ error }) => {
+      if (error) toast(error.sentence);
+      onAnswer?.();
+    });
+  }
+}
+
+/** Return the classes that this browser is in as a student. @returns {Promise<JoinedClass[]>} */
+export async function joinedClasses() {
+  await loadSignIns();
+  const loading = classesAs("student").map(async ({ id, token }) => {
+    const answer = await new ClassRequests(id, token).ask("assignments");
+    if (!("error" in answer)) return [{ id, token, sheet: answer }];
+    // A student whose link no longer works must find that out when they hand in.
+    return ["unknown_class", "bad_token"].includes(answer.error?.code ?? "") ? [] : [{ id, token, sheet: null }];
+  });
+  return (await Promise.all(loading)).flat();
+}
+
+/** Return all items that are assigned in these classes. @param {JoinedClass[]} classes */
+export function assignedItems(classes) {
+  return classes.flatMap((joined) =>
+    (joined.sheet?.assignments ?? []).flatMap(({ chapter, due_ms, items, results }) =>
+      items.map((item) => ({ ...item, joined, chapter, due_ms, result: results[item.key] })),
+    ),
+  );
+}
+
+/** Return the item that the address names, if the student came from their assignments. */
+function namedItem() {
+  const [, id, chapter = "", key = ""] = new URLSearchParams(location.search).get("assignment")?.match(ITEM) ?? [];
+  return id ? { id, chapter, key } : null;
+}
+
+/** Return a link to the page that asks a student whether they're back. @param {{ id: string, name: string }} student */
+export function returnLink({ id, name }, style = "wraps") {
+  const link = createElement("a", `button primary ${style}`, `${t("join.continue_as", { name })}…`);
+  link.href = urlOf(`class/${id}`);
+  return link;
+}
+
+/**
+ * Load the sign-ins for a page that hands in. Without storage, no page knows who has confirmed on another, so each asks.
+ * That's rare, and the browser's own dialog saves all lessons from loading ours.
+ * @param {string} [id] the class, if the page belongs to one
+ */
+export async function loadStudent(id = namedItem()?.id) {
+  await loadSignIns();
+  if (isListStored() || classesAs("student").length) return;
+  const student = await whoCanReturn("student", id);
+  if (!student || !confirm(t("hand_in.no_storage", { name: student.name }))) return;
+  for (const signIn of signIns())
+    if (isSameName(signIn.name, student.name) && !tokenFor(signIn.id, "student"))
+      updateSignIn(signIn, { isCurrent: true });
+}
+
+/** Hand in what's solved on this page. If it's assigned, link to the other items from the header. */
+export async function openAssignment() {
+  if (engine) return;
+  await loadStudent();
+  const classes = await joinedClasses();
+  const expected = classes.length ? undefined : await whoCanReturn("student");
+  if (expected) expectStudent(expected.name);
+  const page = new PageAssignment(classes, expected);
+  useAssignment(page);
+  page.show();
+  void handInWaiting();
+}
+
+class PageAssignment {
+  /** @param {JoinedClass[]} classes @param {{ id: string, name: string }} [expected] who has to confirm first */
+  constructor(classes, expected) {
+    this.expected = expected;
+    this.classes = classes;
+    this.link = createElement("a", "button assignment-link");
+    this.status = createElement("span");
+  }
+
+  /** The assigned items that this page shows now. The lab changes its address without loading again. */
+  get items() {
+    const named = namedItem();
+    const paths = [currentPath(), currentPath() + location.hash];
+    return assignedItems(this.classes).filter(
+      ({ joined, chapter, key, path }) =>
+        paths.includes(path) || (joined.id === named?.id && chapter === named.chapter && key === named.key),
+    );
+  }
+
+  get isAssigned() {
+    return this.items.length > 0 || namedItem() !== null;
+  }
+
+  show() {
+    document.querySelector(".assignment-link")?.remove();
+    if (this.expected && !this.classes.length) {
+      document.querySelector(".bar-items")?.prepend(returnLink(this.expected, "assignment-link"));
+      document.body.dataset.assignment = "";
+      return;
+    }
+    const named = namedItem();
+    const [item] = this.items;
+    const id = named?.id ?? item?.joined.id;
+    if (!id) return;
+    this.link.href = urlOf(`class/${id}`);
+    this.link.replaceChildren(t("hand_in.back"), this.status);
+    document.querySelector(".bar-items")?.prepend(this.link);
+    document.body.dataset.assignment = named ? "named" : "";
+    this.showResult(item?.result);
+    if (!named) return;
+    if (!this.classes.some((joined) => joined.id === id)) toast(t("assignment.join_first"));
+    // A lesson's own links to the next one would leave the assignment.
+    const onward = Object.assign(createElement("a", "button primary", t("hand_in.onward")), { href: this.link.href });
+    document.getElementById("lesson-ahead")?.replaceChildren(onward);
+  }
+
+  /** @param {ItemResult | null | undefined} result */
+  showResult(result) {
+    setText(this.status, resultText(result));
+    this.link.classList.toggle("primary", Boolean(result) && result?.word !== "not_passing");
+  }
+
+  /** @param {Record<string, unknown>} proof */
+  async handIn(proof) {
+    // Someone may have joined in another tab.
+    await loadStudent();
+    const tokens = classesAs("student").map(({ token }) => token);
+    if (tokens.join() !== this.classes.map(({ token }) => token).join()) {
+      this.classes = await joinedClasses();
+      this.show();
+    }
+    if (this.expected && !this.classes.length) toast(t("hand_in.confirm_first", { name: this.expected.name }));
+
+    const [, kind, name] = currentPath().match(SITE_ITEM) ?? [];
+    if (kind) await this.handInEverywhere(`${kind}-${name}`, proof);
+    else await this.handInAssigned(proof);
+  }
+
+  /**
+   * Send a solution to all of the student's classes, and store it for those they join later.
+   *  @param {string} key  @param {object} proof
+   */
+  async handInEverywhere(key, proof) {
+    const [first] = this.classes;
+    const name = first ? (first.sheet?.name ?? readStored(LAST_NAME) ?? first.id) : "";
+    /** @type {SavedSolution} */
+    const solution = { key, proof, name, likelyName: readStored(LAST_NAME), sentTo: [] };
+    keepSolution(solution);
+    const sending = this.classes.map(async (joined) => {
+      const error = await this.send(joined, "", key, proof);
+      // After an error, the page of the assignments tries again.
+      if (error) return;
+      solution.sentTo.push(ending(joined.token));
+      keepSolution(solution);
+    });
+    await Promise.all(sending);
+  }
+
+  /** @param {object} proof */
+  async handInAssigned(proof) {
+    /** @type {{ joined: JoinedClass, chapter: string, key: string }[]} */
+    const targets = this.items;
+    const named = namedItem();
+    // The server says why it doesn't count.
+    if (named && !targets.length) targets.push({ ...named, joined: { ...studentRequests(named.id), sheet: null } });
+    await Promise.all(targets.map(({ joined, chapter, key }) => this.send(joined, chapter, key, proof)));
+  }
+
+  /**
+   * Hand in a proof to one class, and show the outcome. Return the refusal, if there is one.
+   * @param {JoinedClass} joined @param {string} chapter @param {string} key @param {object} proof
+   */
+  async send({ id, token, sheet }, chapter, key, proof) {
+    const onDelay = () => {
+      setText(this.status, t("hand_in.sending"));
+      toast(t("hand_in.delayed"));
+    };
+    const { receipt, result, error } = await handIn(`${id}/${chapter}/${key}`, proof, token, onDelay);
+    if (error) {
+      setText(this.status, t("hand_in.refused"));
+      toast(error.sentence);
+    } else if (receipt && result) {
+      this.showResult(result);
+      const facts = { result: resultText(result), name: sheet?.name ?? "" };
+      toast(t(sheet ? "hand_in.received_for" : "hand_in.received", facts));
+    }
+    return error;
+  }
+}

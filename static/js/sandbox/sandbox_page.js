@@ -1,0 +1,55 @@
+/** The sandbox page. */
+import { readBoot } from "../lib/boot.js";
+import { hasModifier } from "../lib/dom.js";
+import { isBusy } from "../lib/keyboard.js";
+import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
+import { currentPath, urlOf } from "../lib/urls.js";
+import { date_ms } from "../model/playhead.js";
+import { openPage } from "../page.js";
+import { parts } from "../parts.js";
+import { Scenarios } from "../rooms/settings/scenarios.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = readBoot();
+
+const query = new URLSearchParams(location.search);
+// A new room can start with another protocol. The server prints such an address for each one that it loads.
+const strategy = boot.room || boot.run ? null : query.get("strategy");
+
+const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy;
+
+const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => {
+  if (joined === null && strategy) void app.actions.configure({ strategy });
+  // A room from a link is paused, unless the link is to a cluster in which nothing has happened yet.
+  if (joined === null && query.has("start")) void app.connection.command({ type: "run" });
+  addRecentRoom({ id: room, title, opened_ms: date_ms() });
+  const path = `r/${room}`;
+  if (joined === null) history.replaceState(null, "", urlOf(path));
+  // After back or forward, the address is already right.
+  else if (currentPath() !== path) history.pushState(null, "", urlOf(path));
+});
+
+// Back and forward switch between branches.
+addEventListener("popstate", () => {
+  const room = currentPath().match(/^r\/([\w-]+)$/)?.[1];
+  if (!room || room === app.connection.room) return;
+  app.leave();
+  void app.connection.go(room);
+});
+
+app.start([...parts(app), new Scenarios(app)]);
+if (query.has("replay"))
+  void import("../rooms/time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));
+
+/** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
+let teaching;
+const teach = document.getElementById("teach");
+teach?.addEventListener("click", async () => {
+  teaching ??= import("../classroom/sandbox_dialog.js").then(({ SandboxDialog }) => new SandboxDialog(app));
+  await (await teaching).open();
+});
+document.getElementById("teach-from-menu")?.addEventListener("click", () => teach?.click());
+document.addEventListener("keydown", (event) => {
+  if (event.key === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
+});
+if (readStored(AFTER_SIGN_IN, true) !== null) teach?.click();
