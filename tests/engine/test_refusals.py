@@ -7,6 +7,7 @@ import pytest
 from msgspec import structs
 
 import quorumscope as qs
+from engine import Refused
 from engine.cluster.client import PENDING_MAX
 from engine.model.commands import COMMANDS, Command
 from engine.model.datacenters import Datacenter, lay_out
@@ -16,6 +17,7 @@ from tests.support import ROOT
 from tests.support.catalog import documented_refusals, refusal_codes
 from tests.support.engine import Story, story_of
 from tests.support.protocols import chain_replication
+from tests.support.recorded import assert_recorded
 
 WRITE = qs.Write("A", "x", "apple")
 NODES = ("n1", "n2", "n3", "n4", "n99")
@@ -115,3 +117,15 @@ def test_a_command_lists_the_refusals_that_occur(command: type, refusals: dict[t
 def test_some_command_lists_each_code_of_the_engine() -> None:
     documented = {code for command in COMMANDS for code in documented_refusals(command)}
     assert refusal_codes((ROOT / "engine").rglob("*.py")) - documented == {"invalid", "time_runs_forward", "too_long"}
+
+
+def test_a_refusal_names_its_field_and_its_facts() -> None:
+    lines = set()
+    with chain_replication():
+        for story in clusters():
+            for command in (*operations(), *other_commands()):
+                try:
+                    story.sim.check(command)
+                except Refused as refused:
+                    lines.add(f"{refused.code} of {type(command).__name__}.{refused.field}: {sorted(refused.facts)}")
+    assert_recorded(__file__, "fields", "\n".join(sorted(lines)))

@@ -11,6 +11,7 @@ from engine.model.outcomes import Refused
 from tests.support.classroom import chapter_of
 from tests.support.rooms import Site
 from webapp.assignments.hand_ins import HandIns, Proof
+from webapp.classroom.jobs import PoseQuestion
 from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.model.commands import ClassCommand, GoToItem, RequestPlace
 from webapp.classroom.model.events import HandedIn
@@ -32,10 +33,23 @@ LESSONS = built_in()
 # The sandbox Five nodes.
 SANDBOX = GoToItem("replication", 5)
 
+# Posing a question replays its run many times, and many tests pose the same ones.
+_posed_questions: dict[bytes, bytes] = {}
+
 
 def run_job(job: Job) -> Answer:
     """Run a job in this process. Its answer goes through JSON, like that of a child process."""
-    return msgspec.json.decode(msgspec.json.encode(job.run(lambda _: None)))
+    if isinstance(job, PoseQuestion) and job.item.operation:
+        # The seed only chooses among the course's questions.
+        question = msgspec.json.encode([job.item.packed, job.item.next_operation])
+        if question not in _posed_questions:
+            _posed_questions[question] = _answer_of(job)
+        return msgspec.json.decode(_posed_questions[question])
+    return msgspec.json.decode(_answer_of(job))
+
+
+def _answer_of(job: Job) -> bytes:
+    return msgspec.json.encode(job.run(lambda _: None))
 
 
 class School:

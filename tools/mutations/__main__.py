@@ -35,7 +35,7 @@ AnyMutation = Mutation | ScriptMutation
 @click.option("--count", default=100, type=click.IntRange(1), help="How many mutations to try in each language.")
 @click.option("--seed", type=int, help="Draw the same sample as an earlier run on the same code.")
 @click.option("--tests", multiple=True, type=EXISTING_PATH, help="Only use this file or folder. You can repeat this.")
-@click.option("--seconds", default=math.inf, help="Give a mutation in Python only this many seconds of tests.")
+@click.option("--seconds", default=20.0, help="Give a mutation in Python only this many seconds of tests.")
 @click.option("--survivors", "only_survivors", is_flag=True, help="Only try the survivors of the last run.")
 def main(
     sources: tuple[Path, ...],
@@ -91,6 +91,8 @@ def main(
         if sample:
             caught = sum(mutation not in survivors for mutation in sample)
             print(f"The quick tests caught {caught} of {len(sample)} mutations in {language}.")
+    if any(mutation in in_python for mutation in survivors) and math.isfinite(seconds):
+        print(f"Each had {seconds:g} s of tests. To give the survivors all tests, add: --survivors --seconds inf")
 
 
 def _product_files() -> list[Path]:

@@ -227,9 +227,9 @@ class AlwaysTriesAgain(Proposer):
     ("bug", "seed"),
     [
         (BreaksPromises, 1),
-        (IgnoresEarlierProposals, 3),
-        (ProposesNothing, 207),
-        (AlwaysTriesAgain, 12),
+        (IgnoresEarlierProposals, 66),
+        (ProposesNothing, 56),
+        (AlwaysTriesAgain, 17),
     ],
 )
 def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -74,21 +74,20 @@ def test_stale_agrees_with_counting_the_higher_versions(seed: int) -> None:
     sim.run_until(1_200_000)
     changes = sim.take_changes()
     history = from_changes(changes)
+    writes = [operation for operation in history if operation.writes]
     versions_behind = {
         read.id: sum(
-            write.writes
-            and write.key == read.key
-            and write.precedes(read)
-            and rank_of(write.version) > rank_of(read.version)
-            for write in history
+            write.key == read.key and write.precedes(read) and rank_of(write.version) > rank_of(read.version)
+            for write in writes
         )
         for read in history
         if read.reads
     }
-    found = {op: values[-1] for op, values in derived(changes, "stale").items() if values[-1] is not None}
+    stale = derived(changes, "stale")
+    found = {op: values[-1] for op, values in stale.items() if values[-1] is not None}
     assert found == versions_behind
     assert max(versions_behind.values()) > 1
-    assert all(len(values) <= 2 for values in derived(changes, "stale").values()), "late answers change nothing"
+    assert all(len(values) <= 2 for values in stale.values()), "late answers change nothing"
 
 
 @pytest.mark.parametrize("name", SCENARIOS)

@@ -1,5 +1,6 @@
 """Each rule that explains a failure, and each of its sentences, has an example in cause_examples.yaml."""
 
+from functools import cache
 from pathlib import Path
 from textwrap import indent
 
@@ -8,13 +9,15 @@ import pytest
 
 from engine.lab.explain.alternatives import alternatives
 from engine.lab.explain.cause import RULES, Cause
-from engine.lab.explain.chart import shown_moments
+from engine.lab.explain.chart import failing_chart, shown_moments
+from engine.lab.explain.hints import hints_for
 from engine.lab.runtime.data import Payload
 from engine.lab.runtime.exercise import Check, Rubric
 from engine.lab.runtime.program import Program
 from engine.lab.search.run import Action, ScheduledRun
 from engine.lab.search.settling import settle
 from tests.support.lab_protocols import exercise_with
+from tests.support.recorded import assert_recorded
 from webapp.i18n.catalog import ENGLISH
 from webapp.lab.feedback import text_of
 
@@ -58,7 +61,7 @@ class ExampleClient(PlainClient):
 FAULTS = ("restart", "crash", "duplicate", "loss", "timeout")
 
 
-class Example(msgspec.Struct, kw_only=True, forbid_unknown_fields=True):
+class Example(msgspec.Struct, eq=False, kw_only=True, forbid_unknown_fields=True):
     """The first lines of cause_examples.yaml explain these fields."""
 
     rule: str
@@ -110,6 +113,7 @@ def play(run: ScheduledRun, schedule: list[str]) -> None:
                 take(run, Action("invoke", client, client, root, operation=Payload(tuple(operation))))
 
 
+@cache
 def cause_in(example: Example) -> Cause:
     source = PROTOCOL.format(node=indent(example.node, "    "), client=indent(example.client, "    "))
     rubric = Rubric(exercise_with("LongRuns()", example.exercise))
@@ -138,6 +142,19 @@ def test_a_failure_gets_its_explanation(example: Example) -> None:
     assert notes_of(cause) == example.notes
     assert blame_of(cause) == example.blames
     assert cause.rows == {sentence.facts["row"] for sentence in cause.sentences}
+
+
+@pytest.mark.parametrize("rule", sorted({example.rule for example in EXAMPLES.values()}))
+def test_a_failure_gets_its_chart_and_its_hints(rule: str) -> None:
+    shown = {}
+    for name, example in EXAMPLES.items():
+        if example.rule == rule:
+            cause = cause_in(example)
+            chart = failing_chart(cause.run, shown_moments(cause.run), cause, operations_before=0)
+            # Versions of Python trace different lines.
+            rows = [msgspec.structs.replace(row, lines=()) for row in chart.rows]
+            shown[name] = {"title": chart.title, "rows": rows, "hints": hints_for(cause.run, cause.kind)}
+    assert_recorded(__file__, rule, shown)
 
 
 def test_every_rule_has_an_example() -> None:

@@ -12,6 +12,7 @@ from engine.lab.explain.recording import MOMENTS_MAX, Recording
 from engine.lab.runtime.data import shown
 from engine.model.changes import MessageState
 from tests.support.lab_protocols import MUTATIONS, PRIMARY_BACKUP, solution
+from tests.support.recorded import assert_recorded
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 from webapp.static_site.browser.lab import answer
@@ -225,3 +226,17 @@ def test_a_message_to_its_own_sender_crosses_the_network_as_in_the_search() -> N
     to_itself = "        self.send(self.name, Get(key))\n        self.disk[key] = value\n"
     recording = live("one-node", (1, WRITE), source=solution("one-node", "        self.disk[key] = value\n", to_itself))
     assert ("Get", "n1", "n1", "delivered") in fates(msgspec.convert(recording, Recording))
+
+
+def storyboard(recording: Recording) -> dict[str, object]:
+    """Return a recording without repetition: each moment only has the actors that have changed."""
+    moments, before = [], ()
+    for moment in recording.moments:
+        moments.append(msgspec.structs.replace(moment, actors=[view for view in moment.actors if view not in before]))
+        before = moment.actors
+    return {"recording": msgspec.structs.replace(recording, moments=moments), "fates": fates(recording)}
+
+
+@pytest.mark.parametrize("name", ["duplicates", "restarts", "paxos"])
+def test_what_the_stage_shows_of_a_failure(name: str) -> None:
+    assert_recorded(__file__, name, storyboard(report_on(exercises()[name].start, name).recording))

@@ -143,3 +143,11 @@ def test_no_request_builds_much_at_a_time(tmp_path: Path) -> None:
                 tracemalloc.stop()
             assert peak_bytes < 15_000_000, (method, path)
             assert held_bytes < 4_000_000, (method, path)
+
+
+def test_an_archive_with_more_files_than_its_short_count_can_be_read(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("webapp.server.pieces._FILES_MAX", 2)
+    content = b"".join(zip_pieces((name, name * 2) for name in "abc"))
+    assert b"PK\6\6" in content
+    with ZipFile(io.BytesIO(content)) as archive:
+        assert [archive.read(name) for name in archive.namelist()] == [b"aa", b"bb", b"cc"]

@@ -6,15 +6,16 @@ import subprocess
 import sys
 
 import pytest
-from click.testing import CliRunner
+from click.testing import CliRunner, Result
 
 from engine import SCENARIOS
+from tests.support.recorded import assert_recorded
 from tests.support.server import CONSOLE
 from webapp.cli import main as quorumscope
 
 
-def shell(*arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([str(CONSOLE), *arguments], capture_output=True, text=True, timeout=120, check=False)
+def shell(*arguments: str) -> Result:
+    return CliRunner().invoke(quorumscope, arguments, catch_exceptions=False)
 
 
 def test_scenarios_are_listed_as_json() -> None:
@@ -25,7 +26,6 @@ def test_scenarios_are_listed_as_json() -> None:
     assert "leader-dies" in shell("scenarios").stdout
 
 
-@pytest.mark.slow
 def test_a_run_prints_sentences_changes_or_a_digest() -> None:
     output = shell("run", "sleeping-node").stdout
     assert "n2 crashed" in output
@@ -41,7 +41,6 @@ def test_a_run_prints_sentences_changes_or_a_digest() -> None:
     assert digest != shell("run", "sleeping-node", "--digest", "--seed", "2").stdout
 
 
-@pytest.mark.slow
 def test_a_run_ends_with_its_operations_and_can_be_exported() -> None:
     _, table = shell("run", "just-misses").stdout.split("\n\nOperations\n")
     assert [line.split(" ms  ")[1] for line in table.splitlines()] == [
@@ -207,3 +206,18 @@ def test_a_pipe_that_closes_before_the_last_flush_keeps_the_exit_code() -> None:
             check=False,
         )
     assert (done.returncode, done.stderr) == (1, b"")
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "run just-misses",
+        "run just-misses --edn",
+        "run just-misses --shiviz --until 10",
+        "staleness --trials 200",
+        "staleness --trials 200 -n 5 -w 2 -r 2 --at 0,1.5",
+        "lab list",
+    ],
+)
+def test_what_a_command_prints(command: str) -> None:
+    assert_recorded(__file__, command, shell(*command.split()).stdout.rstrip())

@@ -12,6 +12,7 @@ from click.testing import CliRunner
 import quorumscope.lab
 from tests.support import ROOT
 from tests.support.lab_protocols import LAZY_CACHE, solution
+from tests.support.recorded import assert_recorded
 from tests.support.server import CONSOLE
 from webapp.cli.lab import lab
 
@@ -60,6 +61,13 @@ def test_code_that_cannot_run_has_its_own_exit_status(tmp_path: Path, body: str,
     (tmp_path / "mine.py").write_text(solution("one-node", "self.disk[key] = value", body))
     ran = CliRunner().invoke(lab, ["check", str(tmp_path / "mine.py"), "--exercise", "one-node"])
     assert ran.exit_code == status and result in ran.output
+
+
+def test_a_table_says_which_check_has_failed(tmp_path: Path) -> None:
+    (tmp_path / "ada.py").write_text(solution("one-node", "self.disk[key] = value", "pass"))
+    ran = CliRunner().invoke(lab, ["check", str(tmp_path), "--csv", "--exercise", "one-node"])
+    assert ran.exit_code == 1
+    assert_recorded(__file__, "table", list(csv.DictReader(ran.stdout.splitlines())))
 
 
 def _rows(folder: Path, *options: str) -> tuple[int, dict[str, dict[str, str]]]:

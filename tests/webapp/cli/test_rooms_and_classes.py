@@ -181,3 +181,15 @@ def test_a_database_of_another_user_is_a_one_line_error(
     done = command("rooms", "list")
     assert (done.exit_code, done.output.count("\n")) == (2, 1)
     assert "Run the command as root." in done.output
+
+
+@pytest.mark.parametrize(
+    ("options", "page"),
+    [((), "/teach/klas#teacher="), *((("--student", name), "/class/klas#student=") for name in ("m1", "Zwaantje"))],
+)
+def test_a_link_stays_until_it_is_replaced(stored: StoredSite, command: Command, options: tuple, page: str) -> None:
+    link = command("classes", "link", "klas", *options).stdout
+    assert page in link
+    assert command("classes", "link", "abc234", *options).stdout == link
+    new_link = command("classes", "link", "klas", "--replace", *options).stdout
+    assert link != new_link == command("classes", "link", "klas", *options).stdout

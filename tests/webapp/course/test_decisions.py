@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
+from functools import cache
 from typing import Any
 
 import pytest
@@ -12,6 +13,7 @@ from engine.kernel.copying import forks
 from engine.model.changes import Change, RecordState, operations_in
 from engine.model.commands import OperationCommand
 from engine.simulation import Simulation
+from tests.support.recorded import assert_recorded, checksum
 from webapp.course.decisions import DECISIONS, Decision
 from webapp.course.question_kinds import draw
 from webapp.i18n.catalog import ENGLISH, sentence
@@ -21,6 +23,7 @@ from webapp.lessons.question import KEY
 # Each kind has at most this many variants.
 VARIANTS = 4
 
+shared_draw = cache(draw)
 each_kind = pytest.mark.parametrize("kind", DECISIONS)
 
 
@@ -97,7 +100,7 @@ CLAIMS: dict[str, Callable[[Seen], bool]] = {
 
 def decisions(kind: str, seeds: int) -> Iterator[Decision]:
     for seed in range(seeds):
-        question = draw(kind, seed)
+        question = shared_draw(kind, seed) if seed < VARIANTS else draw(kind, seed)
         assert isinstance(question, Decision)
         yield question
 
@@ -169,3 +172,13 @@ def test_every_explanation_is_used_and_has_its_claim() -> None:
     used = {run.why.code for answer in answers for run in (answer, *answer.wrong.values()) if run.why}
     written = {re.sub(r"\.\w+=\w+$", "", code) for code in ENGLISH.words if re.match(r"question\.\w+\.why\.", code)}
     assert used == written and len(used) == len(CLAIMS)
+
+
+@each_kind
+def test_a_seed_keeps_its_question(kind: str) -> None:
+    """A student's answer is only stored with the seed of its question."""
+    questions = [
+        (question.card, question.answer, [option.run.start for option in question.options])
+        for question in decisions(kind, VARIANTS)
+    ]
+    assert_recorded(__file__, kind, {"first": questions[0], "all": " ".join(map(checksum, questions))})

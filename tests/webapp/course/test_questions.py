@@ -19,6 +19,7 @@ from engine.model.sentence import Sentence
 from engine.model.units import MS
 from engine.simulation import Simulation
 from tests.support.http_client import fetch
+from tests.support.recorded import assert_recorded, checksum
 from tests.support.server import Server
 from webapp.course import question_kinds
 from webapp.course.predictions import PREDICTIONS, Prediction
@@ -187,6 +188,13 @@ def test_times_are_whole_milliseconds_and_never_next_to_days(kind: str) -> None:
         times_us = [event.at_us for event in events if event.at_us is not None]
         assert all(at_us % MS == 0 for at_us in (*times_us, sample.card.at_us))
         assert not (times_us and any("days" in text_of(event.sentence) for event in events))
+
+
+@each_kind
+def test_a_seed_keeps_its_question(kind: str) -> None:
+    """A student's answer is only stored with the seed of its question."""
+    questions = [(sample.question.run.start, sample.card, sample.answer) for sample in drawn(kind)]
+    assert_recorded(__file__, kind, {"first": questions[0], "all": " ".join(map(checksum, questions))})
 
 
 @pytest.mark.long

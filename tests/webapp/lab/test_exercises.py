@@ -1,6 +1,7 @@
 """Each exercise of the lab rejects its starting code and small changes of its solution, and accepts that solution."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -9,6 +10,7 @@ from engine.lab.findings import investigate
 from engine.lab.search.run import ScheduledRun
 from tests.support import ROOT
 from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, RETRIES_ELSEWHERE, SKIPS_ACCEPT, SUBTLE_BUGS, solution
+from tests.support.recorded import assert_recorded, checksum
 from webapp.lab.exercises import exercises, read_exercise
 from webapp.lab.feedback import report_on, text_of
 
@@ -26,6 +28,23 @@ def test_the_starting_code_fails_with_a_hint(name: str) -> None:
     assert (report.exercise, report.word) == (exercise, "violated")
     assert "\nHint: " in str(report)
     assert report.charts[0].marks and len(report.charts[0].rows) <= 6
+    assert_recorded(__file__, name, str(report))
+    others = [(chart.name, chart.title, chart.why, [row.text for row in chart.rows]) for chart in report.charts[1:]]
+    assert_recorded(__file__, f"{name} passing", others)
+
+
+@pytest.mark.parametrize("name", exercises())
+def test_a_solution_gets_its_evidence_and_its_costs(name: str, tmp_path: Path) -> None:
+    """The first check stands for the others."""
+    file = tmp_path / "short.py"
+    file.write_text(f"{exercises()[name].file}\nCHECKS = CHECKS[:1]\n", encoding="utf-8")
+    assert_recorded(__file__, f"{name} solved", str(report_on(solution(name), str(file))))
+
+
+@pytest.mark.parametrize(("name", "old", "new"), MUTATIONS[2::6])
+def test_a_wrong_line_gets_a_short_run_and_its_cause(name: str, old: str, new: str) -> None:
+    report = report_on(solution(name, old, new), name)
+    assert_recorded(__file__, f"{name} with {checksum(new)}", "\n".join(report.conclusion(hints=3)))
 
 
 @pytest.mark.slow

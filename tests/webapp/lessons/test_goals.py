@@ -15,6 +15,7 @@ from webapp.lessons.prose import plain
 LESSONS = list(built_in())
 PLUM = Write(client="A", key="x", value="plum")
 PEAR = Write(client="B", key="x", value="pear")
+SAMPLE_MARKS = {"two-writers": (), "deletes": pytest.mark.slow}
 
 each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
 
@@ -41,10 +42,7 @@ def test_every_goal_has_its_map(lesson: Lesson) -> None:
 
 @pytest.mark.parametrize(
     "lesson",
-    [
-        pytest.param(lesson, id=lesson.slug, marks=pytest.mark.slow if lesson.slug == "deletes" else pytest.mark.long)
-        for lesson in LESSONS
-    ],
+    [pytest.param(lesson, id=lesson.slug, marks=SAMPLE_MARKS.get(lesson.slug, pytest.mark.long)) for lesson in LESSONS],
 )
 def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: Lesson) -> None:
     report = check(lesson)
@@ -176,7 +174,11 @@ def test_hints_for_another_version_of_a_lesson_are_not_used(tmp_path: Path) -> N
         (tmp_path / file.name).write_text(file.read_text().replace("value: cherry", "value: peach"))
     lesson = Lesson(tmp_path / "64-data-centers.html")
     assert saved_hints(lesson) is None
-    assert "out of date" in hint_problems(lesson, check(lesson))[0].reason
+    report = check(lesson)
+    assert "out of date" in hint_problems(lesson, report)[0].reason
+    # The other goals don't use that fruit.
+    for step in ("change", "puzzle"):
+        assert report.hints.steps[step] == saved_hints(built_in().get("data-centers")).steps[step]
 
 
 def test_at_least_16_lessons_have_a_goal_before_their_puzzle() -> None:

@@ -6,11 +6,12 @@ import pytest
 
 from engine.checks.monitored import MonitoredCluster
 from engine.model.changes import operations_in
-from engine.model.commands import Command, Configure, Crash, Link, Read, RestartAll, Slow, Write
+from engine.model.commands import Command, Configure, Crash, Delete, Link, Read, RestartAll, Slow, Write
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
 from engine.model.units import SECOND
 from engine.simulation import Simulation
+from tests.support.recorded import assert_recorded
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.question import DEPENDS, VALUES_MAX, NextOperation, ask_next
 from webapp.rooms.replay import replay
@@ -51,6 +52,7 @@ def test_the_answer_is_what_the_paused_cluster_will_do(
     card, answer = ask_next(run.first, operation)
     assert (run.digest(), run.now_us, run.drain()[0]) == (digest, at_us, [])
     assert answer.right == right
+    assert_recorded(__file__, f"{type(operation).__name__} {right}", [card, answer])
     labels = {choice: sentence(label.code, label.facts, ENGLISH) for choice, label in card.choices}
     assert right in labels and len({*labels.values()}) == len(card.choices) > 1
     # Students get the card before they vote.
@@ -186,3 +188,9 @@ def test_a_single_answer_needs_all_runs_within_the_limit(monkeypatch: pytest.Mon
     assert 400 < sum(costs) < 600
     with pytest.raises(Refused, match="no_outcome"):
         ask_next(SETUPS["an OK write"].cluster(1), READ)
+
+
+def test_a_read_of_a_deleted_value_can_find_nothing() -> None:
+    card, answer = ask_next(paused(WRITE, Delete("A", "x")).first, READ)
+    assert answer.right == "nothing"
+    assert_recorded(__file__, "deleted", [card, answer])

@@ -50,7 +50,6 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     assert [setting["name"] for setting in data["settings"]] == [*Settings.__struct_fields__, *OWN_DEFAULTS]
 
 
-@pytest.mark.slow
 def test_a_scenario_keeps_the_settings_that_its_texts_rely_on(server: Server) -> None:
     """Otherwise, the sandbox would drop its title, although the user hasn't changed anything."""
     for summary in boot(fetch(server, "/run").text)["scenarios"]:
@@ -344,3 +343,11 @@ def test_pages_are_compressed_and_tiny_files_are_not(server: Server) -> None:
     assert "content-encoding" not in fetch(server, "/staleness?r=99").headers
     assert fetch(server, "/").headers["content-encoding"] in ("br", "gzip")
     assert msgspec.json.decode(fetch(server, "/staleness?r=99").content)["error"]["field"] == "r"
+
+
+def test_only_a_lesson_of_the_site_has_hints(server: Server) -> None:
+    hints = fetch(server, "/hints/deletes.json")
+    assert "puzzle" in hints.lines[0]
+    assert (hints.headers["content-type"], hints.headers["cache-control"]) == ("application/json", "no-cache")
+    assert hints.headers["etag"]
+    assert fetch(server, "/hints/nothing.json").status == 404

@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 import quorumscope as qs
 from tests.support.history_damage import damaged, histories, text_of
+from tests.support.recorded import assert_recorded
 from webapp.cli.check import check
 from webapp.histories.charts import charts_of
 from webapp.histories.jobs import CheckHistories
@@ -25,9 +26,12 @@ def test_the_intact_histories_are_violated() -> None:
 def test_the_command_and_python_refuse_or_warn(tmp_path: Path) -> None:
     file, cases = tmp_path / "it", list(damaged())
     assert len(cases) == 200
+    outputs = []
     for name, text in cases:
         file.write_text(text)
         result = CliRunner().invoke(check, [str(file)])
+        last_line = result.output.replace(str(file), "FILE").splitlines()[-1]
+        outputs.append(f"{name.partition(':')[0]}: {last_line.strip()}")
         assert not PARSER.search(result.output), name
         if result.exit_code not in (0, 1, 3) or result.stderr:
             assert (result.exit_code, result.stdout, result.stderr.count("\n")) == (2, "", 1), name
@@ -39,6 +43,7 @@ def test_the_command_and_python_refuse_or_warn(tmp_path: Path) -> None:
             assert f": {verdict.word} (" in result.stdout
             assert not verdict or any(PLACE.search(note) for note in verdict.notes), name
             assert all(note in result.stdout and note in repr(verdict) for note in verdict.notes)
+    assert_recorded(__file__, "last lines", "\n".join(outputs))
 
 
 def test_the_endpoints_job_refuses_or_warns_wherever_the_damage_is() -> None:
