@@ -23,7 +23,7 @@ class Breach(Struct, frozen=True):
         return self.verdict.witness[0]
 
 
-class Finding(NamedTuple):
+class BreachUpdate(NamedTuple):
     """A new breach. Without one, it takes back those of its ``subject``, as when a lost write turns up again.
 
     A subject names what can be taken back as a whole: one write, one session, or all reads.
@@ -40,7 +40,7 @@ class GuaranteeCheck:
     guarantees: ClassVar[Collection[JudgedGuarantee]]
     kinds: ClassVar[Collection[str]]
 
-    def observe(self, change: Change) -> Iterable[Finding]:
+    def observe(self, change: Change) -> Iterable[BreachUpdate]:
         """Add a change, and return what it shows."""
         raise NotImplementedError
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from msgspec import Struct
 
-from engine.checks.breaches import Breach, Finding
+from engine.checks.breaches import Breach, BreachUpdate
 from engine.checks.causes import CauseTracker
 from engine.checks.guarantees import CardRow, card_rows
 from engine.checks.judge import LiveJudge
@@ -63,8 +63,8 @@ class LiveGuarantees:
                 self._observe_note(change.at_us, state)
             elif type(state) is ClusterState:
                 self._observe_settings(change.at_us, state)
-            for finding in self._judge.observe(change):
-                self._add(change.at_us, finding)
+            for update in self._judge.observe(change):
+                self._add(change.at_us, update)
             if self._outdated:
                 watched += self._updates(change.at_us)
         return watched
@@ -93,8 +93,8 @@ class LiveGuarantees:
         self._promises = promises
         self._outdated.update(self._breaches)
 
-    def _add(self, at_us: Us, finding: Finding) -> None:
-        guarantee, subject, breach = finding
+    def _add(self, at_us: Us, update: BreachUpdate) -> None:
+        guarantee, subject, breach = update
         if guarantee == "read_your_writes":
             return  # The card has no such row. A session entity reports it.
         breaches = self._breaches[guarantee]

@@ -7,7 +7,7 @@ even after its key is written again. ``engine.model.guarantees.GUARANTEES`` has 
 from collections.abc import Iterable
 from typing import get_args
 
-from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.convergence import converged
 from engine.checks.linearizability.monitor import linearizable
 from engine.checks.lost_writes import LiveLostWrites
@@ -44,9 +44,9 @@ class LiveJudge:
     def __init__(self, only: JudgedGuarantee | None = None) -> None:
         self.checks: list[GuaranteeCheck] = [check() for check in _CHECKS if only in (None, *check.guarantees)]
 
-    def observe(self, change: Change) -> list[Finding]:
+    def observe(self, change: Change) -> list[BreachUpdate]:
         """Add any change, and return what it shows."""
-        return [finding for check in self.checks if change.kind in check.kinds for finding in check.observe(change)]
+        return [update for check in self.checks if change.kind in check.kinds for update in check.observe(change)]
 
 
 def verdict_of(guarantee: JudgedGuarantee, changes: Iterable[Change], simulation: Simulation) -> Verdict:
@@ -72,9 +72,9 @@ def _replay(guarantee: JudgedGuarantee, evidence: list[Change]) -> Verdict:
     if guarantee in LiveMissedWrites.guarantees:
         evidence = LiveSessions().watch(LiveReadReports().watch(evidence))
     judge = LiveJudge(only=guarantee)
-    findings = (finding for change in evidence for finding in judge.observe(change) if finding.guarantee == guarantee)
+    updates = (update for change in evidence for update in judge.observe(change) if update.guarantee == guarantee)
     breaches: dict[str, Breach] = {}
-    for _, subject, breach in findings:
+    for _, subject, breach in updates:
         if breach:
             breaches.setdefault(subject, breach)
         else:

@@ -12,7 +12,7 @@ from collections import Counter, defaultdict
 
 from msgspec import Struct, field, structs
 
-from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.copies import records_in
 from engine.checks.verdict import Verdict
 from engine.cluster import has_siblings, protocol_of
@@ -67,7 +67,7 @@ class LiveLostWrites(GuaranteeCheck):
     def __init__(self) -> None:
         # By guarantee and write: when it was lost or undone.
         self._breached_us: dict[tuple[JudgedGuarantee, str], Us] = {}
-        self._findings: list[Finding] = []
+        self._updates: list[BreachUpdate] = []
         self._doubt: Verdict | None = None
         self._now_us = 0
         self._skipped_us = 0
@@ -81,9 +81,9 @@ class LiveLostWrites(GuaranteeCheck):
         self._last_removed: tuple[Sibling, ...] = ()
         self._in_progress: set[str] = set()
 
-    def observe(self, change: Change) -> list[Finding]:
+    def observe(self, change: Change) -> list[BreachUpdate]:
         self._now_us = change.at_us
-        self._findings = []
+        self._updates = []
         state = change.fields
         if change.kind in ("record", "hint"):
             self._observe_disk(change)
@@ -101,7 +101,7 @@ class LiveLostWrites(GuaranteeCheck):
             self._has_order = not has_siblings(state)
             self._has_leader = protocol_of(state).has_leader
             self._skipped_us = state.skipped_us
-        return self._findings
+        return self._updates
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         return self._doubt or Verdict("ok", "stays_deleted" if guarantee == "stays_deleted" else "durable")
@@ -230,14 +230,14 @@ class LiveLostWrites(GuaranteeCheck):
     def _report(self, guarantee: JudgedGuarantee, breach: Breach) -> None:
         if (guarantee, breach.operation) not in self._breached_us:
             self._breached_us[guarantee, breach.operation] = self._now_us
-            self._findings.append(Finding(guarantee, breach.operation, breach))
+            self._updates.append(BreachUpdate(guarantee, breach.operation, breach))
 
     def _take_back(self, guarantee: JudgedGuarantee, write_id: str, *, is_back: bool) -> None:
         """Take back a breach if the write itself is back, or if it was only missing between two changes of a moment."""
         breached_us = self._breached_us.get((guarantee, write_id))
         if breached_us is not None and (is_back or breached_us == self._now_us):
             del self._breached_us[guarantee, write_id]
-            self._findings.append(Finding(guarantee, write_id, None))
+            self._updates.append(BreachUpdate(guarantee, write_id, None))
 
     def _explained_loss(self, write_id: str, survivors: list[Sibling]) -> Breach:
         version = self._writes[write_id].version

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.copies import records_in
 from engine.checks.history import Operation
 from engine.checks.linearizability.bounds import BOUNDS, BoundsCheck
@@ -17,7 +17,7 @@ from engine.checks.recorder import Recorder
 from engine.checks.verdict import Verdict
 from engine.model.changes import Change, ClusterState, CoordinationState, OperationState
 from engine.model.guarantees import JudgedGuarantee
-from engine.model.operations import reads
+from engine.model.operations import OPERATION_TYPES, reads
 from engine.model.units import Us
 from engine.model.values import Version
 
@@ -60,7 +60,7 @@ class LiveMiscounts(GuaranteeCheck):
         # The keys that have changed since their last complete read, each with the time.
         self._unread: dict[str, Us] = {}
 
-    def observe(self, change: Change) -> Iterator[Finding]:
+    def observe(self, change: Change) -> Iterator[BreachUpdate]:
         state = change.fields
         if type(state) is ClusterState:
             self._datatype = state.datatype
@@ -87,7 +87,7 @@ class LiveMiscounts(GuaranteeCheck):
         if change.fields is None and change.kind == "record":
             self._unread[key] = change.at_us
 
-    def _observe_operation(self, change: Change, state: OperationState) -> Iterator[Finding]:
+    def _observe_operation(self, change: Change, state: OperationState) -> Iterator[BreachUpdate]:
         if state.key not in self._bounds:
             self._bounds[state.key] = BOUNDS[self._datatype]()
         if reads(state.type) and change.id not in self._reads:
@@ -99,7 +99,7 @@ class LiveMiscounts(GuaranteeCheck):
                 self._count(kind, operation)
                 self._unread[state.key] = change.at_us
             elif verdict := self._judge(operation, is_complete=self._reads[change.id].is_complete(state)):
-                yield Finding("changes_count_once", "reads", Breach(verdict, ""))
+                yield BreachUpdate("changes_count_once", "reads", Breach(verdict, ""))
         if state.outcome != "pending":
             self._reads.pop(change.id, None)
 
@@ -117,7 +117,7 @@ class LiveMiscounts(GuaranteeCheck):
         seen = self._seen[operation.key, operation.client]
         if operation.reads:
             seen.update(part.write for part in state.parts or ())
-        elif operation.kind == "add_item":
+        elif OPERATION_TYPES[state.type].sign == "+":
             if kind == "ok":
                 standing[operation.id] = operation.value
                 seen.add(operation.id)

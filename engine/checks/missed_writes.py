@@ -7,7 +7,7 @@ session guarantee if the write that it missed is one that it had written or read
 from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
-from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.verdict import Verdict, distinct
 from engine.cluster import has_siblings
 from engine.model.changes import Change, ClusterState, OperationState, ReadReportState, SessionState, StaleReadState
@@ -41,7 +41,7 @@ class LiveMissedWrites(GuaranteeCheck):
         self._promised_us: dict[tuple[SessionGuarantee, str, str | None], Us] = {}
         self._first_siblings: Verdict | None = None
 
-    def observe(self, change: Change) -> Iterator[Finding]:
+    def observe(self, change: Change) -> Iterator[BreachUpdate]:
         state = change.fields
         if type(state) is OperationState:
             if state.outcome == "ok":
@@ -57,7 +57,7 @@ class LiveMissedWrites(GuaranteeCheck):
             yield self._missed(state.guarantee, change.id, state.operation, state.value)
         else:
             # A late answer has explained the read of a session.
-            yield from (Finding(guarantee, change.id, None) for guarantee in _OWN_READS)
+            yield from (BreachUpdate(guarantee, change.id, None) for guarantee in _OWN_READS)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         if guarantee in get_args(SessionGuarantee):
@@ -77,7 +77,7 @@ class LiveMissedWrites(GuaranteeCheck):
             facts = {"key": state.key, "reader": state.client, "count": len(state.siblings)}
             self._first_siblings = Verdict("unknown", "siblings", facts, (change.id,))
 
-    def _observe_stale_read(self, read_id: str, stale: StaleReadState) -> Iterator[Finding]:
+    def _observe_stale_read(self, read_id: str, stale: StaleReadState) -> Iterator[BreachUpdate]:
         if stale.reason != "inversion":
             yield self._missed("fresh_reads", "reads", read_id, stale.value, stale.write)
         read = self._reads[read_id]
@@ -87,10 +87,10 @@ class LiveMissedWrites(GuaranteeCheck):
 
     def _missed(
         self, guarantee: JudgedGuarantee, subject: str, read_id: str, value: str, write_id: str | None = None
-    ) -> Finding:
+    ) -> BreachUpdate:
         read = self._reads[read_id]
         witness = distinct(read_id, write_id)
         verdict = Verdict(
             "violated", _CODES[guarantee], {"key": read.key, "client": read.client, "value": value}, witness
         )
-        return Finding(guarantee, subject, Breach(verdict, value))
+        return BreachUpdate(guarantee, subject, Breach(verdict, value))

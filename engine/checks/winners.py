@@ -5,7 +5,7 @@ That's the case if the writes alone, with the applied compare-and-sets, aren't l
 
 from collections.abc import Iterable, Iterator
 
-from engine.checks.breaches import Breach, Finding, GuaranteeCheck
+from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.history import Operation
 from engine.checks.linearizability.monitor import Monitor, linearizable
 from engine.checks.recorder import Recorder
@@ -34,7 +34,7 @@ class LiveWinners(GuaranteeCheck):
         # The value of each compare-and-set, by its ID.
         self._values: dict[str, str] = {}
 
-    def observe(self, change: Change) -> Iterator[Finding]:
+    def observe(self, change: Change) -> Iterator[BreachUpdate]:
         state = change.fields
         if type(state) is OperationState and reads(state.type):
             return
@@ -46,7 +46,7 @@ class LiveWinners(GuaranteeCheck):
         verdict = self._monitor.add(events)
         if verdict != before:
             breach = Breach(verdict, self._values.get(verdict.witness[0], "")) if verdict.word == "violated" else None
-            yield Finding("one_winner", "writes", breach)
+            yield BreachUpdate("one_winner", "writes", breach)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         return _as_one_winner(self._monitor.verdict)

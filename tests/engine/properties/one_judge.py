@@ -88,7 +88,9 @@ def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool)
     if not disks.stays_deleted(replace(key, disks={"all": {version: value}}), ["all"], has_vectors=False):
         yield "stays_deleted"
 
-    calls = calls_with_versions(key)
+    # Unlike a client, the disks can tell two writes of one value apart.
+    twins = {call.name for call in key.calls if call.writes and call.value == value} - {author}
+    calls = [call for call in calls_with_versions(key) if call.name not in twins]
     read = Call("final", "anyone", "read", "", value, now + 1, now + 1, versions=(version,))
     purged = [(tombstone,) for node, disk in key.disks.items() if node.startswith(PURGED) for tombstone in disk]
     for write in acknowledged:
