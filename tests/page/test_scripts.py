@@ -13,6 +13,7 @@ from tests.support.protocol_files import BOTH
 from tests.support.server import Server
 
 HERE = Path(__file__).parent
+RULES = HERE / "rules"
 RUNNER = ROOT / "tests" / "support" / "page" / "run.js"
 
 # This only ends tests that hang.
@@ -47,6 +48,15 @@ SCRIPTS = pytest.mark.parametrize(
     [*grouped({TRANSLATIONS}, pytest.mark.slow), *grouped(SLOW, pytest.mark.slow), *grouped(OTHERS - SLOW)],
     ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts),
 )
+
+
+def test_rules() -> None:
+    run_node(sorted(RULES.glob("*.test.js")), {})
+
+
+def test_rules_load_without_a_page() -> None:
+    """Plain Node has no document, and can't find ``lit``."""
+    run_node([ROOT / name for name in (RULES / "modules.txt").read_text().split()], {})
 
 
 @SCRIPTS

@@ -4,8 +4,9 @@
  * @import { AssignedChapter, AssignedItem, AssignmentSheet, ItemResult } from "../wire.js"
  */
 import { html, nothing } from "lit";
+import { earlierStudents } from "../classroom/entrance.js";
 import { button, copyField, onFields } from "../classroom/forms.js";
-import { earlierStudents, enterClass, offerSignIn, rememberButton, signOutLink } from "../classroom/sign_in.js";
+import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { addressFor, handInWaiting, resultText, studentRequests } from "../learner/hand_in.js";
 import { adoptSolutions } from "../learner/stored_work.js";
 import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.js";
@@ -70,7 +71,7 @@ function draw(sheet) {
 /** Return a button for each student who was in this browser before. @param {string} style */
 function switchButtons(style) {
   return earlierStudents(id).map((student) => {
-    const offer = async () => (await offerSignIn(student)) && location.reload();
+    const offer = async () => (await entrance.offerSignIn(student)) && location.reload();
     return button(`${t("sign_in.switch", { name: student.name })}…`, offer, style);
   });
 }
@@ -177,7 +178,7 @@ function sendWaiting() {
   );
 }
 
-await enterClass(id, "student");
+await entrance.enterClass(id, "student");
 await updateNames((signIn) => signIn.id === id && !signIn.isCurrent);
 void load();
 // The student comes back from an item, or has done one in another tab.

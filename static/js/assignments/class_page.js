@@ -8,7 +8,7 @@
 import { html, nothing, repeat } from "lit";
 import { copyLinkButton, doorChoice, loopbackWarning, waitingButton } from "../classroom/door.js";
 import { button } from "../classroom/forms.js";
-import { enterClass, rememberButton, signOutLink } from "../classroom/sign_in.js";
+import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
 import { day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
@@ -303,7 +303,10 @@ function marks({ results }, { id, assigned, due_ms }) {
 }
 
 const boot = startReadingPage();
-const page = new ClassPage(boot, await enterClass(boot.class_id, "teacher", Boolean(boot.accounts?.signed_in)));
+const page = new ClassPage(
+  boot,
+  await entrance.enterClass(boot.class_id, "teacher", Boolean(boot.accounts?.signed_in)),
+);
 await page.load();
 if (page.summary) void syncCookies();
 // After the editor, show the teacher's own chapters. They come last.

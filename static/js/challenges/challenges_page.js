@@ -1,5 +1,6 @@
 /** The challenges page: a challenge or the teacher's form, as the link says. The course has the list. */
 import { html } from "lit";
+import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
 import { byId, createElement } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
@@ -12,7 +13,7 @@ import { listLink, readLink } from "./links.js";
 import { ChallengeMaker } from "./maker.js";
 
 const { challenges } = startReadingPage();
-await openAssignment();
+await openAssignment(new AssignmentLink());
 
 /** Each view gets a new element, so that a late answer or frame of the previous view changes nothing on screen. */
 function newRoot() {

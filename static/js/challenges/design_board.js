@@ -9,8 +9,8 @@ import { protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { history } from "../model/history.js";
 import { movesOf } from "../model/moves.js";
+import { valueText } from "../model/setting_names.js";
 import { Timeline } from "../model/timeline.js";
-import { valueText } from "../rooms/settings/setting_fields.js";
 import { clusterSummary, scoreText, settingName, settingNames, settingText } from "./labels.js";
 import { judge, playToResult, priceOf, textOf } from "./model.js";
 

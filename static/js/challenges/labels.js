@@ -8,7 +8,7 @@ import { copy } from "../lib/dom.js";
 import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { forOtherDevices } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
-import { labelOf, valueText } from "../rooms/settings/setting_fields.js";
+import { labelOf, valueText } from "../model/setting_names.js";
 import { listLink } from "./links.js";
 
 const SIZES = ["nodes", "n", "w", "r"];

@@ -13,7 +13,7 @@ import { syncCookies } from "../lib/sign_ins.js";
 import { urlOf } from "../lib/urls.js";
 import { Classroom } from "../model/classroom.js";
 import { openPage } from "../page.js";
-import { enterClass } from "./sign_in.js";
+import { entrance } from "./sign_in.js";
 
 /** Delay before an item that didn't arrive is requested again. */
 const RETRY_MS = 2000;
@@ -24,7 +24,7 @@ const RETRY_MS = 2000;
  * @returns {Promise<{ app: App, classroom: Classroom, requests: ClassRequests } | null>} null: it isn't signed in
  */
 export async function openClass(boot, role) {
-  const requests = await enterClass(boot.class_id ?? "", role);
+  const requests = await entrance.enterClass(boot.class_id ?? "", role);
   const { id, token } = requests;
   if (!token) return null;
   // Not at every lesson, because hundreds of students open its page at the same moment.

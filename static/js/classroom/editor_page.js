@@ -20,13 +20,13 @@ import { t } from "../lib/words.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
-import { enterClass } from "./sign_in.js";
+import { entrance } from "./sign_in.js";
 
 /**
  * @type {{ class_id: string, limits: Record<string, number>, catalog: { item: ChapterItem, title: string }[], skeleton: { html: string, yaml: string } }}
  */
 const boot = startReadingPage();
-const requests = await enterClass(boot.class_id, "teacher");
+const requests = await entrance.enterClass(boot.class_id, "teacher");
 const dialog = new Dialog();
 const fragment = new URLSearchParams(location.hash.slice(1));
 let id = fragment.get("chapter") ?? "";

@@ -2,7 +2,7 @@
  * The page for joining a class with a code and a name.
  *
  * @import { Error as Refusal } from "../wire.js"
- * @import { Choices } from "./sign_in.js"
+ * @import { Choices } from "./entrance.js"
  */
 import { html, render } from "lit";
 import { studentRequests } from "../learner/hand_in.js";
@@ -15,8 +15,9 @@ import { readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { earlierStudents } from "./entrance.js";
 import { button } from "./forms.js";
-import { choicesIn, earlierStudents, offerReturn, offerSignIn, signInAs, signOutLink, workField } from "./sign_in.js";
+import { choicesIn, entrance, signOutLink, workField } from "./sign_in.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;
@@ -89,7 +90,7 @@ async function resume() {
     name.value = request.name;
     return ask(classId, request, choices);
   }
-  if (!name.value && (await offerReturn(classId, "student"))) return enter(classId);
+  if (!name.value && (await entrance.offerReturn(classId, "student"))) return enter(classId);
   const known = await knownStudent(classId);
   if (known.name && !isAsking && !name.value) askWho(classId, known.name, "");
 }
@@ -166,9 +167,9 @@ async function earlierStudent(id, typed) {
   return earlierStudents(id).find((student) => isSameName(student.name, typed) && working.has(student.token));
 }
 
-/** @param {import("./sign_in.js").Person} student */
+/** @param {import("./entrance.js").Person} student */
 async function switchTo(student) {
-  if (await offerSignIn(student)) enter(student.id);
+  if (await entrance.offerSignIn(student)) enter(student.id);
   else isAsking = false;
 }
 
@@ -182,7 +183,7 @@ async function ask(id, request, choices = choicesIn(new FormData(form))) {
   const answer = await send(`classes/${id}/members`, { ...request, idempotency_key });
   const { token, error, number, ticket = request.ticket } = answer;
   if (token) {
-    await signInAs({ id, title: answer.title, role: "student", name: request.name.trim(), token }, choices);
+    await entrance.signInAs({ id, title: answer.title, role: "student", name: request.name.trim(), token }, choices);
     enter(id);
   } else if (error || !ticket) showRefusal(error);
   else {

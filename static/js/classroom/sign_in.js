@@ -1,97 +1,22 @@
 /**
- * How someone gets into this browser. Anyone can send a link, so the person at the computer is asked first.
+ * The dialogs and buttons for signing in. entrance.js decides when to ask, and what follows.
  *
- * @import { Role, SignIn } from "../lib/sign_ins.js"
- * @typedef {Omit<SignIn, "lasts" | "isCurrent">} Person
- * @typedef {{ remember: boolean, claimsWork: boolean }} Choices
+ * @import { SignIn } from "../lib/sign_ins.js"
+ * @import { Choices, Offer, Person } from "./entrance.js"
  */
 import { html, nothing } from "lit";
-import {
-  adoptSolutions,
-  claimSolutions,
-  disclaimSolutions,
-  expectStudent,
-  isLikelyBy,
-  isSameName,
-  unclaimed,
-} from "../learner/stored_work.js";
-import { ClassRequests, identify, mayRetry, reasonOf, updateNames, whoCanReturn } from "../lib/class_requests.js";
+import { isLikelyBy, unclaimed } from "../learner/stored_work.js";
 import { toast } from "../lib/dom.js";
-import {
-  addSignIn,
-  loadSignIns,
-  removeSignIns,
-  signIns,
-  syncCookies,
-  tokenFor,
-  updateSignIn,
-} from "../lib/sign_ins.js";
+import { signIns, syncCookies, updateSignIn } from "../lib/sign_ins.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { Entrance } from "./entrance.js";
 import { button, checkbox, Dialog } from "./forms.js";
-import { noteLinkSaved, syncAccount } from "./teacher_access.js";
 
-const CHECK_ACCOUNT_MS = 30_000;
+export const entrance = new Entrance({ askToContinue, askIfAlso });
 
-/**
- * Return the requests of a page of a class, after offering the token in its address (#teacher=…).
- * @param {string} id @param {Role} role @param {boolean} [hasAccount] whether an account is known to be signed in
- * @returns {Promise<ClassRequests>} without a token if this browser isn't in the class
- */
-export async function enterClass(id, role, hasAccount = false) {
-  const linkToken = () => new URLSearchParams(location.hash.slice(1)).get(role);
-  addEventListener("hashchange", () => linkToken() && location.reload());
-  await loadSignIns();
-  if (role === "teacher") {
-    await syncAccount(hasAccount);
-    // The teacher may have signed out everywhere since.
-    addEventListener("focus", () => void syncAccount());
-    setInterval(() => document.hidden || syncAccount(), CHECK_ACCOUNT_MS);
-  }
-  // A chat may have added punctuation. The server would overlook it, but a cookie can't have it.
-  const token = linkToken()?.replace(/[^\w.-]/g, "");
-  if (token) await openLink(id, role, token);
-  else await offerReturn(id, role);
-  return new ClassRequests(id, tokenFor(id, role));
-}
-
-/** @param {string} id @param {Role} role */
-const currentIn = (id, role) => signIns().find((other) => other.isCurrent && other.id === id && other.role === role);
-
-/** @param {string} id @param {Role} role @param {string} token */
-async function openLink(id, role, token) {
-  const holder = await identify({ id, token });
-  // Without an answer, a reload tries again.
-  if (!mayRetry(holder, 1)) history.replaceState(null, "", location.pathname + location.search);
-  if ("error" in holder) return toast(reasonOf(holder));
-  if (holder.role !== role) return toast(t("refused.bad_token"));
-
-  const person = { ...holder, id, token };
-  const current = currentIn(id, role);
-  // All teachers of a class are the same to us, so one who's in stays as they are.
-  const isIn = current && (role === "student" ? current.token === token : !("error" in (await identify(current))));
-  // A projector is no one, and may have no keyboard.
-  if (!isIn && role === "viewer") await addSignIn({ ...person, lasts: current?.lasts ?? "session", isCurrent: true });
-  else if (!isIn) await offerSignIn(person);
-  if (role === "teacher" && currentIn(id, role)) noteLinkSaved({ id, token: tokenFor(id, role) });
-}
-
-/** If no one is in a class, offer the latest person. Return true if they agree. @param {string} id @param {Role} role */
-export async function offerReturn(id, role) {
-  if (currentIn(id, role) || role === "viewer") return false;
-  const person = await whoCanReturn(role, id);
-  return person ? offerSignIn(person) : false;
-}
-
-/** Ask whether to continue as someone. Return true if the browser is them now. @param {Person} person */
-export async function offerSignIn(person) {
-  await updateNames();
-  const { id, role, name, title } = person;
-  const known = currentIn(id, role)?.name ?? "";
-  const isAnother = known !== "" && !isSameName(known, name);
-  const wasRemembered = signIns().some(
-    (other) => other.id === id && other.role === role && other.name === name && other.lasts === "remembered",
-  );
+/** @param {Person} person @param {Offer} offer */
+async function askToContinue({ role, name, title }, { known, isAnother, wasRemembered }) {
   const fields = await new Dialog().ask(
     title || t("class.title"),
     html`<p>${t(`sign_in.about.${role}`, { name })}</p>
@@ -105,10 +30,7 @@ export async function offerSignIn(person) {
       prefersNo: isAnother,
     },
   );
-  if (!fields) return false;
-  await signInAs(person, choicesIn(fields));
-  if (fields.has("end")) await removeSignIns((other) => !other.isCurrent && isSameName(other.name, known));
-  return true;
+  return fields && { ...choicesIn(fields), endsOther: fields.has("end") };
 }
 
 /** Ask whose the solutions are that no one has handed in, if there are any. @param {string} name */
@@ -121,32 +43,6 @@ export function workField(name) {
 /** @param {FormData} fields @returns {Choices} */
 export const choicesIn = (fields) => ({ remember: fields.get("remember") === "on", claimsWork: fields.has("work") });
 
-/** Make this browser someone, after they've agreed. @param {Person} person @param {Choices} choices */
-export async function signInAs(person, { remember, claimsWork }) {
-  if (person.role === "student") {
-    expectStudent(person.name);
-    if (claimsWork) claimSolutions(person.name);
-    else disclaimSolutions(person.name);
-    await sortOutOtherClasses(person);
-    adoptSolutions(person, person.name);
-  }
-  const lasts = remember ? "remembered" : "session";
-  await addSignIn({ ...person, lasts, isCurrent: true }, () => toast(t("sign_in.delayed")));
-}
-
-/** A solution goes to all of the browser's classes, so it must be the same person in each. @param {Person} person */
-async function sortOutOtherClasses({ id, name }) {
-  const elsewhere = () => signIns().filter((other) => other.role === "student" && other.id !== id);
-  const working = await updateNames();
-  for (const other of elsewhere()) {
-    if (!other.isCurrent || isSameName(other.name, name)) continue;
-    const isThem = working.has(other.token) && (await askIfAlso(other));
-    if (!isThem) updateSignIn(other, { isCurrent: false });
-  }
-  for (const other of elsewhere())
-    if (isSameName(other.name, name) && !currentIn(other.id, "student")) updateSignIn(other, { isCurrent: true });
-}
-
 /** @param {SignIn} other */
 function askIfAlso({ name, title }) {
   const labels = { yes: t("sign_in.also_yes"), no: t("assignment.claim_no"), prefersNo: true };
@@ -155,14 +51,6 @@ function askIfAlso({ name, title }) {
     html`<p>${t("sign_in.also_about", { name, title })}</p>`,
     labels,
   );
-}
-
-/** Return the other students of a class who haven't signed out of this browser. @param {string} id */
-export function earlierStudents(id) {
-  const inClass = signIns().filter((other) => other.id === id && other.role === "student" && other.name);
-  // After a new link, the list has the same student twice.
-  const newest = inClass.filter((student) => student === inClass.find(({ name }) => name === student.name));
-  return newest.filter(({ isCurrent }) => !isCurrent);
 }
 
 export const signOutLink = () =>

@@ -1,51 +1,33 @@
 /**
- * Everyone who's signed in to this browser, and the way out. By default, only earlier students stay.
+ * Everyone who's signed in to this browser, and the way out. sign_out.js decides who leaves.
  *
  * @import { SignIn } from "../lib/sign_ins.js"
  */
 import { html, nothing, repeat } from "lit";
-import { handInWaiting, returnLink } from "../learner/hand_in.js";
-import { forgetProgress, forgetWork, waitingOfOthers } from "../learner/stored_work.js";
-import { identify, updateNames } from "../lib/class_requests.js";
+import { returnLink } from "../learner/assignment_link.js";
+import { handInWaiting } from "../learner/hand_in.js";
+import { waitingOfOthers } from "../learner/stored_work.js";
 import { byId, oneAtATime, setText } from "../lib/dom.js";
-import { leaveWith, personOf, removeSignIns, signIns, syncCookies } from "../lib/sign_ins.js";
-import { clearStored, EXPECTED_ACCOUNT, readStored, writeStored } from "../lib/storage.js";
+import { leaveWith, personOf, signIns } from "../lib/sign_ins.js";
+import { readStored, writeStored } from "../lib/storage.js";
 import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, listed, t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
 import { rememberButton } from "./sign_in.js";
-import { isLinkSaved, SAVED_LINK, syncAccount } from "./teacher_access.js";
+import { ACCOUNT, SignOut } from "./sign_out.js";
+import { isLinkSaved } from "./teacher_access.js";
 
-const ACCOUNT = "account";
 /** Stores who has just signed out, until the page has loaded again. */
 const SIGNED_OUT = "quorumscope.signed-out";
-/** The refusals of a token that won't work again. A removed student can be brought back. */
-const DEAD = new Set(["revoked", "unknown_student", "unknown_class", "bad_token"]);
 
 /** @type {{ name: string } | undefined} */
 const account = startReadingPage().accounts?.signed_in;
-/** The names of the boxes that are unchecked. @type {Set<string>} */
-const unchecked = new Set();
-/** They have no box, and go with any sign-out. @type {Set<string>} */
-const deadTokens = new Set();
+const signOut = new SignOut(Boolean(account));
+const { unchecked, deadTokens, isLeaving } = signOut;
 const signedOut = readStored(SIGNED_OUT, true);
 writeStored(SIGNED_OUT, null, true);
-
-/**
- * Return the name of a sign-in's box. A class goes with its account, and a projector with its teacher.
- * @param {SignIn} signIn @returns {string}
- */
-function boxOf(signIn) {
-  const teacher = signIns().find(({ id, role }) => id === signIn.id && role === "teacher");
-  if (teacher && signIn.role === "viewer") return boxOf(teacher);
-  return account && signIn.lasts === "account" ? ACCOUNT : personOf(signIn);
-}
-
-const hasOwnRow = (/** @type {SignIn} */ signIn) => boxOf(signIn) === personOf(signIn) && !deadTokens.has(signIn.token);
-const isLeaving = (/** @type {SignIn} */ signIn) => !unchecked.has(boxOf(signIn));
-const staying = () => signIns().filter((signIn) => !isLeaving(signIn));
 
 /** @param {SignIn} signIn */
 function labelOf({ role, title, name }) {
@@ -73,7 +55,7 @@ function confirmation(rows) {
 }
 
 function draw() {
-  const rows = signIns().filter(hasOwnRow);
+  const rows = signOut.people;
   leaveWith(rows);
   if (!signIns().length && !account) {
     const nobody = html`<p class="lead">${t("sign_out.no_one")}</p><p>${t("sign_out.history")}</p>
@@ -85,12 +67,12 @@ function draw() {
     else unchecked.add(target.name);
     draw();
   };
-  const unsent = waitingOfOthers(staying()).length;
+  const unsent = waitingOfOthers(signOut.staying).length;
   const isStudentLeaving = rows.some((signIn) => signIn.role === "student" && isLeaving(signIn));
-  const isLastStudent = isStudentLeaving && !staying().length;
+  const isLastStudent = isStudentLeaving && !signOut.staying.length;
   const isAnyoneLeaving = signIns().some(isLeaving) || (account && !unchecked.has(ACCOUNT));
   show(
-    html`${confirmation(rows)}<form class="card form" @change=${note} @submit=${onFields(signOut)}>
+    html`${confirmation(rows)}<form class="card form" @change=${note} @submit=${onFields(submit)}>
       ${account ? checkbox(ACCOUNT, t("sign_out.account", account), "", true) : nothing}
       ${repeat(rows, personOf, row)}
       ${deadTokens.size ? html`<p class="soft">${t("sign_out.dead")}</p>` : nothing}
@@ -102,31 +84,17 @@ function draw() {
   );
 }
 
-const signOut = oneAtATime(async (/** @type {FormData} */ fields) => {
-  for (const { id, role } of signIns().filter(isLeaving)) if (role === "teacher") writeStored(SAVED_LINK + id, null);
-  forgetWork(staying());
-  if (fields.has("progress")) forgetProgress();
-  clearStored("quorumscope.", true);
-  const leaving = signIns().filter(hasOwnRow).filter(isLeaving).map(labelOf);
+const submit = oneAtATime(async (/** @type {FormData} */ fields) => {
+  const leaving = signOut.people.filter(isLeaving).map(labelOf);
   const endsAccount = fields.has(ACCOUNT);
-  if (endsAccount) {
-    leaving.push(t("sign_out.account", account));
-    writeStored(EXPECTED_ACCOUNT, null);
-  }
+  if (endsAccount) leaving.push(t("sign_out.account", account));
   const onDelay = () => setText(byId("sign-out-problem"), t("sign_out.failed"));
-  await removeSignIns(isLeaving, { endsAccount, onDelay });
+  await signOut.finish({ endsAccount, endsProgress: fields.has("progress"), onDelay });
   writeStored(SIGNED_OUT, listed(leaving, isolated), true);
   location.reload();
 });
 
-await syncAccount(Boolean(account));
-const [working] = await Promise.all([updateNames(hasOwnRow), syncCookies()]);
-for (const signIn of signIns().filter(hasOwnRow)) {
-  const refusal = working.has(signIn.token) ? null : (await identify(signIn)).error;
-  if (refusal && DEAD.has(refusal.code)) deadTokens.add(signIn.token);
-  // This may be their own phone, on which they've opened a classmate's link.
-  else if (signIn.role === "student" && !signIn.isCurrent) unchecked.add(personOf(signIn));
-}
+await signOut.load();
 draw();
 addEventListener("storage", draw);
 void handInWaiting(undefined, draw);

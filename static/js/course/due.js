@@ -4,7 +4,9 @@
  * @import { JoinedClass } from "../learner/hand_in.js"
  */
 
-import { assignedItems, handInWaiting, joinedClasses, returnLink } from "../learner/hand_in.js";
+import { returnLink } from "../learner/assignment_link.js";
+import { assignedItems, handInWaiting, joinedClasses } from "../learner/hand_in.js";
+import { dueOf, openChapters } from "../learner/standing.js";
 import { day, whoCanReturn } from "../lib/class_requests.js";
 import { byId, createElement } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
@@ -40,10 +42,8 @@ function classCard({ id, sheet }) {
   if (!sheet) return [];
   const text = createElement("div");
   text.append(createElement("b", "", `${sheet.title} · ${sheet.name}`));
-  const open = sheet.assignments.filter(({ due_ms }) => due_ms >= sheet.now_ms).sort((a, b) => a.due_ms - b.due_ms);
-  for (const { title, due_ms, items, results } of open) {
-    const left = items.filter(({ key, kind, is_graded }) => (is_graded || kind === "exercise") && !results[key]);
-    const facts = [title, t("assignment.due", { at: day(due_ms) }), t("assignment.left", {}, left.length)];
+  for (const { title, due_ms, left } of openChapters(sheet)) {
+    const facts = [title, t("assignment.due", { at: day(due_ms) }), t("assignment.left", {}, left)];
     text.append(createElement("p", "", facts.join(" · ")));
   }
   const link = Object.assign(createElement("a", "button", t("assignment.all")), { href: urlOf(`class/${id}`) });
@@ -57,28 +57,19 @@ function classCard({ id, sheet }) {
  *  @param {JoinedClass[]} classes
  */
 function markDue(classes) {
-  const items = assignedItems(classes).sort((a, b) => a.due_ms - b.due_ms);
+  const items = assignedItems(classes);
   /** @type {Map<string, boolean>} */
   const handedIn = new Map();
   for (const milestone of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-progress]"))) {
     const id = milestone.dataset.progress ?? "";
-    const assigned = items.filter(({ kind, key, chapter, is_graded }) =>
-      kind === "question" ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
-    );
-    const unfinished = assigned.filter(({ result }) => !result);
-    const upcoming = unfinished.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));
-    const next = upcoming ?? unfinished.at(-1);
+    const { isDone, due_ms, isUpcoming } = dueOf(id, Number(milestone.dataset.questions ?? 0), items);
+    if (isDone !== undefined) handedIn.set(id, isDone);
     milestone.querySelector(".due-date")?.remove();
-    // After a wrong answer, the course has new questions, and its own progress decides. An assignment of version 2.0
-    // has fewer questions, and keeps the check mark that it had for any answers.
-    const hasAllQuestions = assigned.length >= Number(milestone.dataset.questions);
-    const needsRetry = !next && hasAllQuestions && assigned.some(({ result }) => result?.word === "wrong");
-    if (assigned.length && !needsRetry) handedIn.set(id, !next);
-    if (!next) continue;
-    const code = upcoming ? "assignment.due" : "assignment.was_due";
+    if (due_ms === undefined) continue;
+    const code = isUpcoming ? "assignment.due" : "assignment.was_due";
     milestone
       .querySelector("a")
-      ?.append(createElement("span", "chip small accent due-date", t(code, { at: day(next.due_ms) })));
+      ?.append(createElement("span", "chip small accent due-date", t(code, { at: day(due_ms) })));
   }
   return handedIn;
 }

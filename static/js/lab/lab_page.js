@@ -9,6 +9,7 @@
  * @import { Exercise } from "./task.js"
  */
 import { html } from "lit";
+import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
 import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
@@ -33,7 +34,7 @@ const course = boot.course.map((/** @type {Exercise} */ exercise) => ({
   key: exercise.name,
   fragment: "",
 }));
-await openAssignment();
+await openAssignment(new AssignmentLink());
 const bench = new Workbench(course);
 /** The exercise that the page was opened with. */
 let firstKey = "";

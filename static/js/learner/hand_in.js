@@ -6,11 +6,17 @@
  * @import { SavedSolution } from "./stored_work.js"
  * @typedef {Partial<HandInReceipt> & { error?: Refusal | null }} HandInAnswer
  * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
+ *
+ * @typedef {object} AssignmentView how a page shows its assignment (assignment_link.js)
+ * @property {() => void} hide
+ * @property {(student: { id: string, name: string }) => void} showReturn they have to confirm that they're back
+ * @property {(id: string, isNamed: boolean) => void} showClass isNamed: the student came from their assignments
+ * @property {(text: string, isDone?: boolean) => void} showStatus
  */
 
 import { useAssignment } from "../lib/assignment.js";
-import { ClassRequests, mayRetry, whoCanReturn } from "../lib/class_requests.js";
-import { createElement, setText, toast } from "../lib/dom.js";
+import { ClassRequests, hasFailed, mayRetry, whoCanReturn } from "../lib/class_requests.js";
+import { toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
 import {
   classesAs,
@@ -74,9 +80,11 @@ export async function handIn(item, proof, token, onDelay) {
   const path = chapter
     ? /** @type {const} */ (`assignments/${chapter}/${key}`)
     : /** @type {const} */ (`solutions/${key}`);
-  for (let tries = 1; ; tries++) {
+  let failures = 0;
+  for (;;) {
     const answer = await new ClassRequests(id, token).ask(path, "POST", { proof });
-    if (!mayRetry(answer, tries)) {
+    if (hasFailed(answer)) failures += 1;
+    if (!mayRetry(answer, failures)) {
       writeStored(WAITING, JSON.stringify(others()));
       return answer;
     }
@@ -129,13 +137,6 @@ function namedItem() {
   return id ? { id, chapter, key } : null;
 }
 
-/** Return a link to the page that asks a student whether they're back. @param {{ id: string, name: string }} student */
-export function returnLink({ id, name }, style = "wraps") {
-  const link = createElement("a", `button primary ${style}`, `${t("join.continue_as", { name })}…`);
-  link.href = urlOf(`class/${id}`);
-  return link;
-}
-
 /**
  * Load the sign-ins for a page that hands in. Without storage, no page knows who has confirmed on another, so each asks.
  * That's rare, and the browser's own dialog saves all lessons from loading ours.
@@ -151,26 +152,28 @@ export async function loadStudent(id = namedItem()?.id) {
       updateSignIn(signIn, { isCurrent: true });
 }
 
-/** Hand in what's solved on this page. If it's assigned, link to the other items from the header. */
-export async function openAssignment() {
+/** Hand in what's solved on this page. If it's assigned, link to the other items. @param {AssignmentView} view */
+export async function openAssignment(view) {
   if (engine) return;
   await loadStudent();
   const classes = await joinedClasses();
   const expected = classes.length ? undefined : await whoCanReturn("student");
   if (expected) expectStudent(expected.name);
-  const page = new PageAssignment(classes, expected);
+  const page = new PageAssignment(view, classes, expected);
   useAssignment(page);
   page.show();
   void handInWaiting();
 }
 
 class PageAssignment {
-  /** @param {JoinedClass[]} classes @param {{ id: string, name: string }} [expected] who has to confirm first */
-  constructor(classes, expected) {
+  /**
+   * @param {AssignmentView} view @param {JoinedClass[]} classes
+   * @param {{ id: string, name: string }} [expected] who has to confirm first
+   */
+  constructor(view, classes, expected) {
     this.expected = expected;
     this.classes = classes;
-    this.link = createElement("a", "button assignment-link");
-    this.status = createElement("span");
+    this.view = view;
   }
 
   /** The assigned items that this page shows now. The lab changes its address without loading again. */
@@ -188,32 +191,20 @@ class PageAssignment {
   }
 
   show() {
-    document.querySelector(".assignment-link")?.remove();
-    if (this.expected && !this.classes.length) {
-      document.querySelector(".bar-items")?.prepend(returnLink(this.expected, "assignment-link"));
-      document.body.dataset.assignment = "";
-      return;
-    }
+    this.view.hide();
+    if (this.expected && !this.classes.length) return this.view.showReturn(this.expected);
     const named = namedItem();
     const [item] = this.items;
     const id = named?.id ?? item?.joined.id;
     if (!id) return;
-    this.link.href = urlOf(`class/${id}`);
-    this.link.replaceChildren(t("hand_in.back"), this.status);
-    document.querySelector(".bar-items")?.prepend(this.link);
-    document.body.dataset.assignment = named ? "named" : "";
+    this.view.showClass(id, named !== null);
     this.showResult(item?.result);
-    if (!named) return;
     if (!this.classes.some((joined) => joined.id === id)) toast(t("assignment.join_first"));
-    // A lesson's own links to the next one would leave the assignment.
-    const onward = Object.assign(createElement("a", "button primary", t("hand_in.onward")), { href: this.link.href });
-    document.getElementById("lesson-ahead")?.replaceChildren(onward);
   }
 
   /** @param {ItemResult | null | undefined} result */
   showResult(result) {
-    setText(this.status, resultText(result));
-    this.link.classList.toggle("primary", Boolean(result) && result?.word !== "not_passing");
+    this.view.showStatus(resultText(result), Boolean(result) && result?.word !== "not_passing");
   }
 
   /** @param {Record<string, unknown>} proof */
@@ -268,12 +259,12 @@ class PageAssignment {
    */
   async send({ id, token, sheet }, chapter, key, proof) {
     const onDelay = () => {
-      setText(this.status, t("hand_in.sending"));
+      this.view.showStatus(t("hand_in.sending"));
       toast(t("hand_in.delayed"));
     };
     const { receipt, result, error } = await handIn(`${id}/${chapter}/${key}`, proof, token, onDelay);
     if (error) {
-      setText(this.status, t("hand_in.refused"));
+      this.view.showStatus(t("hand_in.refused"));
       toast(error.sentence);
     } else if (receipt && result) {
       this.showResult(result);

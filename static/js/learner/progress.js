@@ -104,9 +104,11 @@ export class Progress {
   }
 
   read() {
+    if (!this.storage) return;
     try {
-      const text = this.storage?.getItem(this.name);
-      if (text) this.lessons = parse(text);
+      const text = this.storage.getItem(this.name);
+      // A sign-out in another tab may have deleted it.
+      this.lessons = text ? parse(text) : new Map();
     } catch {
       // Start over if the stored progress can't be read.
     }

@@ -13,7 +13,7 @@ import { createElement } from "../lib/dom.js";
 import { makeToolbar } from "../lib/tab_stops.js";
 import { show } from "../lib/templates.js";
 import { listed, t } from "../lib/words.js";
-import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
+import { nameOf, valueText } from "../model/setting_names.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
 import { isStageHidden, stageControl } from "./step_controls.js";
 

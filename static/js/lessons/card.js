@@ -188,7 +188,7 @@ export class Card {
     this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
     this.choices.show();
     this.showNavigation();
-    this.coach.help.show();
+    this.coach.helpView.show();
     this.showNote();
   }
 
@@ -214,7 +214,7 @@ export class Card {
     this.showBack();
     this.unsure.hidden = step.kind !== "predict" || isLast || this.isWaiting || course.isLocked(place);
     const { offersClaim } = this;
-    const hadFocus = [this.claim, this.coach.help.hint].some((button) => button === document.activeElement);
+    const hadFocus = [this.claim, this.coach.helpView.hint].some((button) => button === document.activeElement);
     this.claim.hidden = !offersClaim;
     this.skip.hidden = !offersClaim || !this.mayGo;
     setText(this.skip, t(step.kind === "puzzle" ? "lesson.leave" : "lesson.skip"));

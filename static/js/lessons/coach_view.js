@@ -10,8 +10,8 @@
  * @import { LessonCommand } from "./moves.js"
  * @typedef {() => Promise<any>} SendToRoom
  */
-import { announce, spokenText } from "../lib/announcer.js";
-import { byId, setText, toast } from "../lib/dom.js";
+import { announce, announceChanges, spokenText } from "../lib/announcer.js";
+import { byId, createElement, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { adviceFor } from "./advice.js";
@@ -20,9 +20,10 @@ import { Board } from "./board.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
 import { detourOf, needsUndo } from "./detours.js";
+import { Ending } from "./ending.js";
 import { showNumbers } from "./experiment.js";
 import { factsOf, isMet } from "./facts.js";
-import { Help } from "./help.js";
+import { HelpView } from "./help_view.js";
 import { Maps } from "./maps.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
@@ -40,6 +41,15 @@ const DEMONSTRATION_MS = 600;
 
 /** The earliest moment for a move. A clock that's behind stamps its writes 1, 2, …, so an earlier write wouldn't beat them. */
 const FIRST_MOVE_US = 10;
+
+/** Add the count of the actions that are left to the puzzle's goal, and return it. */
+function addPuzzleStatus() {
+  const section = document.querySelector("#prose [data-kind=puzzle]");
+  const status = createElement("span", "soft actions-left");
+  announceChanges(status);
+  (section?.querySelector(".goal") ?? section)?.append(" ", status);
+  return status;
+}
 
 /** @implements {Part} */
 export class CoachView {
@@ -79,9 +89,12 @@ export class CoachView {
     const observer = new ResizeObserver(() => this.scrollToAnswer());
     for (const story of document.querySelectorAll("#prose .frame-story")) observer.observe(story);
     this.puzzle = new Puzzle(app, course);
+    this.puzzleStatus = addPuzzleStatus();
+    this.ending = new Ending(course);
     this.board = new Board(app);
     this.maps = new Maps(app);
-    this.help = new Help(this, course, sections);
+    this.helpView = new HelpView(this, course, sections);
+    this.help = this.helpView.help;
     this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
     app.lessonControls = () => (leads() ? this.controls : null);
@@ -464,7 +477,7 @@ export class CoachView {
     this.showOffer(facts, mayAct && !this.isReached, hinted);
     for (const answer of this.nearMissTexts) this.reveal(answer, answer.dataset.near === nearMiss);
     this.showDetour(nearMiss ? "" : this.detourText(facts));
-    this.help.show();
+    this.helpView.show();
     this.onDraw();
   }
 
@@ -485,9 +498,12 @@ export class CoachView {
     const made = isShowing ? step.solution : sentBy(state, this.moment_us).map(({ command }) => command);
     const used = course.isWatching ? [] : made;
     const isPuzzle = step.kind === "puzzle";
-    if (isPuzzle && !isChangingRoom(state)) puzzle.credit(isShowing);
-    if (isPuzzle) puzzle.show(used.length + queued.length, mayAct, this.isPuzzleBusy(facts));
-    else puzzle.ending.show(false, false);
+    if (isPuzzle) {
+      if (!isChangingRoom(state)) puzzle.credit(isShowing);
+      void puzzle.handIn();
+      setText(this.puzzleStatus, puzzle.statusText(used.length + queued.length, mayAct, this.isPuzzleBusy(facts)));
+      this.ending.show(puzzle.isSolved, puzzle.solution.isOwn);
+    } else this.ending.show(false, false);
 
     const isDone = isPuzzle ? puzzle.isSolved : this.isReached;
     const hasBoard = step.is_goal && (mayAct || (isPuzzle && isDone)) && !(isPuzzle && puzzle.isSolvedByLearner);

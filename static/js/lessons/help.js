@@ -1,7 +1,7 @@
 /**
  * Help with a step: its written hints one by one, then advice from where the learner is, and the answer to "It can't
  * be done". It can also play a puzzle's solution, or start the step again. Both open a new room, so they work whatever
- * happened in the current one.
+ * happened in the current one. help_view.js shows it.
  *
  * @import { Advice } from "./advice.js"
  * @import { App } from "../app.js"
@@ -11,10 +11,9 @@
  * @typedef {{ app: App, maps: Maps, state: CoachState, advice: Advice, moveCount: number, draw: () => void,
  *   dispatch: (event: CoachEvent) => Promise<unknown> }} Coach
  * @typedef {"hint" | "claim" | "early_claim" | "right_claim"} Request what the learner has pressed a button for
+ * @typedef {{ count: number, last?: Pick<Element, "textContent"> | null }} WrittenHints last: follows the closest try
  */
-import { announce, spokenText } from "../lib/announcer.js";
 import { isAssigned } from "../lib/assignment.js";
-import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { labelOf } from "./moves.js";
@@ -27,28 +26,40 @@ export class Help {
   /** The step that `request` is about. */
   step = "";
 
-  /** @param {Coach} coach @param {Course} course @param {HTMLElement[]} sections one per step */
-  constructor(coach, course, sections) {
+  /** @param {Coach} coach @param {Course} course @param {WrittenHints[]} written one per step */
+  constructor(coach, course, written) {
     this.coach = coach;
     this.course = course;
-    this.row = byId("lesson-help", HTMLElement);
-    this.hint = byId("lesson-hint", HTMLButtonElement);
-    this.answer = byId("lesson-advice", HTMLElement);
-    this.solution = byId("lesson-show", HTMLButtonElement);
-    const texts = (/** @type {string} */ selector) =>
-      sections.map((section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll(selector)]));
-    this.hints = texts("[data-hint]:not([data-hint=last])");
-    this.lastHints = texts("[data-hint=last]");
-    this.hint.addEventListener("click", () => this.showNextHint());
-    const restart = async (/** @type {MouseEvent} */ { detail }, /** @type {boolean} */ showsSolution) => {
-      // Ignore the second click of a double click.
-      if (detail > 1) return;
-      this.request = null;
-      await coach.dispatch({ type: "restarted", show: showsSolution });
-      sections[course.place]?.querySelector(".frame-story")?.scrollTo(0, 0);
-    };
-    this.solution.addEventListener("click", (event) => restart(event, true));
-    byId("lesson-again", HTMLButtonElement).addEventListener("click", (event) => restart(event, false));
+    this.written = written;
+  }
+
+  /** Whether the step has anything to help with. */
+  get isOffered() {
+    return this.course.step.tasks.length > 0 && !this.course.isWaiting;
+  }
+
+  get offersSolution() {
+    return this.course.step.kind === "puzzle" && !isAssigned();
+  }
+
+  get offersHint() {
+    return this.hasMoreHints && this.isOffered && !this.course.isDone;
+  }
+
+  /** A goal never runs out of hints, because advice follows the written ones. */
+  get hasMoreHints() {
+    return this.course.step.is_goal || this.hasWrittenHintLeft;
+  }
+
+  get hasWrittenHintLeft() {
+    const { place } = this.course;
+    return this.shownIn(place) < this.written[place].count;
+  }
+
+  /** Return how many written hints the learner has seen in a step. @param {number} place */
+  shownIn(place) {
+    const { known, steps } = this.course;
+    return known.hints[steps[place].id] ?? 0;
   }
 
   /** Whether the learner has tried enough to say that the goal can't be reached: a read or write, if it has any. */
@@ -68,8 +79,6 @@ export class Help {
     this.request = { type, moves: this.coach.moveCount };
     this.coach.app.playhead.goLive();
     void this.coach.maps.load();
-    // The same answer is announced again.
-    this.answer.hidden = true;
     this.coach.draw();
   }
 
@@ -90,39 +99,10 @@ export class Help {
     this.step = step.id;
   }
 
-  show() {
-    const { course } = this;
-    const { step, place, known } = course;
-    this.row.hidden = step.tasks.length === 0 || course.isWaiting;
-    this.solution.hidden = step.kind !== "puzzle" || isAssigned();
-    for (const [i, hints] of this.hints.entries()) {
-      const shown = known.hints[course.steps[i]?.id ?? ""] ?? 0;
-      for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;
-    }
-    const hasMoreHints = step.is_goal || (this.hints[place]?.some((hint) => hint.hidden) ?? false);
-    // Move the focus before the button disappears. On the next button, one more key would give away the solution.
-    const last = this.hints[place]?.at(-1);
-    if (last && !hasMoreHints && document.activeElement === this.hint) {
-      last.tabIndex = -1;
-      last.focus({ preventScroll: true });
-    }
-    this.hint.hidden = !hasMoreHints || this.row.hidden || course.isDone;
-    this.showAnswer();
-  }
-
-  showAnswer() {
-    const { answer } = this;
-    const text = this.request ? this.answerText(this.request.type) : "";
-    const isNew = text !== "" && (answer.hidden || text !== answer.textContent);
-    setText(answer, text);
-    answer.hidden = text === "";
-    if (!isNew) return;
-    announce(text);
-    answer.scrollIntoView({ block: "nearest" });
-  }
-
-  /** @param {Request} request */
-  answerText(request) {
+  /** The answer to the learner's request; "": there's none. */
+  get answer() {
+    const request = this.request?.type;
+    if (!request) return "";
     if (request === "early_claim" || request === "right_claim") return t(`advice.${request}`);
     const { advice, state } = this.coach;
     if (advice.type === "wait") return t(state.isPaused ? "lesson.paused" : "advice.wait");
@@ -132,19 +112,22 @@ export class Help {
       return t(advice.isDeadEnd ? "advice.dead_end" : "advice.go_back", { move });
     }
     if (request === "claim") return t("advice.wrong_claim");
-    if (advice.type === "closest") return this.lastHints[this.course.place]?.[0]?.textContent ?? t("advice.closest");
+    if (advice.type === "closest") return this.written[this.course.place].last?.textContent ?? t("advice.closest");
     if (advice.type !== "move") return t("advice.restart");
     if (this.course.step.kind === "puzzle") return t("advice.on_the_way");
     return t("advice.move", { move: labelOf([advice.command]) });
   }
 
-  showNextHint() {
-    const next = this.hints[this.course.place]?.find((hint) => hint.hidden);
-    if (!next) return this.ask("hint");
+  /** Give the next written hint, or else advice. */
+  hint() {
+    if (!this.hasWrittenHintLeft) return this.ask("hint");
     this.request = null;
     this.course.hint();
-    // The last hint gets the focus.
-    if (next !== document.activeElement) announce(spokenText(next));
-    next.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @param {boolean} showsSolution */
+  restart(showsSolution) {
+    this.request = null;
+    return this.coach.dispatch({ type: "restarted", show: showsSolution });
   }
 }

@@ -1,5 +1,6 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
 
+import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
 import { offerWayBack } from "../learner/milestones.js";
 import { Progress } from "../learner/progress.js";
@@ -20,7 +21,7 @@ import { startTerms } from "./terms.js";
 const boot = readBoot();
 // A first visit begins at the first step, where no assignment matters. So it doesn't wait for the server to look.
 const isFirstVisit = !readStored(CLASSES) && !readStored(PROGRESS) && !location.search && !location.hash;
-const opening = openAssignment();
+const opening = openAssignment(new AssignmentLink());
 if (!isFirstVisit) await opening;
 offerWayBack();
 

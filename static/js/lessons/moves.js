@@ -6,7 +6,7 @@
  */
 import { clientName, listed, t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
-import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
+import { nameOf, valueText } from "../model/setting_names.js";
 
 /**
  * The server leaves out fields that have these values. The page's controls send them.

@@ -1,17 +1,14 @@
 /**
- * What only the last goal of a lesson has, its puzzle: a count of the actions that are left, the hand-in, and the ending.
+ * What only the last goal of a lesson has, its puzzle: a count of the actions that are left, and the hand-in.
  *
  * @import { App } from "../app.js"
  * @import { Course } from "./course.js"
  * @import { LessonCommand } from "./moves.js"
  * @typedef {{ command: LessonCommand, actor: string, seq: number, at_us: number }} LoggedAction
  */
-import { announceChanges } from "../lib/announcer.js";
 import { assignment } from "../lib/assignment.js";
-import { createElement, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { t } from "../lib/words.js";
-import { Ending } from "./ending.js";
 import { isMet } from "./facts.js";
 import { matches } from "./moves.js";
 
@@ -32,11 +29,6 @@ export class Puzzle {
     this.solution = { room: "", isOwn: false };
     /** The room whose log was last handed in. */
     this.handedIn = "";
-    const section = document.querySelector("#prose [data-kind=puzzle]");
-    this.status = createElement("span", "soft actions-left");
-    announceChanges(this.status);
-    (section?.querySelector(".goal") ?? section)?.append(" ", this.status);
-    this.ending = new Ending(course);
   }
 
   /**
@@ -70,10 +62,10 @@ export class Puzzle {
     course.notify();
   }
 
-  /** Hand in the room's log once. */
+  /** If the learner has solved it, hand in the room's log, once. */
   async handIn() {
     const { room } = this.app.run;
-    if (!assignment || this.handedIn === room) return;
+    if (!assignment || !this.isSolvedByLearner || this.handedIn === room) return;
     this.handedIn = room;
     let log = await logOf(room);
     while (log === null) {
@@ -98,20 +90,13 @@ export class Puzzle {
    * @param {boolean} mayAct
    * @param {boolean} isBusy whether messages are in flight
    */
-  show(used, mayAct, isBusy) {
-    const { isSolved: isDone, isSolvedByLearner } = this;
-    if (isSolvedByLearner) void this.handIn();
-
+  statusText(used, mayAct, isBusy) {
+    const { isSolved } = this;
     // Students who watch don't know how many actions were used.
-    const hasStatus = (mayAct || isDone) && !isSolvedByLearner;
+    const hasStatus = (mayAct || isSolved) && !this.isSolvedByLearner;
+    if (!hasStatus) return "";
     const left = Math.max(0, this.course.step.actions - used);
-    setText(this.status, hasStatus ? this.statusText(left, { mayAct, isBusy, isDone }) : "");
-    this.ending.show(isDone, this.solution.isOwn);
-  }
-
-  /** @param {number} left how many actions @param {{ mayAct: boolean, isBusy: boolean, isDone: boolean }} state */
-  statusText(left, { mayAct, isBusy, isDone }) {
-    if (!isDone) return isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left);
+    if (!isSolved) return isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left);
     const isLearnersTurn = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
     return t(isLearnersTurn ? "puzzle.your_turn" : "puzzle.shown");
   }

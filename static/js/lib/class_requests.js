@@ -103,14 +103,17 @@ export const TEMPORARY = new Set(["moved", "not_stored", "disk_full", "busy"]);
 const FAILED = new Set(["internal", "took_too_long"]);
 const FAILURES_MAX = 3;
 
-/** Return true if a request is worth repeating. @param {{ error?: any }} answer @param {number} tries so far */
-export function mayRetry({ error }, tries) {
-  return (
-    error === null ||
-    Boolean(error?.retry_s) ||
-    TEMPORARY.has(error?.code) ||
-    (FAILED.has(error?.code) && tries < FAILURES_MAX)
-  );
+/** @param {{ error?: any }} answer */
+export const hasFailed = ({ error }) => FAILED.has(error?.code);
+
+/**
+ * Return true if a request is worth repeating.
+ * @param {{ error?: any }} answer @param {number} failures how often it `hasFailed`. Tries during an outage don't count
+ */
+export function mayRetry(answer, failures) {
+  const { error } = answer;
+  if (error === null || error?.retry_s || TEMPORARY.has(error?.code)) return true;
+  return hasFailed(answer) && failures < FAILURES_MAX;
 }
 
 /** Say why a request failed. @param {{ error?: { sentence: string } | null }} answer */

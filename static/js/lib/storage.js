@@ -66,7 +66,7 @@ const ID = /^[\w-]{1,32}$/;
 
 /** Return the rooms outside of classes that this browser has opened, the newest first. @returns {RecentRoom[]} */
 export function recentRooms() {
-  return readList(NAME).filter((room) => ID.test(room?.id) && typeof room.title === "string");
+  return readList(NAME).filter((room) => ID.test(room?.id ?? "") && typeof room.title === "string");
 }
 
 /** Add the room that's open now. @param {RecentRoom} room */

@@ -10,6 +10,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Browser, PropertySymbol, Storage } from "happy-dom";
 import "./svg_style.js";
+import { closeLater } from "./closing.js";
 import { drawLessOften } from "./frames.js";
 
 /** The server's address. It ends in a slash. */
@@ -29,28 +30,6 @@ process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
   (event === "unhandledRejection" &&
     /^AbortError|operation was aborted/.test(`${values[0]?.name} ${values[0]?.message}`)) ||
   emit(event, ...values);
-
-/** What the current file has opened. @type {{ close(): void }[]} */
-const opened = [];
-
-/** Close this after the current test, or outside of a test, at the end of the file. @param {{ close(): void }} resource */
-export function closeLater(resource) {
-  opened.push(resource);
-}
-
-/**
- * Close what a file and its tests open. An open page keeps its room running, which slows down the later tests.
- * @param {import("node:test").TestContext} file
- */
-export function closePagesOf(file) {
-  const closeFrom = (/** @type {number} */ first) => {
-    for (const resource of opened.splice(first)) resource.close();
-  };
-  let before = 0;
-  file.beforeEach(() => (before = opened.length));
-  file.afterEach(() => closeFrom(before));
-  file.after(() => closeFrom(0));
-}
 
 /**
  * Open a page like a new visitor, and wait until it shows its room. An error on the page fails the test.

@@ -3,7 +3,7 @@
  */
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { closePagesOf } from "./page.js";
+import { closePagesOf } from "./closing.js";
 
 for (const file of process.argv.slice(2)) {
   test(file, async (context) => {

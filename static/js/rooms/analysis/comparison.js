@@ -19,8 +19,9 @@ import { show } from "../../lib/templates.js";
 import { joinSentences, milliseconds, t, withClientNames, withPeriod } from "../../lib/words.js";
 import { lineText, outcomeName, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
+import { nameOf, valueText } from "../../model/setting_names.js";
 import { talliesOf } from "../../model/statistics.js";
-import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
+import { settingField } from "../settings/setting_fields.js";
 import { sideNames } from "./comparison_titles.js";
 import { SIGNS } from "./verdict.js";
 

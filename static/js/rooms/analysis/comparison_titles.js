@@ -6,7 +6,7 @@
  */
 import { hasLevels, protocolOf, settingOf, uses } from "../../lib/protocols.js";
 import { capitalized, hasText, sampleText, t } from "../../lib/words.js";
-import { nameOf, valueText } from "../settings/setting_fields.js";
+import { nameOf, valueText } from "../../model/setting_names.js";
 
 /** @type {Record<string, string>} */
 const DISKS = { "LNKD-DISK": "sides.slow_disks", "LNKD-SSD": "sides.fast_disks" };

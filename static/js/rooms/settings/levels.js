@@ -9,8 +9,9 @@ import { byId, options } from "../../lib/dom.js";
 import { hasLevels } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { sampleText, t } from "../../lib/words.js";
+import { labelOf } from "../../model/setting_names.js";
 import { RequestedSettings } from "./requested.js";
-import { labelOf, settingField } from "./setting_fields.js";
+import { settingField } from "./setting_fields.js";
 
 /** @implements {Part} */
 export class LevelControls {

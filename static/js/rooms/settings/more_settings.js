@@ -11,8 +11,9 @@ import { byId, toast } from "../../lib/dom.js";
 import { merges, ownerOf, settingOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { capitalized, t, textOr } from "../../lib/words.js";
+import { labelOf, valueText } from "../../model/setting_names.js";
 import { RequestedSettings } from "./requested.js";
-import { labelOf, QUORUM_GROUP, settingField, valueText } from "./setting_fields.js";
+import { QUORUM_GROUP, settingField } from "./setting_fields.js";
 import { offerToStartOver, startOver } from "./start_over.js";
 
 /** This one comes last, and is folded. */

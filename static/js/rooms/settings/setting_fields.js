@@ -1,5 +1,5 @@
 /**
- * Names, values, and input fields of settings.
+ * The input fields of settings.
  *
  * @import { Boot } from "../../app.js"
  *
@@ -7,30 +7,10 @@
  */
 import { html, live, nothing } from "lit";
 import { unlessTyped } from "../../lib/templates.js";
-import { capitalized, hasText, readable, t, textOr } from "../../lib/words.js";
+import { isLevel, isTime, valueText } from "../../model/setting_names.js";
 
 /** This group of settings has its own sliders. */
 export const QUORUM_GROUP = "quorums";
-
-/** Settings that aren't in the list of all settings. @type {Record<string, string>} */
-const SHORT = { n: "compare.n", w: "compare.w", r: "compare.r", gossip_every_us: "compare.gossip_every_us" };
-
-/** @param {string} name */
-export function nameOf(name) {
-  return name in SHORT ? t(String(SHORT[name])) : labelOf(name);
-}
-
-/** Return the label of a setting, even if the catalog has none yet. @param {string} name */
-export function labelOf(name) {
-  return hasText(`setting.${name}`) ? t(`setting.${name}`) : capitalized(readable(name.replace(/_us$/, " (ms)")));
-}
-
-/** Return a value as it's shown: times are in milliseconds. @param {{ name: string }} setting @param {any} value */
-export function valueText({ name }, value) {
-  if (typeof value === "boolean") return t(value ? "settings.on" : "settings.off");
-  if (typeof value === "number") return String(isTime(name) ? value / 1000 : value);
-  return isLevel(name) ? value : textOr(`setting.${name}.is_${value}`, value);
-}
 
 /**
  * An input field for a setting. It has a type and a range, so that the browser explains invalid input.
@@ -72,14 +52,4 @@ function readField(setting, field) {
   if (setting.switch) return field.checked;
   const number = Number(field.value);
   return isTime(setting.name) ? Math.round(number * 1000) : number;
-}
-
-/** A level keeps the name that it has in CQL, in every language. @param {string} name */
-function isLevel(name) {
-  return name.endsWith("_level");
-}
-
-/** @param {string} name */
-function isTime(name) {
-  return name.endsWith("_us");
 }

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { io, WebSocket as Transport } from "socket.io-client";
-import { Connection } from "../../static/js/connection.js";
-import { useEngine } from "../../static/js/lib/http.js";
-import { Classroom } from "../../static/js/model/classroom.js";
+import { Connection } from "../../../static/js/connection.js";
+import { useEngine } from "../../../static/js/lib/http.js";
+import { Classroom } from "../../../static/js/model/classroom.js";
 
 const PING_MS = 10_000;
 const settle = () => new Promise(setImmediate);
