@@ -1,5 +1,5 @@
 /**
- * Where a learner stands in the course: what's done, what's next, and what's due. Pure.
+ * A learner's standing in the course: what's done, what's next, and what's due. Pure.
  *
  * @import { AssignmentSheet } from "../wire.js"
  * @import { assignedItems } from "./hand_in.js"

@@ -167,7 +167,7 @@ test("going back needs a new room only if something has happened since", () => {
   assert.deepEqual(start().tell({ ...back, isAhead: true }), ["begin"]);
   const coach = start();
   move(coach, 1);
-  assert.deepEqual(coach.tell(back), ["begin"]);
+  assert.deepEqual(coach.tell(back, { step: STOPPED }), ["begin"]);
 });
 
 test("going back copies the run up to the step's start, and falls back on the script", () => {

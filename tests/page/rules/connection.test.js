@@ -421,8 +421,9 @@ inBrowser("a token that no longer works ends the access, but another refusal is 
   for (const code of ["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated", "full"]) {
     const where = inClass();
     const { socket, shown } = await connect(where);
+    where.classroom.on(["access_ended"], () => shown.push(`ended: ${where.classroom.accessError.code}`));
     await socket.answer(refusal(code));
-    assert.deepEqual([where.classroom.accessError?.code, shown], code === "full" ? [undefined, [code]] : [code, []]);
+    assert.deepEqual(shown, [code === "full" ? code : `ended: ${code}`]);
     assert.equal(socket.sent.length, 1);
   }
 });

@@ -1,4 +1,4 @@
-/** Where a learner is in a lesson and in the course, and what counts as done. */
+/** A learner's place in a lesson and in the course, and what counts as done. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Progress } from "../../../static/js/learner/progress.js";

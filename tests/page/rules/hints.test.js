@@ -128,7 +128,7 @@ inBrowser("maps are requested one at a time, until they have arrived", async (br
 
 // Help
 
-/** Open the first of two equal steps. `calls` has what the help has asked of the page. */
+/** Open the first of two equal steps. `calls` has the help's calls to the page. */
 function helpWith(kind, fields, written = { count: 0 }) {
   const course = courseOf(["first", "second"].map((id) => stepOf(id, kind, { tasks: ["task"], ...fields })));
   const calls = [];

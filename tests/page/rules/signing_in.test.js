@@ -1,7 +1,7 @@
 /** How people get into a browser and out again: with a link, a new class, or an account. */
 import assert from "node:assert/strict";
 import { Entrance, earlierStudents } from "../../../static/js/classroom/entrance.js";
-import { ACCOUNT, SignOut } from "../../../static/js/classroom/sign_out.js";
+import { SignOut } from "../../../static/js/classroom/sign_out.js";
 import {
   createClass,
   isLinkSaved,
@@ -340,7 +340,7 @@ inBrowser("a class goes with its account, and a projector with its teacher", asy
   const [teacher] = useAccount(browser, ["math"]);
   const [viewer, alone] = await addAll(...["math", "art"].map((id) => browser.person("", { id, role: "viewer" })));
   const signOut = await openSignOut(true);
-  signOut.unchecked.add(ACCOUNT);
+  signOut.unchecked.add("account");
   assert.deepEqual([signOut.people, signOut.staying], [[alone], [teacher, viewer]]);
   assert.deepEqual(new SignOut(false).people, [teacher, alone]);
   signOut.unchecked.clear();

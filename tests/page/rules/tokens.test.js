@@ -1,4 +1,4 @@
-/** Where a browser keeps its access tokens, who it sends them for, and how they end. */
+/** How a browser keeps its access tokens, who it sends them for, and how they end. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as requests from "../../../static/js/lib/class_requests.js";
