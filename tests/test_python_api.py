@@ -192,8 +192,7 @@ def test_a_check_refuses_what_it_cannot_judge() -> None:
         qs.check(history, "linearisability")
     with pytest.raises(ValueError, match="Only a simulation"):
         qs.check(history, "monotonic_reads")
-    with pytest.raises(ValueError, match="version vectors"):
-        qs.check(played("siblings"), "monotonic_reads")
+    assert qs.check(played("siblings"), "monotonic_reads").word == "unknown"
     for wrong in ("history.edn", "", Path("history.edn"), [history], None):
         with pytest.raises(TypeError, match=r"in qs\.read_histories"):
             qs.check(wrong)
