@@ -5,6 +5,7 @@ import random
 
 import pytest
 
+from engine.lab.runtime.api import Message
 from engine.lab.runtime.data import Mistake
 from engine.lab.runtime.environment import BAD_LUCK_BITS, EPOCH_S, BadLuck, Environment, UnluckyRandom
 from engine.lab.runtime.modules import Modules
@@ -90,14 +91,14 @@ def test_each_level_of_logging_prints(modules: Modules, level: str, capsys: pyte
 def test_a_dataclass_keeps_its_options_and_a_message_stays_as_it_is(modules: Modules) -> None:
     dataclass = modules.load("dataclasses").dataclass
 
-    @dataclass(order=True)
     class Ballot:
         round: int
 
-    class Put(modules.load("quorumscope").lab.Message):
+    class Put(Message):
         key: str
 
-    assert Ballot(1) < Ballot(2)
+    ordered = dataclass(order=True)(Ballot)
+    assert ordered(1) < ordered(2)
     assert dataclass(slots=True)(Put) is Put
 
 
