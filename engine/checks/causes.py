@@ -5,7 +5,9 @@ also has to have removed that write, or one that may be newer.
 """
 
 from math import inf
-from typing import NamedTuple, get_args
+from typing import get_args
+
+from msgspec import Struct
 
 from engine.checks.breaches import Breach
 from engine.checks.copies import records_in
@@ -34,7 +36,7 @@ _GOES_BACKWARD = ("monotonic_reads", "no_inversions")
 _ANY_KEY = ""
 
 
-class _Call(NamedTuple):
+class _Call(Struct, frozen=True, gc=False):
     client: str
     key: str
     start_us: Us

@@ -5,7 +5,9 @@ session guarantee if the write that it missed is one that it had written or read
 """
 
 from collections.abc import Iterator
-from typing import NamedTuple, get_args
+from typing import get_args
+
+from msgspec import Struct
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.verdict import Verdict, distinct
@@ -24,7 +26,7 @@ _CODES: dict[JudgedGuarantee, str] = {
 _OWN_READS: tuple[SessionGuarantee, ...] = ("read_your_writes", "monotonic_reads")
 
 
-class _OkRead(NamedTuple):
+class _OkRead(Struct, frozen=True, gc=False):
     client: str
     key: str
     start_us: Us

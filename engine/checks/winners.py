@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.history import Operation
 from engine.checks.linearizability.monitor import Monitor, linearizable
-from engine.checks.recorder import Recorder
+from engine.checks.recorder import Event, Recorder
 from engine.checks.verdict import Verdict
 from engine.model.changes import Change, OperationState
 from engine.model.guarantees import JudgedGuarantee
@@ -31,6 +31,8 @@ class LiveWinners(GuaranteeCheck):
     def __init__(self) -> None:
         self._recorder = Recorder()
         self._monitor = Monitor()
+        # Most runs have no compare-and-set. The writes wait here until the first one.
+        self._unchecked: list[Event] = []
         # The value of each compare-and-set, by its ID.
         self._values: dict[str, str] = {}
 
@@ -42,8 +44,12 @@ class LiveWinners(GuaranteeCheck):
         if not events:
             return
         self._values |= {operation.id: str(operation.label) for _, operation in events if operation.compares}
+        self._unchecked += events
+        if not self._values:
+            return
         before = self._monitor.verdict
-        verdict = self._monitor.add(events)
+        verdict = self._monitor.add(self._unchecked)
+        self._unchecked = []
         if verdict != before:
             breach = Breach(verdict, self._values.get(verdict.witness[0], "")) if verdict.word == "violated" else None
             yield BreachUpdate("one_winner", "writes", breach)

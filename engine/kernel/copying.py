@@ -37,9 +37,7 @@ def forks(root: T, yield_control: Callable[[], None] | None = None) -> Iterator[
     pickler.dump(root)
     while True:
         state.seek(0)
-        unpickler = pickle.Unpickler(state)
-        unpickler.persistent_load = pickler.shared.__getitem__  # type: ignore[method-assign]
-        yield unpickler.load()
+        yield _SharingUnpickler(state, pickler.shared).load()
 
 
 class _YieldingBuffer(io.BytesIO):
@@ -68,6 +66,19 @@ class _NeverChanges(dict[type, bool]):
 
 
 _never_changes = _NeverChanges()
+
+
+class _SharingUnpickler(pickle.Unpickler):
+    """An unpickler that takes the values that never change from ``shared``."""
+
+    def __init__(self, state: io.BytesIO, shared: list[object]) -> None:
+        self._shared = shared
+        super().__init__(state)
+
+    # A method would be slower, and Python 3.13.0 doesn't let us assign to this name.
+    @property
+    def persistent_load(self) -> Callable[[int], object]:  # type: ignore[override]
+        return self._shared.__getitem__
 
 
 class _SharingPickler(pickle.Pickler):

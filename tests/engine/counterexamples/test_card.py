@@ -13,7 +13,7 @@ from engine.checks.guarantees import CAVEATS, RULES, card_rows, fixes, winner
 from engine.cluster import first_settings
 from engine.counterexamples import Claim, find
 from engine.counterexamples.claim import CardPlayer, breach
-from engine.counterexamples.fault_plan import PlannedRun, faults_in, plan_of
+from engine.counterexamples.fault_plan import PlannedRun, Replay, faults_in, plan_of
 from engine.counterexamples.space import FAULT_KINDS
 from engine.model.changes import ClusterState
 from engine.model.commands import Configure, Write
@@ -234,6 +234,28 @@ def test_the_card_only_speaks_of_the_fewest_faults_if_the_search_can_tell() -> N
 def test_a_large_cluster_gets_its_known_violation_however_many_faults_that_takes() -> None:
     answer = break_guarantee(Claim("fresh_reads", cluster(22, w=11, r=11)), print)
     assert sentences_of(answer.broken)[-1].startswith("That read is stale")
+
+
+@pytest.mark.parametrize(
+    ("guarantee", "caveat", "settings", "operations"),
+    [
+        ("fresh_reads", "unseen_write", {}, "B:apple B:apple A:pear A:apple"),
+        ("no_lost_writes", "unseen_write", {"strategy": "coordinator"}, "B:apple B:apple A:pear A:apple"),
+        ("monotonic_reads", "unseen_write", {"w": 1, "r": 1, "session": "version"}, "B:apple A:pear A:pear A:apple"),
+        (
+            "monotonic_reads",
+            "wrong_clock",
+            {"strategy": "cassandra", "versions": "clock", "write_level": "ONE", "read_repair": "blocking"},
+            "B:apple A:pear A:pear A:apple",
+        ),
+    ],
+)
+def test_the_run_of_a_lower_version_ends_with_the_older_value(
+    guarantee: Guarantee, caveat: str, settings: dict[str, Any], operations: str
+) -> None:
+    found = Claim(guarantee, cluster(**settings), caveat).known_violation().counterexample
+    states = Replay(found.scenario, found.seed).operations.values()
+    assert " ".join(f"{state.client}:{state.value}" for state in states) == operations
 
 
 def test_a_lost_write_is_explained_and_survives_the_fix() -> None:

@@ -68,7 +68,8 @@ def agree(page: Page) -> None:
 
 def live(page: Page) -> None:
     """Wait until the page shows the room and has joined it. The first frame comes before the answer."""
-    page.wait_for_selector("#gossip:not([disabled])")
+    # A protocol without gossip hides this button.
+    page.wait_for_selector("#gossip:not([disabled])", state="attached")
     page.wait_for_selector("g.node")
     # A new room is only created once the visitor acts.
     page.evaluate("quorumscope.connection.want()")
