@@ -32,7 +32,7 @@ class _StoredWrite(Struct, frozen=True, gc=False):
     client: str
     key: str
     value: str
-    expires_us: Us
+    expires_us: Us | None
     began_us: Us
     seen: frozenset[str]
     version: Version | None = None
@@ -157,7 +157,7 @@ class LiveLostWrites(GuaranteeCheck):
         if writes(state.type):
             key = self._keys[state.key]
             seen = key.seen.get(state.client, frozenset())
-            expires_us = state.invoked_us + self._skipped_us + (state.ttl_us or 0)
+            expires_us = state.invoked_us + self._skipped_us + state.ttl_us if state.ttl_us else None
             value = state.value or TOMBSTONE
             self._writes[operation_id] = _StoredWrite(
                 state.client, state.key, value, expires_us, state.invoked_us, seen
@@ -287,8 +287,11 @@ class LiveLostWrites(GuaranteeCheck):
         write = self._writes[write_id]
         if self._is_register and copy.value == write.value:
             return True
+        has_expired = write.expires_us is not None and self._now_us + self._skipped_us >= write.expires_us
+        if copy.value == TOMBSTONE and has_expired:
+            return True
         if copy.write == write_id:
-            return copy.value != TOMBSTONE or self._now_us + self._skipped_us >= write.expires_us
+            return copy.value != TOMBSTONE
         return self._replaces(copy, write_id)
 
     def _replaces(self, copy: Sibling, write_id: str, version: Version | None = None) -> bool:

@@ -26,7 +26,7 @@ _TOO_MUCH = ("counted_twice", "item_unknown")
 
 
 class _PendingRead(Struct):
-    """What was ``stored`` when a read began, and the nodes that each of its coordinators has ``heard`` from."""
+    """The versions ``stored`` when a read began, and the nodes that each coordinator has ``heard`` from."""
 
     stored: dict[str, frozenset[Version]]
     heard: dict[str, list[str]] = {}

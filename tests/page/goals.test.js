@@ -125,6 +125,13 @@ test("a node that crashes while the write is in flight has missed it, too", asyn
   await page.shows(".step", "Restart n4.");
 });
 
+test("a step that counts a round of gossip has no switch to crash a node", async () => {
+  const page = await openAt("ask", "sleeping-node");
+  await until(() => page.app.run.timeline.at("node", "n1", Infinity));
+  const controls = page.app.lessonControls();
+  assert.deepEqual([controls.offers("nodes"), controls.hasSwitch("n1")], [true, false]);
+});
+
 test("a wrong claim is answered by where the learner is", async () => {
   const page = await openAt("write");
   await page.press("#lesson-impossible");
@@ -292,10 +299,12 @@ test("two vectors get their verdict only after the learner's, and then they're m
   assert.doesNotMatch(stage.querySelector(".nodes").outerHTML, /plum|pear/);
   assert.match(page.all(table)[0].getAttribute("aria-label"), /^plum: Ada 1 and Ben 0\. pear: Ada 0 and Ben 1\./);
   assert.deepEqual(page.texts(".step:not([hidden]) cite"), ["A:0 B:1", "A:1 B:0"]);
+  assert.equal(page.all("#views")[0].style.visibility, "hidden");
 
   await page.press(".step input[value=neither]");
   await page.press("#lesson-next");
   await page.shows(table, /plum 1 0 pear 0 1 Concurrent/);
+  assert.equal(page.all("#views")[0].style.visibility, "");
   const both = { ...PEAR, client: "B", value: "plum and pear" };
   await play(page, both);
   await page.shows(table, /plum 1 0 plum and pear 0 2 Concurrent/);

@@ -191,6 +191,8 @@ def word_for(guarantee: Any, text: str, record: str, **settings: Any) -> str:
 DURABILITY = {
     "an older write of the same value is as good": ("w(a)@2 0-1", "w(a)@1 other", "ok"),
     "so is an older tombstone": ("d()@2 0-1", "d()@1 other", "ok"),
+    "once its TTL is over, any tombstone will do": ("d()@3 0-1, w(a)@2 2-9 ttl 7", "d()@3 1", "ok"),
+    "but no sooner": ("d()@3 0-1, w(a)@2 2-9 ttl 8", "d()@3 1", "violated"),
     "but not another value with the same version": ("w(a)@2 0-1, w(b)@2 0-?", "w(b)@2 2", "violated"),
     "a concurrent write replaces it": ("w(b)@3 0-1, w(a)@2 1-2", "w(b)@3 1", "ok"),
     "an earlier one doesn't": ("w(b)@3 0-1, w(a)@2 2-3", "w(b)@3 1", "violated"),

@@ -11,7 +11,6 @@ import sys
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
-from dataclasses import replace
 from math import inf
 
 from msgspec import structs
@@ -76,21 +75,24 @@ def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool)
         return
     if not disks.is_durable(key):
         yield "no_lost_writes"
-    if not records:
-        return
-    version, value = max(records, key=lambda record: (record[0], record[1] is None))
     acknowledged = [call for call in key.calls if call.writes and call.end < inf]
-    author = key.authors[version]
-    if value is None and any(write.name == author and write.value and write.due > now for write in acknowledged):
-        yield "no_lost_writes"
-    if has_leader:
+    unexpired = {write.name for write in acknowledged if write.value and write.due > now}
+    # A value that expires too early may be purged in the same moment.
+    candidates = records or {record for disk in key.disks.values() for record in disk.items()}
+    if not candidates:
         return
-    if not disks.stays_deleted(replace(key, disks={"all": {version: value}}), ["all"], has_vectors=False):
-        yield "stays_deleted"
+    version, value = max(candidates, key=lambda record: (record[0], record[1] is None))
+    author = key.authors[version]
+    if value is None and author in unexpired:
+        yield "no_lost_writes" if records else OPEN
+    if has_leader or not records:
+        return
 
     # Unlike a client, the disks can tell two writes of one value apart.
     twins = {call.name for call in key.calls if call.writes and call.value == value} - {author}
     calls = [call for call in calls_with_versions(key) if call.name not in twins]
+    if not disks.stays_deleted(Key(calls, {"all": {version: value}}), ["all"], has_vectors=False):
+        yield "stays_deleted"
     read = Call("final", "anyone", "read", "", value, now + 1, now + 1, versions=(version,))
     purged = [(tombstone,) for node, disk in key.disks.items() if node.startswith(PURGED) for tombstone in disk]
     for write in acknowledged:
