@@ -89,6 +89,16 @@ def test_quorums_that_are_as_small_as_the_settings_say_are_no_cause() -> None:
     assert broken(run.do(RestartAll(), Crash("n1"), READ))["monotonic_reads"] == "op4 plum outranked"
 
 
+def test_a_wipe_counts_from_the_missed_write_on_and_not_from_its_latest_read() -> None:
+    run = CheckedRun().do(APPLE, Crash("n3"), PLUM, READ, Wipe("n2"), Crash("n1"), Restart("n3"), READ)
+    assert broken(run)["fresh_reads"] == "op4 plum wiped"
+
+
+def test_an_earlier_wipe_is_no_cause_of_losing_to_a_fast_clock() -> None:
+    run = CheckedRun(versions="clock").do(Skew("A", SECOND), APPLE, Wipe("n1"), Write("B", "x", "plum"))
+    assert broken(run) == {"no_lost_writes": "op2 plum outranked"}
+
+
 def test_a_fault_that_has_not_touched_the_missed_write_is_no_cause() -> None:
     run = CheckedRun(tombstone_gc="timeout").do(APPLE, Wipe("n1"), Configure(w=3), Configure(w=2))
     run.do(Delete("A", "y"), Crash("n3"), PLUM, SkipTime(11 * DAY), Wipe("n3"), Restart("n3"), Crash("n1"), Crash("n2"))

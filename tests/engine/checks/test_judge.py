@@ -29,6 +29,7 @@ from engine.model.commands import (
 from engine.model.operations import TOMBSTONE
 from engine.model.units import DAY, MS, SECOND
 from tests.engine.properties.one_judge import compare
+from tests.support.check_codes import REASONS
 from tests.support.checked_run import CheckedRun
 from tests.support.short_histories import changes_of, story
 
@@ -185,7 +186,9 @@ def word_for(guarantee: Any, text: str, record: str, **settings: Any) -> str:
     (write,) = story(f"{stored} 0-0")
     state = RecordState("n1", "x", write.value or TOMBSTONE, write.version, write_id)
     cluster, *operations = changes_of(text, **settings)
-    return verdict_of(guarantee, [cluster, Change(0, "record", "n1/x", state), *operations], None).word
+    verdict = verdict_of(guarantee, [cluster, Change(0, "record", "n1/x", state), *operations], None)
+    assert verdict.facts.keys() == set(REASONS[verdict.code])
+    return verdict.word
 
 
 DURABILITY = {
