@@ -158,6 +158,26 @@ All keys share one slot:
     self.disk["slot"] = value: 'Step 1: stored apple, a value of x.'
     return self.disk["slot"]: 'Step 2: sent it to an operation on y.'
 
+Only the second reply has the value of another key:
+  rule: other_key
+  kind: other_key
+  nodes: 3
+  node: |
+    def on_put(self, key, value):
+        self.disk["slot"] = value
+    def on_get(self, key):
+        return self.disk.get("slot")
+  client: |
+    async def read(self, key):
+        return (await self.quorum(Get(key), 2))[1]
+  schedule: [A write x apple, Put to n2 n3, B read y, Get to n1 n2]
+  text:
+    - In step 1, line 33 put apple, a value of x, in n2’s `self.disk['slot']`.
+    - In step 2, line 35 sent it to an operation on y.
+  notes:
+    self.disk["slot"] = value: 'Step 1: stored apple, a value of x.'
+    return self.disk.get("slot"): 'Step 2: sent it to an operation on y.'
+
 A write takes effect, and says that it has failed:
   rule: failed_write
   client: |
@@ -505,6 +525,25 @@ A restart resets a flag that writes depend on:
     'if self.is_leader:': 'Step 3: false. Without the restart, it isn’t.'
   blames: n1 in step 3
 
+A restart only matters for the second request after it:
+  rule: reset_state
+  node: |
+    def start(self):
+        self.is_leader = False
+    def on_timer(self):
+        self.is_leader = True
+    def on_put(self, key, value):
+        if self.is_leader:
+            self.disk[key] = value
+  schedule: [timer n1, restart n1, B read x, Get to n1, A write x apple, Put to n1, B read x, Get to n1]
+  text:
+    - n1’s restart in step 2 changed `self.is_leader` from `True` to `False`.
+    - So in step 4, line 37 was false for `Put(key='x', value='apple')`.
+  notes:
+    self.is_leader = False: 'Step 2: n1 had `True` here, and now has `False`.'
+    'if self.is_leader:': 'Step 4: false. Without the restart, it isn’t.'
+  blames: n1 in step 4
+
 A node keeps the last value in the alphabet:
   rule: proof_not_stored
   kind: not_stored
@@ -666,6 +705,22 @@ An empty record has the higher version:
     self.send("n1", Put("x", (9, None))): 'Step 2: n1 sent `Put(key=''x'', value=(9, None))`.'
   blames: n1 in step 2
 
+A node uses the length of a value as its version:
+  rule: overwritten
+  kind: outranked
+  node: |
+    def on_put(self, key, value):
+        self.disk[key] = (len(value), value)
+    def on_get(self, key):
+        return self.disk[key][1]
+  schedule: [A write x apple, Put to n1, A write x plum, Put to n1, apple to n1, B read x, Get to n1]
+  text:
+    - In step 3, n1 handled Put, and line 33 replaced `(4, 'plum')` with `(5, 'apple')`.
+    - In step 2, line 33 set n1’s `self.disk['x']` to `(4, 'plum')`.
+  notes:
+    self.disk[key] = (len(value), value): 'Step 2: n1 set this to `(4, ''plum'')`.'
+  blames: n1 in step 3
+
 A timer deletes a value:
   rule: overwritten
   kind: overwritten
@@ -785,6 +840,24 @@ There is no gossip:
   exercise: |
     GOAL = "convergence"
   schedule: [A write x apple, Put to n1, settle]
+  text:
+    - In step 1, line 21 put apple in n1’s `self.disk['x']`.
+    - No message took it to n2.
+
+A node that gets a value back isn't to blame:
+  rule: never_arrived
+  nodes: 2
+  node: |
+    def on_timer(self):
+        if self.disk and not hasattr(self, "is_done"):
+            self.is_done = True
+            self.send("n1", Put("x", self.disk.pop("x")))
+  client: |
+    async def write(self, key, value):
+        await self.ask("n1", Put(key, value))
+  exercise: |
+    GOAL = "convergence"
+  schedule: [A write x apple, Put to n1, timer n1, Put to n1, settle]
   text:
     - In step 1, line 21 put apple in n1’s `self.disk['x']`.
     - No message took it to n2.

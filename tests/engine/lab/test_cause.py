@@ -11,6 +11,7 @@ from engine.lab.explain.alternatives import alternatives
 from engine.lab.explain.cause import RULES, Cause
 from engine.lab.explain.chart import failing_chart, shown_moments
 from engine.lab.explain.hints import hints_for
+from engine.lab.explain.trace import Place, PlaceChange
 from engine.lab.runtime.data import Payload
 from engine.lab.runtime.exercise import Check, Rubric
 from engine.lab.runtime.program import Program
@@ -169,3 +170,55 @@ def test_every_sentence_and_every_note_has_an_example() -> None:
             variants = {f"{sentence.code}.{name}={fact}" for name, fact in sentence.facts.items()}
             used_codes |= (variants & ENGLISH.words.keys()) or {sentence.code}
     assert used_codes == {code for code in ENGLISH.words if code.startswith(("exercise.cause.", "exercise.note."))}
+
+
+@pytest.fixture
+def lost_plum() -> Cause:
+    """Apple and plum were written, and plum is missing."""
+    return cause_in(EXAMPLES["The quorums overlap, but a node loses the value before the write ends"])
+
+
+@pytest.mark.parametrize(
+    ("record", "rival", "is_outranked"),
+    [
+        ((1, "plum"), (1, "apple"), True),
+        ((9, "plum"), (10, None), True),
+        ((-2, "plum"), (-1, "apple"), True),
+        ((1.5, "plum"), (1.25, "apple"), False),
+        ((10**20 + 1, "plum"), (10**20, "apple"), False),
+        ((1, "A", "plum"), (1, "B", "apple"), True),
+        ((1, "n2", "plum"), (1, "n1", "apple"), False),
+        ("plum", (1, "apple"), False),
+        ((1, "apple"), (2, "plum"), False),
+        ((1, "apple", "plum"), (2, "apple"), False),
+        ((1, "plum"), (2, "apple", "plum"), False),
+    ],
+)
+def test_only_single_records_with_versions_are_compared(
+    lost_plum: Cause, record: object, rival: object, is_outranked: bool
+) -> None:
+    assert lost_plum._is_outranked(repr(record), repr(rival)) == is_outranked
+
+
+@pytest.mark.parametrize(
+    ("key", "old", "new", "drops"),
+    [
+        ("n2", ["plum"], [], True),
+        ("n3", ["plum"], [], False),
+        ("n2", ["plum", "apple"], ["plum"], False),
+        ("x", ["n2", "plum", "n3", "plum"], ["n3", "plum"], True),
+        ("x", ["n2", "plum", "n3", "plum"], ["n2", "plum"], False),
+    ],
+)
+def test_a_dropped_copy_was_for_the_node_that_it_names(
+    lost_plum: Cause, key: str, old: list, new: list, drops: bool
+) -> None:
+    change = PlaceChange(1, Place("outbox", repr(key)), repr(old), repr(new))
+    assert lost_plum._drops_copy_for("n2", change) == drops
+
+
+@pytest.mark.parametrize(
+    ("text", "name"), [("(1, 'plum')", "plum"), ("'apple', 'plum'", "`'apple', 'plum'`"), ("", "`None`")]
+)
+def test_data_is_named_by_its_only_value(lost_plum: Cause, text: str, name: str) -> None:
+    assert lost_plum._short_name(text) == name

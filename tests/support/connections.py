@@ -1,0 +1,38 @@
+"""Stand-ins for what's around a server's connection: its socket, and the clock."""
+
+from collections import Counter
+
+from webapp.server.limits.tcp import TcpConnection
+from webapp.server.memory import Memory
+
+
+class NotingSocket:
+    def __init__(self) -> None:
+        self.timeouts: list[float | None] = []
+        self.is_shut_down = False
+
+    def settimeout(self, seconds: float | None) -> None:
+        self.timeouts.append(seconds)
+
+    def shutdown(self, _how: int) -> None:
+        self.is_shut_down = True
+
+
+class ManualTime:
+    """Replaces the module ``time``. Its clocks only move when a test moves them."""
+
+    def __init__(self) -> None:
+        self.now_s = 100.0
+        self.sleeps: list[float] = []
+
+    def monotonic(self) -> float:
+        return self.now_s
+
+    process_time = monotonic
+
+    def sleep(self, seconds: float) -> None:
+        self.sleeps.append(seconds)
+
+
+def new_connection(memory: Memory | None = None) -> TcpConnection:
+    return TcpConnection(NotingSocket(), memory or Memory(), "here", Counter())

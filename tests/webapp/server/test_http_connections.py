@@ -1,0 +1,149 @@
+"""The outermost WSGI app counts each request's memory, and refuses what doesn't fit."""
+
+import io
+from typing import Any
+
+import pytest
+
+from tests.support.connections import NotingSocket, new_connection
+from webapp.server import CONNECTION, HAS_LEFT, SOCKETS
+from webapp.server.http import connections
+from webapp.server.http.connections import PIECE_BYTES, Connections, RequestTracker
+from webapp.server.limits import tcp
+from webapp.server.memory import ROOM, Memory, Reservation
+from webapp.settings import ServerSettings
+
+IDLE = tcp._CONNECTION_BYTES
+BUSY = IDLE + tcp._REQUEST_BYTES
+SETTINGS = ServerSettings()
+TOO_LARGE = bytes(600_000)
+
+
+class TrackedExchange:
+    """One request to an app that answers with ``parts``."""
+
+    def __init__(self, *parts: bytes | memoryview, proxies: int = 0, holder: str = "") -> None:
+        def app(_environ: object, start_response: Any) -> Any:
+            start_response("200 OK", [])
+            return parts
+
+        self.memory = Memory(megabytes=4)
+        self.connection = new_connection(self.memory)
+        self.tracker = RequestTracker(app, Connections(SETTINGS, 10, self.memory), proxies, lambda _: holder)
+        self.environ: dict[str, Any] = {"REMOTE_ADDR": "10.0.0.1", "REMOTE_PORT": "1", CONNECTION: self.connection}
+        self.status = ""
+        self.headers: dict[str, str] = {}
+
+    def start(self, body: bytes = b"", path: str = "/", **environ: str) -> Any:
+        self.environ |= {"REQUEST_METHOD": "POST" if body else "GET", "PATH_INFO": path, "wsgi.input": io.BytesIO(body)}
+        self.environ |= environ
+        return self.tracker(self.environ, self._start_response)
+
+    def _start_response(self, status: str, headers: list[tuple[str, str]], _error: object = None, /) -> Any:
+        self.status = status
+        self.headers = dict(headers)
+
+
+@pytest.mark.parametrize(("path", "copies", "in_progress"), [("/", 2, 1), (SOCKETS, 4, 0)])
+@pytest.mark.parametrize("holder", ["", "Mia"])
+@pytest.mark.parametrize("size", [5, PIECE_BYTES + 5])
+def test_a_body_counts_until_the_response_is_closed(
+    size: int, holder: str, path: str, copies: int, in_progress: int
+) -> None:
+    exchange = TrackedExchange(holder=holder)
+    response = exchange.start(bytes(size), path)
+    assert exchange.environ["wsgi.input"].getvalue() == bytes(size)
+    assert exchange.environ[HAS_LEFT] == exchange.connection.has_left
+    assert (exchange.connection.holder, exchange.connection.was_heard) == (holder, True)
+    assert (exchange.memory.held, exchange.tracker.in_progress) == (BUSY + copies * size, in_progress)
+    response.close()
+    assert (exchange.memory.held, exchange.tracker.in_progress) == (IDLE, 0)
+    assert exchange.environ["wsgi.input"].getvalue() == b""
+
+
+def test_reading_stops_just_above_the_largest_body(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connections, "PACKET_BYTES_MAX", 2 * PIECE_BYTES)
+    exchange = TrackedExchange()
+    exchange.start(TOO_LARGE)
+    assert len(exchange.environ["wsgi.input"].read()) == 3 * PIECE_BYTES
+
+
+def test_a_response_goes_out_in_pieces_whose_copies_count() -> None:
+    exchange = TrackedExchange(b"hello", bytes(PIECE_BYTES + 1), memoryview(b"shared"))
+    sizes = [(len(piece), exchange.memory.held - BUSY) for piece in exchange.start()]
+    assert sizes == [(5, 15), (PIECE_BYTES, 3 * PIECE_BYTES + 1), (1, 3 * PIECE_BYTES + 1), (6, 3 * PIECE_BYTES)]
+
+
+@pytest.mark.parametrize(("stream_bytes", "in_use"), [(0, 0), (7, BUSY + 7)])
+def test_only_a_stream_is_in_use_between_its_parts(stream_bytes: int, in_use: int) -> None:
+    exchange = TrackedExchange(b"hello")
+    exchange.connection.stream_bytes = stream_bytes
+    assert list(exchange.start()) == [b"hello"]
+    assert exchange.memory.in_use(exchange.connection.network) == in_use
+
+
+def test_a_response_that_does_not_fit_becomes_a_refusal() -> None:
+    exchange = TrackedExchange(TOO_LARGE, b"rest")
+    (refusal,) = exchange.start()
+    assert b"memory_full" in refusal
+    assert (exchange.headers["Connection"], exchange.connection.is_closed) == ("close", True)
+    assert exchange.connection.socket.timeouts == [0.001]
+
+
+def test_a_later_part_that_does_not_fit_cuts_the_response_off() -> None:
+    exchange = TrackedExchange(b"hello", TOO_LARGE, b"rest")
+    assert (list(exchange.start()), exchange.status, exchange.connection.is_closed) == ([b"hello"], "200 OK", True)
+
+
+def test_a_request_that_does_not_fit_is_refused() -> None:
+    exchange = TrackedExchange()
+    Reservation(exchange.memory, ROOM, "10.0.0.1").record(500_000)
+    response = exchange.start()
+    assert b"memory_full" in b"".join(response)
+    response.close()
+    assert (exchange.headers["Connection"], exchange.connection.is_closed) == ("close", True)
+
+
+def test_a_closed_connection_gets_a_timeout() -> None:
+    exchange = TrackedExchange(b"hello")
+    exchange.connection.close()
+    assert (list(exchange.start(b"body")), exchange.status) == ([], "408 Request Timeout")
+    assert exchange.headers == {"Content-Length": "0", "Connection": "close"}
+
+
+@pytest.mark.parametrize(("proxies", "address"), [(0, "10.0.0.1"), (1, "10.0.0.3"), (2, "10.0.0.2"), (3, "10.0.0.1")])
+def test_only_addresses_from_proxies_are_believed(proxies: int, address: str) -> None:
+    exchange = TrackedExchange(proxies=proxies)
+    exchange.start(HTTP_X_FORWARDED_FOR="10.0.0.2, 10.0.0.3")
+    assert exchange.connection.network == address
+
+
+@pytest.mark.parametrize(
+    ("path", "query", "status"), [("/", "sid=1", 503), (SOCKETS, "", 503), (SOCKETS, "sid=1", 200)]
+)
+def test_a_stopping_server_only_continues_sessions(path: str, query: str, status: int) -> None:
+    exchange = TrackedExchange()
+    exchange.tracker.stopping = True
+    exchange.start(path=path, QUERY_STRING=query)
+    assert exchange.status.startswith(str(status))
+
+
+@pytest.mark.parametrize("version", [{}, {"HTTP_SEC_WEBSOCKET_VERSION": "13"}])
+def test_a_websocket_needs_a_version_and_gets_no_compression(version: dict[str, str]) -> None:
+    exchange = TrackedExchange()
+    exchange.start(b"", "/", HTTP_UPGRADE="websocket", HTTP_SEC_WEBSOCKET_EXTENSIONS="deflate", **version)
+    assert ("HTTP_UPGRADE" in exchange.environ) == bool(version)
+    assert "HTTP_SEC_WEBSOCKET_EXTENSIONS" not in exchange.environ
+
+
+def test_the_connection_that_has_been_idle_longest_makes_room() -> None:
+    memory = Memory()
+    tracked = Connections(SETTINGS, 2, memory)
+    # The first round must leave nothing behind.
+    for address in ("10.0.0.1", "10.0.0.2"):
+        with tracked.open((address, 1), NotingSocket()) as busy, tracked.open((address, 2), NotingSocket()) as idle:
+            tracked.busy((address, "1"))
+            with tracked.open((address, 3), NotingSocket()) as new:
+                assert [busy.is_closed, idle.is_closed, new.is_closed] == [False, True, False]
+                assert (memory.held, new.network) == (3 * IDLE, address)
+        assert memory.held == 0
