@@ -1,6 +1,5 @@
 """Each rule that explains a failure, and each of its sentences, has an example in cause_examples.yaml."""
 
-from functools import cache
 from pathlib import Path
 from textwrap import indent
 
@@ -62,7 +61,7 @@ class ExampleClient(PlainClient):
 FAULTS = ("restart", "crash", "duplicate", "loss", "timeout")
 
 
-class Example(msgspec.Struct, eq=False, kw_only=True, forbid_unknown_fields=True):
+class Example(msgspec.Struct, kw_only=True, forbid_unknown_fields=True):
     """The first lines of cause_examples.yaml explain these fields."""
 
     rule: str
@@ -114,7 +113,6 @@ def play(run: ScheduledRun, schedule: list[str]) -> None:
                 take(run, Action("invoke", client, client, root, operation=Payload(tuple(operation))))
 
 
-@cache
 def cause_in(example: Example) -> Cause:
     source = PROTOCOL.format(node=indent(example.node, "    "), client=indent(example.client, "    "))
     rubric = Rubric(exercise_with("LongRuns()", example.exercise))

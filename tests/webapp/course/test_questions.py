@@ -3,7 +3,6 @@
 import re
 from collections import Counter
 from collections.abc import Iterator
-from functools import cache
 from itertools import groupby
 
 import msgspec
@@ -32,7 +31,7 @@ from webapp.rooms.scenarios import RoomStart
 SEEDS = 30
 CHANGES_MAX = 2000
 
-each_kind = pytest.mark.parametrize("kind", PREDICTIONS)
+each_kind = pytest.mark.parametrize("kind", PREDICTIONS, scope="module")
 
 
 def draw(kind: str, seed: int) -> Prediction:
@@ -41,8 +40,9 @@ def draw(kind: str, seed: int) -> Prediction:
     return question
 
 
-@cache
+@pytest.fixture(scope="module")
 def drawn(kind: str) -> list[Prediction]:
+    """With a cache instead of a fixture, tools.mutations would think that only the first test draws questions."""
     return [draw(kind, seed) for seed in range(SEEDS)]
 
 
@@ -163,27 +163,25 @@ def sentences_of(sample: Prediction) -> Iterator[Sentence]:
 
 @pytest.mark.slow
 @each_kind
-def test_there_are_few_choices_and_none_is_nearly_always_right(kind: str) -> None:
-    for sample in drawn(kind):
+def test_there_are_few_choices_and_none_is_nearly_always_right(drawn: list[Prediction]) -> None:
+    for sample in drawn:
         labels = [text_of(label) for _, label in card_of(sample.question).choices]
         assert 3 <= len(set(labels)) == len(labels) <= 4
-    assert (
-        max(Counter(sample.why.code + right_label(sample.question) for sample in drawn(kind)).values()) <= 0.8 * SEEDS
-    )
-    assert len({msgspec.json.encode(sample.question.run.start.scenario) for sample in drawn(kind)}) > SEEDS / 2
+    assert max(Counter(sample.why.code + right_label(sample.question) for sample in drawn).values()) <= 0.8 * SEEDS
+    assert len({msgspec.json.encode(sample.question.run.start.scenario) for sample in drawn}) > SEEDS / 2
 
 
 @pytest.mark.slow
 @each_kind
-def test_the_page_soon_finds_a_question_that_looks_new(kind: str) -> None:
-    cards = [prediction.card for prediction in drawn(kind)]
+def test_the_page_soon_finds_a_question_that_looks_new(drawn: list[Prediction]) -> None:
+    cards = [prediction.card for prediction in drawn]
     repeats = groupby(cards, lambda card: (card.quorums, card.rules, card.choices))
     assert max(len(list(same)) for _, same in repeats) <= 10
 
 
 @each_kind
-def test_times_are_whole_milliseconds_and_never_next_to_days(kind: str) -> None:
-    for sample in drawn(kind):
+def test_times_are_whole_milliseconds_and_never_next_to_days(drawn: list[Prediction]) -> None:
+    for sample in drawn:
         events = (*sample.card.past, *sample.card.then)
         times_us = [event.at_us for event in events if event.at_us is not None]
         assert all(at_us % MS == 0 for at_us in (*times_us, sample.card.at_us))
@@ -191,9 +189,9 @@ def test_times_are_whole_milliseconds_and_never_next_to_days(kind: str) -> None:
 
 
 @each_kind
-def test_a_seed_keeps_its_question(kind: str) -> None:
+def test_a_seed_keeps_its_question(kind: str, drawn: list[Prediction]) -> None:
     """A student's answer is only stored with the seed of its question."""
-    questions = [(sample.question.run.start, sample.card, sample.answer) for sample in drawn(kind)]
+    questions = [(sample.question.run.start, sample.card, sample.answer) for sample in drawn]
     assert_recorded(__file__, kind, {"first": questions[0], "all": " ".join(map(checksum, questions))})
 
 
