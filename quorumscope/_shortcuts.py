@@ -1,12 +1,15 @@
 """The most common commands, as methods of a simulation. Each one builds its command, and calls ``apply``."""
 
 import inspect
+import warnings
 from collections.abc import Callable, Iterable
 from functools import wraps
 from numbers import Real
 from typing import Any, Concatenate, Literal, ParamSpec, Protocol, cast, overload
 
 from engine import Refused
+from engine.cluster import protocol_of
+from engine.model.changes import ClusterState
 from engine.model.commands import Command, Crash, Delete, Gossip, Heal, Partition, Read, Restart, Write
 from engine.model.values import ReadLevel, WriteLevel
 from quorumscope._errors import explained
@@ -15,6 +18,7 @@ from webapp.arguments import plain
 
 P = ParamSpec("P")
 
+_IGNORED_VIA = 'via has no effect, because clients talk to the replicas themselves. Try strategy="coordinator".'
 _PARTITION = 'sim.partition(["A", "n1"], ["B", "n2", "n3"])'
 
 
@@ -46,6 +50,15 @@ class Shortcuts:
     def apply(self, command: Command) -> Any:
         raise NotImplementedError
 
+    @property
+    def settings(self) -> ClusterState:
+        raise NotImplementedError
+
+    def _start(self, command: Write | Read | Delete) -> LiveOperation:
+        if command.via and not protocol_of(self.settings).has_coordinator:
+            warnings.warn(_IGNORED_VIA, stacklevel=5)
+        return self.apply(command)
+
     @_client_may_come_first
     @explained()
     def write(
@@ -65,7 +78,7 @@ class Shortcuts:
         After ``run``, the operation has its ``outcome``. The client can also come first: ``write("B", "x", "plum")``.
         """
         text: Any = str(value) if isinstance(value, Real) else value
-        return self.apply(Write(client, key, text, via, w, level, timestamp_us, ttl_us))
+        return self._start(Write(client, key, text, via, w, level, timestamp_us, ttl_us))
 
     @_client_may_come_first
     @explained()
@@ -83,7 +96,7 @@ class Shortcuts:
 
         After ``run``, the operation has its ``value``. The client can also come first: ``read("B", "x")``.
         """
-        return self.apply(Read(client, key, via, r, read_from, level))
+        return self._start(Read(client, key, via, r, read_from, level))
 
     @_client_may_come_first
     @explained()
@@ -101,7 +114,7 @@ class Shortcuts:
 
         After ``run``, the operation has its ``outcome``. The client can also come first: ``delete("B", "x")``.
         """
-        return self.apply(Delete(client, key, via, w, level, timestamp_us))
+        return self._start(Delete(client, key, via, w, level, timestamp_us))
 
     @explained()
     def crash(self, node: str, disk: Literal["kept", "lost"] = "kept") -> None:

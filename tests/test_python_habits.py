@@ -215,6 +215,18 @@ def test_a_read_of_one_key_does_not_hide_a_lost_write_of_another() -> None:
         assert (verdict.word, verdict.facts["key"]) == ("violated", "y")
 
 
+def test_via_warns_if_there_is_no_coordinator() -> None:
+    with pytest.warns(UserWarning, match="via has no effect") as caught:
+        qs.Simulation().write("x", "apple", via="n1")
+    assert [warning.filename for warning in caught] == [__file__]
+
+
+@pytest.mark.filterwarnings("error")
+@pytest.mark.parametrize("strategy", ["coordinator", "leader", "cassandra"])
+def test_via_picks_the_node_that_gets_a_request(strategy: str) -> None:
+    assert qs.Simulation(strategy=strategy).write("x", "apple", via="n1").via == "n1"
+
+
 def test_run_waits_for_a_gossip_round() -> None:
     sim = qs.Simulation(nodes=3, latency="EVEN")
     sim.crash("n3")

@@ -23,7 +23,7 @@ from engine.model.changes import Change, ClusterState, NoteState
 from engine.model.guarantees import JudgedGuarantee, SessionGuarantee
 from engine.simulation import Simulation
 
-# If several checks share a guarantee, the last one says what it means that none has found a breach.
+# If several checks share a guarantee, and none finds a breach, the last one gives the verdict.
 _CHECKS = (LiveMissedWrites, LiveLostWrites, LiveWinners, LiveMiscounts)
 
 # The kinds of changes that show what clients saw, and those that also show the disks.

@@ -1,5 +1,5 @@
 /**
- * Who leaves with a sign-out, and what goes with them. Each has a box to check. By default, only earlier students stay.
+ * The people and the data that a sign-out removes. Each has a box to check. By default, only earlier students stay.
  *
  * @import { SignIn } from "../lib/sign_ins.js"
  */

@@ -1,4 +1,4 @@
-/** Who gets a key press: the element with the focus, or a shortcut. */
+/** Decide whether a key press goes to the element with the focus, or to a shortcut. */
 
 /**
  * Return true if shortcuts are off, because the user is typing, or a dialog or menu is open.

@@ -1,4 +1,4 @@
-"""Where a walkthrough stops, and what it says there."""
+"""The steps of a walkthrough, and their sentences."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Files that are written in pieces are the same as those that are written at once."""
+"""Files that are written in pieces are the same as those that are written whole."""
 
 import io
 import struct
