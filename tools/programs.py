@@ -3,7 +3,7 @@
 ``python -m tools.programs browser firefox fonts services containers wine open-edx`` gets what's missing. The browser
 comes from Playwright's installer, into the user's cache. System packages are only installed by root, with apt. A test
 whose program is still missing doesn't run, and the last lines of the report say so (tests/conftest.py).
-The tests of Garage, Swift, and Python for Windows install these themselves, and fail if they can't.
+The tests of Garage, Swift, Cassandra, and Python for Windows install these themselves, and fail if they can't.
 """
 
 import argparse
@@ -41,6 +41,7 @@ GROUPS = {
         "openssl": "openssl",
         "systemd-analyze": "systemd",
     },
+    "java": {"javac": "openjdk-17-jdk-headless", "mvn": "maven"},
     "wine": {"wine": "wine", "wineserver": "wine"},
     "containers": {"git": "git", "mmdebstrap": "mmdebstrap", "systemd-nspawn": "systemd-container"},
 }

@@ -49,8 +49,8 @@ def eventually(holds: Callable[[], bool], within_s: float = START_WITHIN_S) -> b
     return True
 
 
-def run(*command: str) -> str:
-    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=START_WITHIN_S)
+def run(*command: str, within_s: float = START_WITHIN_S) -> str:
+    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=within_s)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 

@@ -23,7 +23,7 @@ from engine.model.commands import (
 )
 from engine.model.units import DAY
 
-VERSIONS = {"garage": "2.2.0", "swift": "2.38.3"}
+VERSIONS = {"garage": "2.2.0", "swift": "2.38.3", "cassandra": "5.0.9"}
 
 
 class DeliverHints:

@@ -79,6 +79,11 @@ class Service:
         return self._process.pid
 
     def start(self) -> Self:
+        self.launch()
+        self.wait_until_ready()
+        return self
+
+    def launch(self) -> None:
         with (self.folder / "log.txt").open("ab") as log:
             # Caddy saves its configuration in the user's home.
             environment = os.environ | dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME"), str(self.folder))
@@ -91,8 +96,9 @@ class Service:
                 start_new_session=True,
                 cwd="/",
             )
-        self._wait(self.is_ready, START_WITHIN_S)
-        return self
+
+    def wait_until_ready(self, within_s: float = START_WITHIN_S) -> None:
+        self._wait(self.is_ready, within_s)
 
     def _wait(self, holds: Callable[[], bool], within_s: float) -> None:
         deadline = time.monotonic() + within_s
