@@ -23,7 +23,7 @@ from engine.model.values import Record
 from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
-ENGINE_VERSION = 9
+ENGINE_VERSION = 10
 
 SEED_MAX = 2**53 - 1
 

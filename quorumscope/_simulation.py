@@ -21,7 +21,7 @@ from engine.model.changes import (
     RecordState,
     State,
 )
-from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, combined
+from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, reconfigured
 from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.units import MS, Us
@@ -107,7 +107,7 @@ class Simulation(Shortcuts, ShowsRun):
             scenario = structs.replace(scenario, clients=tuple(ascii_uppercase[:count]))
         if settings:
             settings = settings_from(settings, ("scenario", "seed", "nodes", "clients"))
-            scenario = structs.replace(scenario, settings=combined(scenario.settings, settings))
+            scenario = structs.replace(scenario, settings=reconfigured(scenario.settings, settings))
         self.scenario = scenario
         self.seed: int = checked("seed", seed, int)
         self._run = LoggedRun(scenario, self.seed)

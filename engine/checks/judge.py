@@ -29,7 +29,7 @@ _CHECKS = (LiveMissedWrites, LiveLostWrites, LiveWinners, LiveMiscounts)
 # The kinds of changes that show what clients saw, and those that also show the disks.
 OF_CLIENTS = frozenset({"cluster", "operation", "note"})
 OF_CLIENTS_AND_DISKS = OF_CLIENTS | {"coordination", "record", "hint"}
-_EVIDENCE_NOTES = ("purged", "write_lost")
+_EVIDENCE_NOTES = ("purged", "tombstone_omitted", "write_lost")
 
 
 def is_evidence(change: Change) -> bool:

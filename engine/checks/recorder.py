@@ -40,7 +40,7 @@ class Recorder:
             return () if change.id in self._ended else self._events(change.id, state)
         if type(state) is ClusterState:
             return self._skip(change.at_us, state.skipped_us - self._skipped_us)
-        if type(state) is NoteState and state.code == "purged":
+        if type(state) is NoteState and state.code in ("purged", "tombstone_omitted"):
             self._purged_keys.add(state.facts["key"])
         return ()
 

@@ -286,6 +286,10 @@ class Cluster:
     def _crash(self, command: commands.Crash) -> None:
         """Crash a node. If it was frozen, its host refuses the requests that were waiting."""
         node = self.nodes[command.node]
+        if command.announced and "detect_after_us" in self.protocol.settings:
+            for peer in self.nodes.values():
+                if node.id not in peer.unreachable:
+                    peer.stopped_peers.append(node.id)
         waiting = node.waiting_messages()
         node.waiting = []
         node.crash(command.disk)

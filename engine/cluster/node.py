@@ -22,6 +22,7 @@ class Node(Actor[S]):
         place: Counts from 0, in the order in which the nodes joined.
         set_up_us: When the cluster's protocol was set up: at the beginning, or when the strategy changed.
         unreachable: Since when it hasn't been able to reach each of these nodes. See ``downtime_us``.
+        stopped_peers: Those of them that announced their stop, so that it takes no time to detect.
         last_outages: For each peer, the end and the beginning of its last outage that this node knew of.
     """
 
@@ -34,6 +35,7 @@ class Node(Actor[S]):
         self.leaving = False
         self.slow = 1
         self.unreachable: dict[str, Us] = {}
+        self.stopped_peers: list[str] = []
         self.last_outages: dict[str, tuple[Us, Us]] = {}
         self._location: dict[str, Any] = {}
         # What reached a frozen process, in order, and the settings from when it froze.
@@ -54,7 +56,8 @@ class Node(Actor[S]):
         """
         if peer not in self.unreachable:
             return None
-        downtime_us = self.out.now_us - self.unreachable[peer] - self.settings.detect_after_us
+        delay_us = 0 if peer in self.stopped_peers else self.settings.detect_after_us
+        downtime_us = self.out.now_us - self.unreachable[peer] - delay_us
         return downtime_us if downtime_us >= 0 else None
 
     def detect(self, unreachable: Iterable[str], recovery_us: Us) -> None:
@@ -71,6 +74,7 @@ class Node(Actor[S]):
             if self.downtime_us(peer) is not None:
                 self.last_outages[peer] = (now_us, since_us)
         self.unreachable = {peer: began_us.get(peer, now_us) for peer in unreachable}
+        self.stopped_peers = [peer for peer in self.stopped_peers if peer in self.unreachable]
 
     def store(self, key: str, records: Siblings) -> None:
         """Replace the records of a key on the disk and in the picture. An empty tuple removes the key.

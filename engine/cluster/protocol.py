@@ -18,7 +18,7 @@ from engine.model.datacenters import check_datacenters
 from engine.model.guarantees import Guarantees
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
-from engine.model.settings import SETTINGS, Setting, Settings, majority, named
+from engine.model.settings import SETTINGS, Setting, Settings, majority, named, timeout_for_distance
 from engine.model.units import Us
 
 _NAME = re.compile("[a-z][a-z0-9_]{0,31}")
@@ -235,6 +235,7 @@ def first_settings(scenario: Scenario) -> ClusterState:
 
 def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: Collection[str]) -> ClusterState:
     """Return the settings of a cluster of these nodes after a change. Raises Refused if they conflict."""
+    changes = {**changes, **timeout_for_distance(structs.asdict(settings), changes)}
     after = structs.replace(settings, **{name: value for name, value in changes.items() if name in SETTINGS})
     after = _with_own(after, {name: value for name, value in changes.items() if name not in SETTINGS})
     check_datacenters(after.datacenters, nodes)

@@ -15,7 +15,7 @@ from msgspec import Meta, Struct, defstruct
 from engine.model.datacenters import DatacenterName
 from engine.model.datatypes import Draft
 from engine.model.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
-from engine.model.settings import SETTINGS, Count, OwnSettings, named
+from engine.model.settings import SETTINGS, Count, OwnSettings, named, timeout_for_distance
 from engine.model.units import DAY, SECOND, Us
 from engine.model.values import (
     ActorId,
@@ -281,11 +281,14 @@ class AddClient(_Command, frozen=True, tag="add_client"):
 class Crash(_Command, frozen=True, tag="crash"):
     """Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
 
+    With ``announced``, it's a clean stop: the nodes that it can reach know immediately, without ``detect_after_us``.
+
     Refusals: ``already_down``, ``unknown_node``.
     """
 
     node: NodeId
     disk: Literal["kept", "lost"] = "kept"
+    announced: bool = False
 
 
 class Restart(_Command, frozen=True, tag="restart"):
@@ -539,7 +542,7 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
     """Change any of the cluster's settings. The others stay the same.
 
     Operations in progress keep the old settings. ``versions``, ``datatype``, ``merge``, and ``vnodes`` can only be set
-    before the first operation.
+    before the first operation. More distance between data centers raises a short ``timeout_us``, unless you set both.
 
     Another ``strategy`` restarts the nodes and clients. The nodes keep their records, messages in flight are lost, and
     operations in progress end as UNKNOWN. It's refused if a disk or ``n`` would have to change, as for siblings
@@ -573,6 +576,11 @@ def combined(settings: Configure, changes: Mapping[str, Any]) -> Configure:
     built_in = {name: value for name, value in values.items() if name in SETTINGS}
     own = {name: value for name, value in values.items() if name not in SETTINGS}
     return Configure(**built_in, own=own or None)
+
+
+def reconfigured(settings: Configure, changes: Mapping[str, Any]) -> Configure:
+    """Like ``combined``, for all settings of a scenario. As during a run, its timeout grows with the distance."""
+    return combined(settings, {**changes, **timeout_for_distance(named(settings), changes)})
 
 
 FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal

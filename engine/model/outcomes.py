@@ -32,6 +32,7 @@ OUTCOMES: dict[str, Outcome] = {
     "preempted": Outcome("fail"),
     "all_refused": Outcome("fail", definite=True),
     "unavailable": Outcome("fail", definite=True),
+    "commit_unavailable": Outcome("fail"),
     "no_leader": Outcome("fail", definite=True),
     "no_answer": Outcome("unknown"),
     "interrupted": Outcome("unknown"),

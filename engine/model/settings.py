@@ -4,6 +4,7 @@ All protocols share one set, so that a comparison or a link can switch the strat
 lists the ``Settings`` that it uses, and can add its own ``Setting`` (docs/guides/engine-protocol.md).
 """
 
+from collections.abc import Mapping
 from typing import Annotated, Any, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct, structs
@@ -17,6 +18,11 @@ from engine.model.values import ReadLevel, SerialLevel, WriteLevel
 
 NODES_MAX = 50
 CLIENTS_MAX = 26
+TIMEOUT_MAX_US = 60 * SECOND
+# The longest round trip within a data center, with the latencies that are made for watching.
+NEAR_ROUND_TRIP_US = 3 * MS
+# A transaction takes four rounds, and up to four more if the commit of the one before is still on its way.
+ROUNDS_MAX = 8
 
 Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "deletes", "gossip", "network", "expert"]
 """The sections of the dialog, in order. The quorums have sliders of their own."""
@@ -36,7 +42,7 @@ def setting(group: Group, description: str, *, is_fixed: bool = False, needs: st
 
 
 Count: TypeAlias = Annotated[int, Meta(ge=1, le=NODES_MAX)]
-Timeout: TypeAlias = Annotated[Us, Meta(ge=1, le=60 * SECOND)]
+Timeout: TypeAlias = Annotated[Us, Meta(ge=1, le=TIMEOUT_MAX_US)]
 Period: TypeAlias = Annotated[Us, Meta(ge=0, le=60 * SECOND)]
 Span: TypeAlias = Annotated[Us, Meta(ge=0, le=365 * DAY)]
 ReadRepair: TypeAlias = Literal["off", "async", "blocking"]
@@ -190,6 +196,8 @@ class Settings(Struct, frozen=True, kw_only=True):
 SETTINGS: dict[str, Any] = {field.name: field.type for field in structs.fields(Settings)}
 """The declaration of each of the ``Settings``: its type, annotated with its range and its ``setting``."""
 
+_DEFAULTS: dict[str, Any] = {field.name: field.default for field in structs.fields(Settings)}
+
 
 def is_fixed(declaration: Any) -> bool:
     """Return True if a setting can't change after the first operation."""
@@ -269,6 +277,25 @@ def named(settings: Struct) -> dict[str, Any]:
     fields.pop("thresholds", None)
     own = fields.pop("own", None) or {}
     return {field: value for field, value in fields.items() if value is not None} | own
+
+
+def far_timeout_us(far_us: Us) -> Us:
+    """Return a timeout that is long enough for any operation, if data centers are this far apart and nothing fails."""
+    return min(ROUNDS_MAX * (NEAR_ROUND_TRIP_US + 2 * far_us), TIMEOUT_MAX_US)
+
+
+def timeout_for_distance(settings: Mapping[str, Any], changes: Mapping[str, Any]) -> dict[str, Us]:
+    """Return the change of ``timeout_us`` that these changes need, if they add distance and choose no timeout."""
+    before = _DEFAULTS | dict(settings)
+    after = before | {name: value for name, value in changes.items() if value is not None}
+    if "timeout_us" in changes or _distance_us(after) <= _distance_us(before):
+        return {}
+    needed_us = far_timeout_us(after["far_us"])
+    return {"timeout_us": needed_us} if needed_us > before["timeout_us"] else {}
+
+
+def _distance_us(settings: Mapping[str, Any]) -> Us:
+    return settings["far_us"] if len(settings["datacenters"]) > 1 else 0
 
 
 def majority(n: int) -> int:

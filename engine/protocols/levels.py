@@ -5,7 +5,7 @@ A *pending* replica is a node that is about to become a replica of a key. While 
 placements: the old one and the new one.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from functools import lru_cache
 from typing import get_args
 
@@ -195,6 +195,25 @@ def surroundings(node: Node) -> tuple[str | None, tuple[str, ...]]:
     local = home.name if home else None
     down = tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
     return local, down
+
+
+def nearest(coordinator: Node, nodes: Sequence[str], count: int) -> list[str]:
+    """Choose some of these nodes: the coordinator, then random ones in its data center, then any."""
+    datacenter = coordinator.datacenter
+    local = datacenter.nodes if datacenter else nodes
+    chosen: list[str] = []
+    for group in ((coordinator.id,), local, nodes):
+        candidates = [node for node in nodes if node in group and node not in chosen]
+        chosen += coordinator.out.sample(candidates, count - len(chosen), "replicas")
+    return chosen
+
+
+def read_tally(coordinator: Node, quorums: tuple[Quorum, ...]) -> Tally:
+    """Return the tally of a read, which asks as few replicas as it needs, the nearest first."""
+    tally = LevelTally(quorums, asked=())
+    for quorum in quorums:
+        tally.ask(tuple(nearest(coordinator, quorum.replicas, quorum.needed)))
+    return tally
 
 
 def is_unavailable(role: OperationRole, operation: TalliedOperation, level: Level, quorums: tuple[Quorum, ...]) -> bool:

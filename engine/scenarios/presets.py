@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from engine.model.commands import Configure
 from engine.model.datacenters import lay_out
 from engine.model.scenario import Scenario
+from engine.model.settings import NEAR_ROUND_TRIP_US, far_timeout_us
 from engine.model.units import MS, SECOND
 from engine.scenarios import quorums
 
@@ -26,7 +27,8 @@ CASSANDRA = Configure(
 """Apache Cassandra 5 with the defaults of cassandra.yaml, of a new table, and of its drivers.
 
 The exception is its failure detector, which takes about 18 s (phi_convict_threshold 8, and a heartbeat each second).
-Here, the others know immediately that a node is down, unless you set ``detect_after_us``.
+Here, the others know immediately that a node is down, unless you set ``detect_after_us``. Then that only goes
+for a crash that is ``announced``.
 """
 
 DYNAMO = Configure(
@@ -94,8 +96,10 @@ def for_watching(scenario: Scenario) -> Scenario:
     settings = scenario.settings
     if settings.latency == "UNIFORM":
         return scenario
-    round_trip_us = 3 * MS + 2 * (settings.far_us or 0)
+    round_trip_us = NEAR_ROUND_TRIP_US + 2 * (settings.far_us or 0)
     waits = {"timeout_us": 5 * round_trip_us, "suspect_after_us": round_trip_us, "handoff_every_us": 3 * round_trip_us}
+    if settings.far_us:
+        waits["timeout_us"] = far_timeout_us(settings.far_us)
     if settings.speculate_after_us:
         waits["speculate_after_us"] = round_trip_us
     return replace(scenario, settings=replace(settings, latency="UNIFORM", **waits))

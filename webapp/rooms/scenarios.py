@@ -9,7 +9,7 @@ import msgspec
 from msgspec import Meta, Struct, structs
 
 from engine import ENGINE_VERSION, SCENARIOS, Scenario, Scripted
-from engine.model.commands import Configure, combined
+from engine.model.commands import Configure, reconfigured
 from engine.model.goals import problems
 from engine.model.outcomes import Refused, invalid
 from engine.model.settings import named
@@ -140,7 +140,7 @@ def text_of(scenario: Scenario) -> str:
 
 def with_settings(scenario: Scenario, settings: Configure) -> Scenario:
     """Return a scenario in which ``settings`` replace its own. The others stay."""
-    return structs.replace(scenario, settings=combined(scenario.settings, named(settings)))
+    return structs.replace(scenario, settings=reconfigured(scenario.settings, named(settings)))
 
 
 def row_of(name: str, seed: int, until_us: Us | None = None) -> RoomRow:

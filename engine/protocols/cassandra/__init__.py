@@ -29,6 +29,8 @@ _WITHOUT_LEVELS = ("w", "r", "write_to", "read_from", "sloppy", "suspect_after_u
 
 
 class CassandraStorage(PaxosStorage):
+    omits_old_tombstones = True
+
     def stored(self, key: str) -> Siblings:
         """Return the records of a key. Hints are only for their targets."""
         return self.records.get(key, ())

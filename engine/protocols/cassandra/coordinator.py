@@ -15,7 +15,9 @@ from engine.protocols.levels import (
     counted,
     is_unavailable,
     level_quorums,
+    nearest,
     overlaps,
+    read_tally,
     surroundings,
     with_counts,
 )
@@ -111,18 +113,7 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         if phase == "put":
             live = tuple(node for node in self.host.replicas(operation.key) if node not in operation.down)
             return LevelTally(quorums, live)
-        asked = [node for quorum in quorums for node in self._nearest(quorum.replicas, quorum.needed)]
-        return LevelTally(quorums, tuple(asked))
-
-    def _nearest(self, nodes: tuple[str, ...], count: int) -> list[str]:
-        """Choose this node, then random ones in its data center, then any."""
-        datacenter = self.host.datacenter
-        local = datacenter.nodes if datacenter else nodes
-        chosen: list[str] = []
-        for group in ((self.host.id,), local, nodes):
-            candidates = [node for node in nodes if node in group and node not in chosen]
-            chosen += self.out.sample(candidates, count - len(chosen), "replicas")
-        return chosen
+        return read_tally(self.host, quorums)
 
     # Replicas that don't answer
 
@@ -131,6 +122,8 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         settings = operation.settings
         if operation.phase == "put":
             return settings.timeout_us if settings.hint_window_us else 0
+        if operation.phase != "write_back" and operation.level_of(operation.phase) == "EACH_QUORUM":
+            return 0  # AbstractReadExecutor.getReadExecutor
         return settings.speculate_after_us
 
     def replace(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
@@ -138,7 +131,7 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         tally = operation.tally
         if operation.phase == "put":
             self._keep_hints(operation, nodes)
-        elif not operation.pending or not operation.settings.speculate_after_us:
+        elif not operation.pending or not self.patience_us(operation):
             return
         elif operation.phase == "write_back":
             super().replace(operation, nodes)
@@ -150,7 +143,7 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         tally = operation.tally
         quorum = next(quorum for quorum in tally.quorums if silent_node in quorum.replicas)
         unasked = tuple(node for node in quorum.replicas if node not in tally.asked)
-        for node in self._nearest(unasked, 1):
+        for node in nearest(self.host, unasked, 1):
             tally.ask((node,))
             self.note("speculates", operation, node=node, silent=silent_node)
             self.send_to(operation, (node,))
@@ -161,6 +154,9 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         if operation.phase == "put":
             replicas = self.host.replicas(operation.key)
             self._keep_hints(operation, tuple(node for node in replicas if node not in operation.tally.asked))
+
+    def _impossible(self, operation: LevelOperation) -> None:
+        """Wait for the timeout. If a replica refuses the connection, Cassandra keeps trying to connect."""
 
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
         """Keep hints for a write's silent replicas first, because at ANY, that makes it OK."""

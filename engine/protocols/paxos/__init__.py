@@ -1,4 +1,4 @@
-"""Lightweight transactions: Paxos for one key at a time, as in Cassandra's first version of it (CASSANDRA-5062).
+"""Lightweight transactions: Paxos for one key at a time, as with Cassandra's default, ``paxos_variant: v1``.
 
 A compare-and-set takes four round trips: prepare, read, propose, and commit. It follows ``doPaxos`` and
 ``beginAndRepairPaxos`` in StorageProxy.java, and Lamport, "Paxos Made Simple" (2001). This package isn't a strategy.

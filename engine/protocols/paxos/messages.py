@@ -64,6 +64,16 @@ class PaxosValue(PaxosMessage, frozen=True, gc=False, kw_only=True):
     shown = Message.shown
 
 
+class PaxosRepair(PaxosMessage, frozen=True, gc=False, kw_only=True):
+    """Store the newest records that a transaction's read found. It's a read repair, and commits nothing."""
+
+
+class PaxosRepairAck(PaxosMessage, frozen=True, gc=False, kw_only=True):
+    """The sender has the records of a PaxosRepair."""
+
+    leg = "A"
+
+
 class Propose(PaxosMessage, frozen=True, gc=False, kw_only=True):
     """Accept this proposal, unless you have promised a higher ballot. No plain read sees it yet."""
 
@@ -77,7 +87,7 @@ class Accept(PaxosMessage, frozen=True, gc=False, kw_only=True):
 
 
 class Commit(PaxosMessage, frozen=True, gc=False, kw_only=True):
-    """Store these records. The proposal with the ballot ``chosen`` had them, unless this is a read repair."""
+    """Store these records. The proposal with the ballot ``chosen`` had them."""
 
     chosen: Version
     skipped_us: Us | UnsetType = UNSET

@@ -2,7 +2,8 @@
 
 A transaction is a series of rounds. The usual steps are *prepare*, *read*, *propose*, and *commit*. Others come in
 between if needed: *finish* proposes an earlier transaction's record again, *catch_up* repeats the last commit for
-replicas that missed it, *repair* is a read repair, and *back_off* is a pause after a rejection.
+replicas that missed it, *repair* is a read repair, and *back_off* is a pause after a rejection. A serial read
+has no condition to check, so it proposes nothing first, and then reads.
 """
 
 from collections.abc import Collection
@@ -16,7 +17,16 @@ from engine.model.changes import Answer, AnswerState, CoordinationState, Fact
 from engine.model.settings import Settings
 from engine.model.units import MS, SECOND
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
-from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, surroundings, with_counts
+from engine.protocols.levels import (
+    LevelTally,
+    counted,
+    is_unavailable,
+    level_quorums,
+    nearest,
+    read_tally,
+    surroundings,
+    with_counts,
+)
 from engine.protocols.paxos import messages
 from engine.protocols.paxos.acceptor import PaxosStorage
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
@@ -29,6 +39,8 @@ from engine.protocols.tally import Quorum, TalliedOperation, Tally
 KEPT_MIN_US = 30 * 60 * SECOND
 # About as long as a round takes within a data center.
 ROUND_TRIP_US = 2 * MS
+# How many times a transaction can repeat a commit that never arrives, before it times out.
+CATCH_UPS_MAX = 50
 
 
 class Transaction(TalliedOperation, eq=False):
@@ -39,9 +51,9 @@ class Transaction(TalliedOperation, eq=False):
         ballots: The ballot of each of these rounds.
         proposal: What the current round proposes or commits.
         replies: The replies of this round, by node.
-        promisers: The nodes whose promises made up the majority for the current ballot.
         found: The newest records that the read has found.
         rival: The highest ballot of any rejection.
+        unconfirmed: The records of each commit that is still unacknowledged, by replica and ballot. They become hints.
     """
 
     steps: tuple[Step, ...] = ()
@@ -50,9 +62,9 @@ class Transaction(TalliedOperation, eq=False):
     ballot: Version = NO_BALLOT
     proposal: Proposal = Proposal()
     replies: dict[str, Any] = field(default_factory=dict)
-    promisers: tuple[str, ...] = ()
     found: Siblings = ()
     rival: Version = NO_BALLOT
+    unconfirmed: dict[tuple[str, Version], Siblings] = field(default_factory=dict)
 
     @property
     def step(self) -> Step:
@@ -70,8 +82,8 @@ class Transaction(TalliedOperation, eq=False):
 
     @property
     def commit_level(self) -> Level:
-        """The client's level is for its own record. An earlier one has to reach a majority before Paxos continues."""
-        return self.options.level if self.options.level and self.is_own else self.serial_level
+        """The client's level. It also goes for the commit of an earlier transaction's record."""
+        return self.options.level or self.serial_level
 
     @property
     def result(self) -> Siblings:
@@ -83,12 +95,12 @@ class Transaction(TalliedOperation, eq=False):
     def version(self) -> Version | None:
         return self.proposal.records[0].version if self.is_own else None
 
-    @property
-    def unconfirmed(self) -> tuple[str, ...]:
-        """The replicas that were sent the transaction's own commit, and haven't acknowledged it."""
-        if not self.is_own or self.step != "commit":
-            return ()
-        return tuple(node for node in self.tally.asked if node not in self.tally.yes)
+    def begin_round(self, step: Step, tally: Tally) -> None:
+        self.steps += (step,)
+        self.ballots += (self.ballot,)
+        self.round += 1
+        self.tally = tally
+        self.replies = {}
 
     def request(self) -> PaxosMessage:
         """Return the current round's request."""
@@ -98,6 +110,8 @@ class Transaction(TalliedOperation, eq=False):
             return messages.Prepare(**fields)
         if self.step == "read":
             return messages.PaxosRead(**fields)
+        if self.step == "repair":
+            return messages.PaxosRepair(**fields, records=self.found)
         fields |= {"records": proposal.records, "skipped_us": proposal.skipped_us}
         if self.step in ("propose", "finish"):
             return messages.Propose(**fields)
@@ -117,7 +131,7 @@ class TransactionTimeout(Timer, frozen=True, gc=False):
 
 
 class RoundDue(Timer, frozen=True, gc=False):
-    """Time to end a pause, or to ask more replicas for a read."""
+    """Time to prepare again, or to ask more replicas for a read or its repair."""
 
     operation: str
     round: int
@@ -128,6 +142,7 @@ class Proposer(OperationRole):
 
     "Not applied" and "unavailable" are only reported if no replica can have accepted the transaction's record.
     Otherwise, a later transaction may still finish it, so the failure is indeterminate (CASSANDRA-15350).
+    That includes "commit_unavailable", which Cassandra also reports as Unavailable.
     """
 
     host: Node[PaxosStorage]
@@ -149,15 +164,9 @@ class Proposer(OperationRole):
         live = tuple(node for node in self.host.replicas(transaction.key) if node not in down)
         return LevelTally(quorums, live if is_commit else None)
 
-    def _is_unavailable(self, transaction: Transaction) -> bool:
-        """Return True, and add a note, if too few replicas are up for the serial level or for the commit's level.
-
-        Paxos v2 also checks both before it begins. With v1, a chosen write could end as Unavailable.
-        """
-        for level in (transaction.serial_level, transaction.options.level):
-            if level and is_unavailable(self, transaction, level, self._tally(transaction, level).quorums):
-                return True
-        return False
+    def _is_unavailable(self, transaction: Transaction, level: Level) -> bool:
+        """Return True, and add a note, if too few replicas are up for a level."""
+        return level != "ANY" and is_unavailable(self, transaction, level, self._tally(transaction, level).quorums)
 
     # The rounds
 
@@ -175,7 +184,7 @@ class Proposer(OperationRole):
         if transaction.id in storage.proposed or may_have_forgotten:
             # An attempt before a crash may have been chosen. Comparing again could apply it twice, or deny it.
             self.conclude(transaction, "preempted")
-        elif self._is_unavailable(transaction):
+        elif self._is_unavailable(transaction, transaction.serial_level):
             self.conclude(transaction, "unavailable")
         else:
             self.out.wake_after(transaction.settings.timeout_us, TransactionTimeout(transaction.id))
@@ -191,9 +200,8 @@ class Proposer(OperationRole):
         self._begin_round(transaction, "prepare", self._tally(transaction, transaction.serial_level))
 
     def promised(self, transaction: Transaction) -> None:
-        """Make sure that a majority has stored everything that was chosen before. Then read."""
-        transaction.promisers = tuple(transaction.tally.yes)
-        promises = {node: transaction.replies[node] for node in transaction.promisers}
+        """Make sure that a majority has stored everything that was chosen before."""
+        promises = {node: transaction.replies[node] for node in transaction.tally.yes}
         accepted = max((promise.accepted for promise in promises.values()), key=attrgetter("ballot"))
         committed = max((promise.committed for promise in promises.values()), key=attrgetter("ballot"))
         behind = tuple(node for node, promise in promises.items() if promise.committed != committed)
@@ -201,11 +209,21 @@ class Proposer(OperationRole):
             # It may have been chosen, so its client may be right to think that it happened.
             self.propose(transaction, accepted.records[0], "finish")
         elif behind and not self._has_expired(committed):
-            # A new proposal replaces the accepted one. Cassandra prepares again after this, and ScyllaDB continues.
-            transaction.proposal = committed
-            self._begin_round(transaction, "catch_up", _all_of(behind))
-        else:
+            self._catch_up(transaction, committed, behind)
+        elif transaction.writes:
             self.read(transaction)
+        else:
+            self.propose(transaction, None, "propose")
+
+    def _catch_up(self, transaction: Transaction, committed: Proposal, behind: tuple[str, ...]) -> None:
+        """Repeat the last commit, and then prepare again, even without an answer: another majority may have it.
+
+        Cassandra doesn't wait at all. Here, messages can overtake each other, so the commit gets a head start.
+        """
+        transaction.proposal = committed
+        self._begin_round(transaction, "catch_up", Tally((Quorum(behind, len(behind)),)))
+        patience_us = max(ROUND_TRIP_US, transaction.settings.timeout_us // CATCH_UPS_MAX)
+        self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round))
 
     def _has_expired(self, proposal: Proposal) -> bool:
         """Return True after the grace period. Storing the record again could bring a deleted value back.
@@ -218,13 +236,10 @@ class Proposer(OperationRole):
         return settings.tombstone_gc != "never" and age_us >= max(settings.gc_grace_us, KEPT_MIN_US)
 
     def read(self, transaction: Transaction) -> None:
-        """Read from as few replicas as possible: those that promised first."""
-        tally = self._tally(transaction, transaction.serial_level)
-        tally.asked = transaction.promisers
+        """Read as at QUORUM or LOCAL_QUORUM. It doesn't matter which replicas have promised."""
+        quorums = self._tally(transaction, transaction.serial_level).quorums
         transaction.proposal = Proposal()
-        if patience_us := transaction.settings.speculate_after_us:
-            self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round + 1))
-        self._begin_round(transaction, "read", tally)
+        self._begin_round(transaction, "read", read_tally(self.host, quorums))
 
     def _repair(self, transaction: Transaction) -> None:
         """Update the replicas that replied with less, as any read does. They may have missed a plain write."""
@@ -233,10 +248,17 @@ class Proposer(OperationRole):
             transaction.found = merge_all(transaction.found, records)
         behind = tuple(node for node, records in replies.items() if records != transaction.found)
         if behind and transaction.settings.read_repair != "off":
-            transaction.proposal = Proposal(records=transaction.found)
-            self._begin_round(transaction, "repair", _all_of(behind))
+            # Any replica that didn't reply can take the place of one that is behind.
+            others = tuple(node for node in transaction.tally.replicas if node not in replies)
+            self._begin_round(transaction, "repair", Tally((Quorum(behind + others, len(behind)),), asked=behind))
         else:
+            self._finish_read(transaction)
+
+    def _finish_read(self, transaction: Transaction) -> None:
+        if transaction.writes:
             self.compare(transaction)
+        else:
+            self.conclude(transaction, "quorum_reached")
 
     def compare(self, transaction: Transaction) -> None:
         """Propose the transaction's record if the condition holds, and otherwise nothing.
@@ -265,14 +287,26 @@ class Proposer(OperationRole):
         self._begin_round(transaction, step, self._tally(transaction, transaction.serial_level))
 
     def _commit(self, transaction: Transaction) -> None:
-        """Send the chosen record to all replicas. If it's the transaction's own, those that are down get hints."""
-        tally = self._tally(transaction, transaction.commit_level, is_commit=True)
+        """Send the chosen record to all replicas, if enough are up for the level (StorageProxy.commitPaxos).
+
+        Otherwise, it stays chosen, and the next transaction finishes it.
+        """
+        level = transaction.commit_level
+        if self._is_unavailable(transaction, level):
+            transaction.begin_round("commit", transaction.tally)
+            self.conclude(transaction, "commit_unavailable")
+            return
+
+        records = transaction.proposal.records
+        tally = self._tally(transaction, level, is_commit=True)
         self._begin_round(transaction, "commit", tally)
         if transaction.is_own:
             down = tuple(node for node in self.host.replicas(transaction.key) if node not in tally.asked)
-            self.host.role(Hints).keep(transaction, transaction.result, down)
-            if transaction.commit_level == "ANY":  # It waits for no replica (StorageProxy.commitPaxos).
-                self.conclude(transaction, "quorum_reached")
+            self.host.role(Hints).keep(transaction, records, down)
+        if level == "ANY":
+            self._reached(transaction)  # It waits for no replica, so it doesn't notice a silent one.
+        else:
+            transaction.unconfirmed |= {(node, transaction.ballot): records for node in tally.asked}
 
     def _reached(self, transaction: Transaction) -> None:
         """The round has its quorum. Begin the next step, or say OK."""
@@ -280,13 +314,15 @@ class Proposer(OperationRole):
             case "prepare":
                 self.promised(transaction)
             case "catch_up":
-                self.read(transaction)
+                self.prepare(transaction)
             case "read":
                 self._repair(transaction)
             case "repair":
-                self.compare(transaction)
+                self._finish_read(transaction)
             case "propose" | "finish" if transaction.proposal.records:
                 self._commit(transaction)
+            case "propose" if not transaction.writes:
+                self.read(transaction)
             case "commit" if not transaction.is_own:
                 self.prepare(transaction)
             case _:
@@ -316,11 +352,10 @@ class Proposer(OperationRole):
     # Messages
 
     def _begin_round(self, transaction: Transaction, step: Step, tally: Tally) -> None:
-        transaction.steps += (step,)
-        transaction.ballots += (transaction.ballot,)
-        transaction.round += 1
-        transaction.tally = tally
-        transaction.replies = {}
+        transaction.begin_round(step, tally)
+        patience_us = transaction.settings.speculate_after_us
+        if patience_us and step in ("read", "repair"):
+            self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round))
         records = transaction.proposal.records
         name = "propose_nothing" if step == "propose" and not records else step
         self.note("paxos", transaction, step=name, value=records[-1].value if records else "", needed=tally.needed)
@@ -331,11 +366,18 @@ class Proposer(OperationRole):
         for node in nodes:
             self.out.send(node, transaction.request())
 
-    @handles(messages.Promise, messages.Reject, messages.PaxosValue, messages.Accept, messages.CommitAck)
+    @handles(messages.Promise, messages.Reject, messages.PaxosValue, messages.PaxosRepairAck, messages.Accept)
     def on_reply(self, node: str, reply: PaxosMessage) -> None:
         self._count(node, reply, _REPLY_KINDS.get(type(reply), "ack"))
 
-    @handles_refusal(messages.Prepare, messages.PaxosRead, messages.Propose, messages.Commit)
+    @handles(messages.CommitAck)
+    def on_commit_ack(self, node: str, ack: messages.CommitAck) -> None:
+        """Count an acknowledgment. Even after its round, it saves a hint."""
+        if transaction := self.transactions.get(ack.operation):
+            transaction.unconfirmed.pop((node, ack.ballot), None)
+        self._count(node, ack, "ack")
+
+    @handles_refusal(messages.Prepare, messages.PaxosRead, messages.PaxosRepair, messages.Propose, messages.Commit)
     def on_refusal(self, node: str, request: PaxosMessage) -> None:
         self._count(node, request, "refused")
 
@@ -359,20 +401,23 @@ class Proposer(OperationRole):
             self._advance(transaction, kind)
 
     def _advance(self, transaction: Transaction, kind: ReplyKind) -> None:
-        """Decide how to continue after an answer of this kind."""
+        """Decide how to continue after an answer of this kind. Too many refusals end in the timeout."""
         tally = transaction.tally
         if tally.verdict == "reached":
             self._reached(transaction)
         elif any(isinstance(reply, messages.Reject) for reply in transaction.replies.values()):
             self.rejected(transaction)
-        elif tally.verdict == "impossible":
-            self.conclude(transaction, "quorum_impossible")
-        elif kind == "refused" and transaction.step == "read":
-            self._ask_others(transaction)
+        elif kind == "refused" and transaction.step in ("read", "repair"):
+            self._speculate(transaction)
 
-    def _ask_others(self, transaction: Transaction) -> None:
+    def _speculate(self, transaction: Transaction) -> None:
+        """Ask one more replica for a read, and all others for its repair (BlockingPartitionRepair), but only once."""
         tally = transaction.tally
+        if not transaction.settings.speculate_after_us or len(tally.asked) > tally.needed:
+            return
         others = tuple(node for node in tally.replicas if node not in tally.asked)
+        if transaction.step == "read":
+            others = tuple(nearest(self.host, others, 1))
         tally.ask(others)
         self._send(transaction, others)
 
@@ -390,15 +435,17 @@ class Proposer(OperationRole):
     @handles(RoundDue)
     def on_round_due(self, timer: RoundDue) -> None:
         transaction = self.transactions[timer.operation]
-        if transaction.step == "back_off":
+        if transaction.step in ("back_off", "catch_up"):
             self.prepare(transaction)
         else:
-            self._ask_others(transaction)
+            self._speculate(transaction)
 
     @handles(TransactionTimeout)
     def on_transaction_timeout(self, timer: TransactionTimeout) -> None:
         transaction = self.transactions[timer.operation]
-        self.host.role(Hints).keep(transaction, transaction.result, transaction.unconfirmed)
+        for (node, _), records in transaction.unconfirmed.items():
+            self.host.role(Hints).keep(transaction, records, (node,))
+        transaction.unconfirmed = {}
         if transaction.pending:
             self.conclude(transaction, "timeout")
 
@@ -437,7 +484,3 @@ class Proposer(OperationRole):
 
 
 _REPLY_KINDS: dict[type[PaxosMessage], ReplyKind] = {messages.Reject: "stale", messages.PaxosValue: "value"}
-
-
-def _all_of(nodes: tuple[str, ...]) -> Tally:
-    return Tally((Quorum(nodes, len(nodes)),))

@@ -11,6 +11,8 @@ from engine.protocols.quorum.merge import merge_all
 
 class QuorumStorage(Storage):
     kinds = (*Storage.kinds, "hint")
+    # Whether a tombstone stops working as soon as it may be purged, and not only once it is.
+    omits_old_tombstones = False
 
     def clear(self) -> None:
         super().clear()

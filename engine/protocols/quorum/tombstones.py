@@ -4,9 +4,11 @@ A tombstone takes up space, so real systems purge it after a grace period: gc_gr
 Riak. A replica that still has the old value can then bring it back, because nothing says that it was deleted.
 """
 
+from typing import Any
+
 from msgspec import UNSET, structs
 
-from engine.cluster import Actor, Role, Timer, handles
+from engine.cluster import Actor, Node, Role, Timer, handles
 from engine.model.operations import TOMBSTONE
 from engine.model.settings import Settings
 from engine.model.units import HOUR, Us
@@ -81,6 +83,20 @@ def is_purgeable(actor: Actor[QuorumStorage], key: str, records: Siblings) -> bo
     if mode == "timeout":
         return ends_us <= actor.out.date_us
     return ends_us + PROPAGATION_DELAY_US <= actor.storage.repaired_us.get(key, 0)
+
+
+def is_omitted(node: Node[Any], key: str, records: Siblings) -> bool:
+    """Return True if these are tombstones that a node treats as purged (ReadCommand.withoutPurgeableTombstones)."""
+    return node.storage.omits_old_tombstones and is_purgeable(node, key, records)
+
+
+def for_reply(node: Node[Any], key: str, records: Siblings) -> Siblings:
+    """Return what a read gets of a replica's records, and add a note if it doesn't get a tombstone."""
+    if not is_omitted(node, key, records):
+        return records
+    for tombstone in records:
+        node.out.note("tombstone_omitted", node=node.id, key=key, write=tombstone.write)
+    return ()
 
 
 class AgingDue(Timer, frozen=True, gc=False):
