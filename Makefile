@@ -96,11 +96,12 @@ test-deploy: $(TEST_READY) $(NODE_READY)
 	$(BIN)/python -m pytest -m serial $(ARGS) $(MAY_SELECT_NONE)
 
 test-long: $(TEST_READY) $(NODE_READY) site
-	@$(PROVIDE) browser firefox webkit fonts services containers wine orca
+	@$(PROVIDE) browser firefox webkit fonts services containers wine orca java
 	TEST_SITE=dist/site $(PYTEST) -m '' $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
 	$(BIN)/python -m tests.webapp.server.security.fuzz --messages 100000
 	$(BIN)/python -m tests.deployment.sigkills --kills 100
 	$(BIN)/python -m tests.engine.properties.verdicts
+	$(BIN)/python -m tests.real_databases.cassandra --stories 500
 	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)

@@ -35,6 +35,12 @@ test("the example from Garage is a new-old inversion", async () => {
   await page.shows("#answer", "Client Ben read x = 253, and then client Ben read 252.");
 });
 
+test("the example from Cassandra is a stale read", async () => {
+  const page = await open();
+  await page.press("#choices button", "Real run: Cassandra");
+  await page.shows("#answer", "Client Ben read x = 21, but client Ada had already replaced it with 22.");
+});
+
 test("a key that's a number is called a key", async () => {
   const page = await open();
   const read = (/** @type {number} */ key) =>

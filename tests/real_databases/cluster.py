@@ -11,8 +11,8 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NamedTuple
 
-from engine.model.commands import Command, Crash, Delete, Freeze, Read, Restart, Thaw, Write
-from tests.real_databases.stories import DeliverHints
+from engine.model.commands import Crash, Delete, Freeze, Read, Restart, Thaw, Write
+from tests.real_databases.stories import Action
 from tests.support.services import START_WITHIN_S, Service
 from tools.programs import program
 
@@ -86,7 +86,7 @@ class RealCluster(ExitStack):
         """Return what one node has stored, without causing a repair."""
         raise NotImplementedError
 
-    def maintain(self, command: Command | DeliverHints) -> None:
+    def maintain(self, command: Action) -> None:
         """Run a command that's neither an operation nor a fault."""
         raise NotImplementedError
 
@@ -101,7 +101,7 @@ class RealCluster(ExitStack):
         self.processes[node].start()
         self.up.add(node)
 
-    def apply(self, command: Command | DeliverHints) -> str | None:
+    def apply(self, command: Action) -> str | None:
         """Run a command. If it's an operation, return the client's answer."""
         match command:
             case Delete():

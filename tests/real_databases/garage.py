@@ -10,9 +10,9 @@ import time
 from contextlib import closing
 from typing import Any
 
-from engine.model.commands import Command, Configure, Repair
+from engine.model.commands import Configure, Repair
 from tests.real_databases.cluster import TIMEOUT_S, RealCluster, Reply, call, eventually, run
-from tests.real_databases.stories import KEY, DeliverHints
+from tests.real_databases.stories import KEY, Action
 from tests.support.services import START_WITHIN_S
 
 # This long after its start, a node begins anti-entropy. No setting turns that off.
@@ -73,7 +73,7 @@ class Garage(RealCluster):
             return "-"
         return "∅" if b"DeleteMarker" in row[0] else re.findall(rb"<<(\w+)>>", row[0])[-1].decode()
 
-    def maintain(self, command: Command | DeliverHints) -> None:
+    def maintain(self, command: Action) -> None:
         match command:
             case Repair():
                 run(*self._command(min(self.up), "repair", "--all-nodes", "--yes", "tables"))

@@ -7,6 +7,9 @@ from typing import Any, NamedTuple
 
 import pytest
 
+from engine.protocols.cassandra.coordinator import CassandraCoordinator
+from engine.protocols.paxos import Proposer
+from engine.protocols.quorum import tombstones
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.request import QuorumRequest
 
@@ -65,4 +68,26 @@ BUGS = [
     Bug("hints aren't delivered", HINTS, Hints._start_timer),
     Bug("hints aren't removed", HINTS, Hints._remove),
 ]
-NO_BLOCKING_REPAIR = Bug("blocking repair does nothing", "", QuorumRequest._reached, '== "blocking"', '== ""')
+
+CASSANDRA_BUGS = [
+    Bug("a read doesn't wait for its repair", "?", QuorumRequest._reached, '== "blocking"', '== ""'),
+    Bug("a read never speculates", "?", CassandraCoordinator._speculate),
+    Bug("EACH_QUORUM speculates", "?", CassandraCoordinator.patience_us, '"EACH_QUORUM"', '""'),
+    Bug("a hint counts for every level", "?", CassandraCoordinator._keep_hints, ' and operation.level == "ANY"', ""),
+    Bug("a write leaves no hints", "?", CassandraCoordinator._keep_hints),
+    Bug("an old tombstone still hides a value", "?", tombstones.is_omitted),
+    Bug("a delete loses a tie", "?", tombstones.with_tie, "rank = 2", "rank = -1"),
+    Bug(
+        "the commit's level is checked first",
+        "?",
+        Proposer.begin,
+        "transaction.serial_level):",
+        "transaction.serial_level) or self._is_unavailable(transaction, transaction.commit_level):",
+    ),
+    Bug("a commit ignores its level", "?", Proposer._commit, "transaction.commit_level", "transaction.serial_level"),
+    Bug("a proposal is never finished", "?", Proposer.promised, "if accepted.records and", "if False and"),
+    Bug("a missed commit isn't repeated", "?", Proposer.promised, "elif behind and", "elif False and"),
+    Bug("a proposal never expires", "?", Proposer._has_expired),
+    Bug("a transaction doesn't repair", "?", Proposer._repair, "if behind and", "if False and"),
+    Bug("a condition always holds", "?", Proposer.compare, "transaction.allows(transaction.found)", "True"),
+]

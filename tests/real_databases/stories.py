@@ -5,7 +5,10 @@ frozen. If a race decides, it lists the choices: "(apple|pear)". After a change 
 """
 
 import re
-from typing import NamedTuple
+from collections.abc import Mapping
+from typing import Any, NamedTuple, TypeAlias
+
+from msgspec import Struct
 
 from engine.model.commands import (
     Command,
@@ -21,13 +24,33 @@ from engine.model.commands import (
     Thaw,
     Write,
 )
-from engine.model.units import DAY
+from engine.model.units import DAY, Us
 
 VERSIONS = {"garage": "2.2.0", "swift": "2.38.3", "cassandra": "5.0.9"}
 
 
-class DeliverHints:
-    """Let the fallback nodes deliver their hints. The engine has a timer for that, but no command."""
+class DeliverHints(Struct, frozen=True, tag_field="type", tag="deliver_hints"):
+    """Let the nodes deliver their hints. The engine has a timer for that, but no command."""
+
+
+class EvictCaches(Struct, frozen=True, tag_field="type", tag="evict_caches"):
+    """Empty Cassandra's cache of Paxos states, as a restart or many other keys would. The engine has no cache."""
+
+
+class Lose(Struct, frozen=True, tag_field="type", tag="lose"):
+    """Lose every message of this type that another node sends to these nodes, until ``Heal``."""
+
+    message: str
+    targets: tuple[str, ...]
+
+
+class Wait(Struct, frozen=True, tag_field="type", tag="wait"):
+    """Let real time pass. Unlike in ``SkipTime``, timers fire."""
+
+    duration_us: Us
+
+
+Action: TypeAlias = Command | DeliverHints | EvictCaches | Lose | Wait
 
 
 class Differs(NamedTuple):
@@ -40,7 +63,7 @@ class Differs(NamedTuple):
 class Step:
     """A command and its result, which a keyword can replace for one database."""
 
-    def __init__(self, command: Command | DeliverHints, result: str, **by_database: str | Differs) -> None:
+    def __init__(self, command: Action, result: str, **by_database: str | Differs) -> None:
         self.command, self._result, self._by_database = command, result, by_database
 
     def real(self, database: str) -> str:
@@ -53,26 +76,36 @@ class Step:
 
 
 class Story(NamedTuple):
-    """Steps on a new cluster with n = 3, w = 2, and r = 2. ``why`` explains a known difference."""
+    """Steps on a new cluster with n = 3, w = 2, and r = 2.
+
+    Attributes:
+        why: What the database does instead, if it's known to differ.
+        settings: The engine's settings that differ from the database's usual ones. The real cluster gets them, too.
+    """
 
     title: str
     steps: list[Step]
     why: str = ""
     databases: tuple[str, ...] = ("garage", "swift")
     nodes: int = 3
+    settings: Mapping[str, Any] = {}
 
     def differs(self, database: str) -> bool:
         return any(step.real(database) != step.simulated(database) for step in self.steps)
 
-    def has_race(self, database: str) -> bool:
-        return any("|" in step.real(database) for step in self.steps)
+
+def result_of(answer: str | None, disks: list[str]) -> str:
+    return " ".join([f"{answer}:", *disks] if answer else disks)
 
 
-def matches(result: str, expected: str) -> bool:
-    return re.fullmatch(expected.replace(".", r"\."), result) is not None
+def compare(step: Step, result: str, expected: str) -> str | None:
+    """Say how a step's result differs from the expected one, or return None."""
+    if re.fullmatch(expected.replace(".", r"\."), result):
+        return None
+    return f"{step.command} gave {result!r} instead of {expected!r}."
 
 
-# With five nodes, the engine stores this key on n1 to n3.
+# Each cluster stores this key on n1 to n3.
 KEY = "k1"
 APPLE, PEAR, DELETE, READ = Write("A", KEY, "apple"), Write("A", KEY, "pear"), Delete("A", KEY), Read("B", KEY)
 
@@ -130,7 +163,7 @@ STORIES = [
             Step(Crash("n3"), "apple ∅ ."),
             Step(READ, "nothing: (apple|∅) ∅ .", swift=Differs("empty: apple ∅ .", "nothing: apple ∅ .")),
         ],
-        why="If it asks the replica that's behind first, it answers 200 with an empty body. That looks like a bug.",
+        why="If Swift asks the replica that's behind first, it answers 200 with an empty body. That looks like a bug.",
     ),
     Story("A read from one node is stale", [*ONLY_STALE_UP, Step(Read("B", KEY, r=1), "apple: apple . .")]),
     Story("Anti-entropy brings a node up to date", [*MISSED_WRITE, Step(Repair(), "pear pear pear")]),
@@ -138,7 +171,7 @@ STORIES = [
     Story(
         "A read with two nodes down",
         [*ONLY_STALE_UP, Step(READ, "error: apple . .", swift=Differs("apple: apple . .", "error: apple . ."))],
-        why="It has no read quorum, so it returns the stale value. Our read fails.",
+        why="Swift has no read quorum, so it returns the stale value. Our read fails.",
     ),
     Story(
         "A write with two nodes down",
@@ -148,7 +181,7 @@ STORIES = [
             Step(Restart("n2"), "apple apple .", swift=Differs("apple apple .", "pear apple .")),
             Step(READ, "apple: apple apple .", swift=Differs("apple: apple apple .", "pear: pear apple .")),
         ],
-        why="It only sends the value once a quorum is ready for it. Our failed write stays on one node.",
+        why="Swift only sends the value once a quorum is ready for it. Our failed write stays on one node.",
     ),
     Story(
         "A delete with two nodes down",
@@ -170,7 +203,7 @@ STORIES = [
             Step(Thaw("n3"), "apple apple apple", swift=Differs("apple apple apple", "pear pear pear")),
             Step(READ, "apple: apple apple apple", swift=Differs("apple: apple apple apple", "pear: pear pear pear")),
         ],
-        why="It never sends the value. Our write arrives when the nodes unfreeze.",
+        why="Swift never sends the value. Our write arrives when the nodes unfreeze.",
     ),
     Story(
         "A deleted value comes back after the grace period",

@@ -6,9 +6,9 @@ import pwd
 import time
 from inspect import cleandoc
 
-from engine.model.commands import Command, Compact, Repair, SkipTime
+from engine.model.commands import Compact, Repair, SkipTime
 from tests.real_databases.cluster import TIMEOUT_S, RealCluster, Reply, call, eventually, run
-from tests.real_databases.stories import KEY, DeliverHints
+from tests.real_databases.stories import KEY, Action, DeliverHints
 
 PARTITION = hashlib.md5(f"/a/shop/{KEY}salt".encode(), usedforsecurity=False).digest()[0]
 # The key's partition is on the first three devices. Only devices that have other partitions can be its fallbacks.
@@ -53,7 +53,7 @@ class Swift(RealCluster):
             return reply.text
         return "∅" if float(reply.headers.get("X-Backend-Timestamp", 0)) else "-"
 
-    def maintain(self, command: Command | DeliverHints) -> None:
+    def maintain(self, command: Action) -> None:
         match command:
             case Repair():
                 self._run_once("obj.replicator", *sorted(self.up))

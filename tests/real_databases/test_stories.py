@@ -8,9 +8,9 @@ import pytest
 
 from tests.real_databases.cluster import RealCluster, eventually
 from tests.real_databases.garage import Garage
-from tests.real_databases.planted_bugs import BUGS, NO_BLOCKING_REPAIR, Bug
-from tests.real_databases.simulated import SimulatedCluster
-from tests.real_databases.stories import STORIES, VERSIONS, Step, Story, matches
+from tests.real_databases.planted_bugs import BUGS, Bug
+from tests.real_databases.simulated import surprises
+from tests.real_databases.stories import STORIES, VERSIONS, Step, Story, compare, result_of
 from tests.real_databases.swift import Swift
 from tools import programs
 
@@ -46,7 +46,7 @@ def test_the_real_database(database: str, story: Story, tmp_path_factory: pytest
 
 @each_story
 def test_the_engine(database: str, story: Story) -> None:
-    assert simulated_surprises(database, story) == []
+    assert list(surprises(database, story)) == []
     assert bool(story.why) == any(map(story.differs, story.databases))
 
 
@@ -55,32 +55,12 @@ def test_a_planted_bug_is_found(bug: Bug, monkeypatch: pytest.MonkeyPatch) -> No
     bug.plant(monkeypatch)
     # If a database differs anyway, it confirms nothing.
     agreeing = [(database, story) for database, story in CASES if not story.differs(database)]
-    witnesses = [f"{database}: {story.title}" for database, story in agreeing if simulated_surprises(database, story)]
+    witnesses = [f"{database}: {story.title}" for database, story in agreeing if any(surprises(database, story))]
     assert any(witness.startswith(bug.witness) for witness in witnesses), witnesses
-
-
-def test_no_story_confirms_blocking_read_repair(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Neither database has it. Once a story finds this bug, the docs can stop listing it."""
-    NO_BLOCKING_REPAIR.plant(monkeypatch)
-    assert not any(simulated_surprises(database, story) for database, story in CASES)
 
 
 def real_surprise(cluster: RealCluster, database: str, step: Step) -> str | None:
     answer, expected = cluster.apply(step.command), step.real(database)
-    eventually(lambda: not compare(step, answer, cluster.disks(), expected), APPEARS_WITHIN_S)
+    eventually(lambda: not compare(step, result_of(answer, cluster.disks()), expected), APPEARS_WITHIN_S)
     time.sleep(HOLDS_FOR_S)
-    return compare(step, answer, cluster.disks(), expected)
-
-
-def simulated_surprises(database: str, story: Story) -> list[str]:
-    cluster = SimulatedCluster(database, story.nodes)
-    found = (
-        compare(step, cluster.apply(step.command), cluster.disks(), step.simulated(database)) for step in story.steps
-    )
-    return list(filter(None, found))
-
-
-def compare(step: Step, answer: str | None, disks: list[str], expected: str) -> str | None:
-    """Say how a step's result differs from the expected one, or return None."""
-    result = " ".join([f"{answer}:", *disks] if answer else disks)
-    return None if matches(result, expected) else f"{step.command} gave {result!r} instead of {expected!r}."
+    return compare(step, result_of(answer, cluster.disks()), expected)

@@ -1,8 +1,8 @@
 import { t } from "../lib/words.js";
 
 /**
- * Return histories to start with, from easy to hard. No title gives away a verdict. The last one has four operations
- * that were recorded on Garage 2.2.0, with their real order and overlaps (docs/ideas/real-databases.md).
+ * Return histories to start with, from easy to hard. No title gives away a verdict. The last two are parts of real
+ * runs, with their order and overlaps: on Cassandra 5.0.9 at ONE, and on Garage 2.2.0 (docs/ideas/real-databases.md).
  */
 export const exampleHistories = () => `
 # ${t("history.example.two_readers")}
@@ -18,6 +18,9 @@ Ben:                 |-Rxapple-|  |-Rxplum-|
 # ${t("history.example.at_once")}
 Ada:  |--Wxapple--|      |--Rxapple--|
 Ben:     |--Wxplum--|       |--Rxplum--|
+# ${t("recorded.on", { database: "Cassandra" })}
+Ada:  |-Wx21-| |---Wx22---|
+Ben:                         |----Rx21----|
 # ${t("recorded.on", { database: "Garage" })}
 Ada:  |-Wx252-| |------Wx253------|
 Ben:              |-Rx253-| |--Rx252--|

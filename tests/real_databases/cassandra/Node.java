@@ -13,6 +13,7 @@ import org.apache.cassandra.hints.HintsService;
 import org.apache.cassandra.locator.InetAddressAndPort;
 import org.apache.cassandra.net.*;
 import org.apache.cassandra.service.*;
+import org.apache.cassandra.service.paxos.PaxosState;
 import org.apache.cassandra.tools.*;
 import org.apache.cassandra.utils.*;
 
@@ -71,6 +72,7 @@ public class Node {
             case "clock" -> ShiftedClock.aheadMs = Long.parseLong(words.get(0));
             case "cells" -> printCells(table(words), words.get(2), out);
             case "truncate" -> table(words).truncateBlockingWithoutSnapshot();
+            case "evict" -> PaxosState.RECENT.clear();
             case "settle" -> out.print(settle(words));
             case "expire" -> expireRequests();
             case "hints" -> deliverHints();
