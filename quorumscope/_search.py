@@ -11,7 +11,7 @@ from engine.cluster.protocol import declared_settings
 from engine.counterexamples import RUNS_DEFAULT, SearchSpace
 from engine.counterexamples.space import FaultKind
 from engine.model.changes import ClusterState
-from engine.model.commands import Configure, OperationCommand, combined
+from engine.model.commands import Configure, OperationCommand, combined, reconfigured
 from engine.model.guarantees import SearchableGuarantee
 from engine.model.settings import named
 from engine.model.spelling import nearest
@@ -175,7 +175,7 @@ def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywor
     else:
         scenario = scenario_of(scenario)
         space = SearchSpace(nodes=scenario.nodes, settings=scenario.settings)
-    return checked_fields(structs.replace(space, **options, settings=combined(space.settings, settings)))
+    return checked_fields(structs.replace(space, **options, settings=reconfigured(space.settings, settings)))
 
 
 def _chosen_settings(cluster: ClusterState) -> Configure:

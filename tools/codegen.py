@@ -234,7 +234,7 @@ def guarantees() -> str:
         " violates it. So does each [exception](#fine-print). To watch one, open *Fine print* on the sandbox's"
         " guarantees card, and click *Show me*.\n",
         "All guarantees assume that no write has its own timestamp, and all but “Stays deleted” that no tombstone is"
-        " purged. What a compare-and-set finds doesn't count as a read, except for linearizability.\n",
+        " purgeable. What a compare-and-set finds doesn't count as a read, except for linearizability.\n",
         "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
         " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
         " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",

@@ -84,7 +84,7 @@ class CauseTracker:
         """Add any change."""
         state = change.fields
         if type(state) is NoteState:
-            self._observe_note(change.at_us, state.code)
+            self._observe_note(change.at_us, state)
         elif type(state) is OperationState:
             self._observe_operation(change, state)
         elif type(state) is ReadReportState:
@@ -137,11 +137,14 @@ class CauseTracker:
         has_order = not has_siblings(self._settings) and not protocol_of(self._settings).has_leader
         return has_order and version is not None and other is not None and version > other
 
-    def _observe_note(self, at_us: Us, code: str) -> None:
+    def _observe_note(self, at_us: Us, note: NoteState) -> None:
+        code = note.code
         if code == "promoted":
             self.add("promoted", inf)  # The old leader may still take writes.
         elif code in _MISBEHAVIORS:
             self.add("mishandled", at_us)
+        elif code == "tombstone_omitted" and (delete := self._calls.get(str(note.facts["write"]))):
+            self.add("purged", delete.ok_us or at_us, delete.key)  # To a read, that's the same.
         elif code in _REMOVALS:
             # The counters of a version vector start over after a purge, which hits later writes, too.
             is_lasting = code == "purged" and has_siblings(self._settings) and self._settings.tombstone_gc == "timeout"

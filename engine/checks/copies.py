@@ -88,6 +88,8 @@ class CopyTracker:
         if note.code == "write_lost":
             # This one comes before the records change.
             self._discarding = at_us, note.facts["node"]
+        elif note.code == "tombstone_omitted" and note.facts["write"] in self._writes:
+            self._add(str(note.facts["write"]), str(note.facts["node"]), _CopyEvent(at_us, "omitted"))
         for removed_us, write_id, node in self._removals:
             if removed_us == at_us and note.code in _BY_NOTE and write_id in self._writes:
                 self._add(write_id, node, _CopyEvent(at_us, _BY_NOTE[note.code]))

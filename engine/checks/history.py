@@ -111,7 +111,7 @@ class Operation(Struct, frozen=True, gc=False, repr_omit_defaults=True):
 
     If versions are checked, a read has the version that it returned in ``expected``. A delete with a write's ID in
     ``expires`` is the end of its TTL: it only takes effect while that write is the key's latest. ``may_purge`` says
-    that a node had purged a tombstone of the key by the time the operation ended.
+    that a node had purged or omitted a tombstone of the key by the time the operation ended.
 
     Raises HistoryError if ``kind`` is unknown, ``value`` doesn't fit it, or the times are out of order.
     """

@@ -470,13 +470,25 @@ write wasn't OK when the read began.
 """
 
 LackCause: TypeAlias = Literal[
-    "not_stored", "in_flight", "down", "lost", "hint", "replaced", "expired", "purged", "wiped", "discarded", "removed"
+    "not_stored",
+    "in_flight",
+    "down",
+    "lost",
+    "hint",
+    "replaced",
+    "expired",
+    "omitted",
+    "purged",
+    "wiped",
+    "discarded",
+    "removed",
 ]
 """Why a node replied without a write.
 
 It had never stored the write: not_stored, its message was in_flight, the node was down for it, the message got lost, or
 it only became a hint. Or it had: then another record replaced it, it expired, it was purged, the disk was wiped, a
-follower discarded it for a new leader's log, or it was removed for another reason, such as rebalancing.
+follower discarded it for a new leader's log, or it was removed for another reason, such as rebalancing. A tombstone
+that was omitted is still on the disk, but too old for a reply.
 """
 
 
@@ -516,7 +528,7 @@ class BrokenGuaranteeState(Struct, frozen=True, tag_field="kind", tag="broken_gu
     ``client`` is whose ``operation`` shows it. ``value`` is what got missed, lost, or brought back. ``causes`` lists
     what led to it that no row covers: a later write was outranked, a value expired too early, an operation asked too
     few nodes, a compare-and-set was not applied, a leader was promoted by hand, a disk was wiped, a tombstone was
-    purged, a request was mishandled, or the settings had changed. If they have changed since, it
+    purged or omitted, a request was mishandled, or the settings had changed. If they have changed since, it
     ``had_other_settings``. The entity is removed if a lost write turns up again, or a late answer explains a read.
 
     Without an ``operation``, nothing shows it yet. But after a promotion by hand, the leader may already lack a write.

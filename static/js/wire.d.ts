@@ -419,7 +419,7 @@ export interface BreakChallenge {
  * `client` is whose `operation` shows it. `value` is what got missed, lost, or brought back. `causes` lists
  * what led to it that no row covers: a later write was outranked, a value expired too early, an operation asked too
  * few nodes, a compare-and-set was not applied, a leader was promoted by hand, a disk was wiped, a tombstone was
- * purged, a request was mishandled, or the settings had changed. If they have changed since, it
+ * purged or omitted, a request was mishandled, or the settings had changed. If they have changed since, it
  * `had_other_settings`. The entity is removed if a lost write turns up again, or a late answer explains a read.
  *
  * Without an `operation`, nothing shows it yet. But after a promotion by hand, the leader may already lack a write.
@@ -804,7 +804,7 @@ export interface ComparedWrite {
   readonly write: string;
   readonly relation: "concurrent" | "excused" | "expired" | "inversion" | "missed" | "newer" | "not_yet_ok" | "outranked" | "same_value" | "saw";
   readonly overlap: QuorumOverlap | null;
-  readonly lacking: Record<string, "discarded" | "down" | "expired" | "hint" | "in_flight" | "lost" | "not_stored" | "purged" | "removed" | "replaced" | "wiped">;
+  readonly lacking: Record<string, "discarded" | "down" | "expired" | "hint" | "in_flight" | "lost" | "not_stored" | "omitted" | "purged" | "removed" | "replaced" | "wiped">;
 }
 
 /**
@@ -821,7 +821,7 @@ export interface Condition {
  * Change any of the cluster's settings. The others stay the same.
  *
  * Operations in progress keep the old settings. `versions`, `datatype`, `merge`, and `vnodes` can only be set
- * before the first operation.
+ * before the first operation. More distance between data centers raises a short `timeout_us`, unless you set both.
  *
  * Another `strategy` restarts the nodes and clients. The nodes keep their records, messages in flight are lost, and
  * operations in progress end as UNKNOWN. It's refused if a disk or `n` would have to change, as for siblings
@@ -951,12 +951,15 @@ export interface Coverage {
 /**
  * Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
  *
+ * With `announced`, it's a clean stop: the nodes that it can reach know immediately, without `detect_after_us`.
+ *
  * Refusals: `already_down`, `unknown_node`.
  */
 export interface CrashCommand {
   readonly type: "crash";
   readonly node: string;
   readonly disk?: "kept" | "lost";
+  readonly announced?: boolean;
 }
 
 /**

@@ -18,7 +18,7 @@ class Call:
         answered: When the client got any answer.
         versions: Those in the answer, or without one, in the request. There are several if a read got siblings.
         due: When the value's TTL is over.
-        is_after_purge: Whether a tombstone of its key had been purged from a disk when it ended.
+        is_after_purge: Whether a tombstone of its key had been purged, or left out of a reply, when it ended.
     """
 
     name: str
@@ -76,7 +76,7 @@ def observe(changes: Iterable[Any]) -> dict[str, Key]:
             start_dates.setdefault(change.id, change.at_us + skips[-1][1])
             if state.outcome != "pending":
                 after_purge.setdefault(change.id, state.key in purged_keys)
-        elif change.kind == "note" and state.code == "purged":
+        elif change.kind == "note" and state.code in ("purged", "tombstone_omitted"):
             purged_keys.add(state.facts["key"])
         elif change.kind == "hint" and state:
             keys.setdefault(state.key, Key()).authors[state.version] = state.write

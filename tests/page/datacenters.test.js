@@ -100,7 +100,7 @@ test("captions and “Why?” count by level", async () => {
   await at(25, "LOCAL_QUORUM only asks in Tokyo.");
   await at(69, "With 2 + 2 out of 3 in Tokyo, some node always does.");
   assert.equal(page.one(".area[data-kind=write]").dataset.nodes.split(" ").length, 6);
-  await at(75, "Unlike a timeout, that leaves no copy anywhere.");
+  await at(75, "Unlike after a timeout, this write left no copy anywhere.");
   await page.reads("g[data-client=B] .verdict", "Unavailable");
   await page.expand("#history");
   await page.shows(".operation .outcome", "Unavailable");

@@ -271,3 +271,13 @@ test("a client’s card deletes the key as that client, and a read then finds no
   await page.shows("#caption", /^Ben reads nothing .* says that it was deleted/);
   assert.equal(page.scene.verdict?.word, "ok");
 });
+
+test("if a crash takes a while to detect, a node can also stop cleanly", async () => {
+  const page = await openPage(await runAt(40, [], { scenario: "last-seat-with-paxos" }));
+  await select(page, "node", "n3");
+  await page.shows(SUMMARY, "up");
+  assert.equal(page.all("#inspector [data-action=stop_cleanly]").length, 0);
+  await page.command({ type: "configure", detect_after_us: 18_000_000 });
+  await page.press("#inspector [data-action=stop_cleanly]");
+  await page.shows(SUMMARY, "down");
+});

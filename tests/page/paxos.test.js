@@ -76,3 +76,20 @@ test("a cluster with a leader has no compare-and-set", async () => {
   await page.command({ type: "configure", strategy: "leader" });
   await page.gone("#further-operations [data-do=cas]");
 });
+
+test("a transaction whose commit is Unavailable says that it may still happen", async () => {
+  const commands = [
+    [40, { type: "crash", node: "n3" }],
+    [41, { type: "cas", client: "A", key: "x", value: "fig", expected: "Lou", via: "n1", level: "ALL" }],
+  ];
+  const page = await openPage(await runAt(50, commands, { scenario: "last-seat-with-paxos" }));
+  await page.reads("g.client[data-client=A] .verdict", "Unavailable");
+  await page.shows("#caption .headline", "fails: Unavailable");
+  await page.shows("#caption .detail", /^Too few replicas were up to commit.*may still finish it/);
+
+  await until(() => page.app.view.timeline.from_us === 0);
+  page.app.playhead.seek(48_500);
+  page.app.redraw();
+  await page.shows("#caption .headline", "answers Ada with Unavailable");
+  await page.shows("#caption .detail", /^Too few replicas were up to commit/);
+});

@@ -96,3 +96,18 @@ test("a read of a value that came back names the purge as its cause", async () =
   const page = await openPage(await incidentRun("deleted-row-returns"));
   await page.shows("#caption .detail", /^n1 and n2 had already purged the tombstone t=6/);
 });
+
+test("with Cassandra, a stale read names the replicas that left out their old tombstone", async () => {
+  const commands = [
+    [40, { type: "configure", auto_compaction: false }],
+    [41, { type: "crash", node: "n3" }],
+    [42, { type: "delete", client: "A", key: "x", via: "n1" }],
+    [50, { type: "skip_time", duration_us: 11 * DAY_US }],
+    [51, { type: "restart", node: "n3" }],
+    [52, { type: "read", client: "B", key: "x", via: "n3", level: "ALL" }],
+  ];
+  const page = await openPage(await runAt(59, commands, { scenario: "last-seat-with-paxos" }));
+  await page.shows("#caption .detail", /^The grace period was over, so n1 and n2 replied without the tombstone/);
+  page.app.explain("op4");
+  await page.shows("#why", "so n1 and n2 replied without the tombstone.");
+});

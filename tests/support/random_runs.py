@@ -430,7 +430,8 @@ def _add_client(run: Run) -> Steps:
 
 def _crash(run: Run) -> Steps:
     node = run.node()
-    yield commands.Crash(node, run.rng.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept")
+    disk = run.rng.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept"
+    yield commands.Crash(node, disk, announced=run.settings.detect_after_us > 0 and run.rng.random() < 0.3)
     if run.rng.random() < 0.5:
         yield from (run.rng.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
 

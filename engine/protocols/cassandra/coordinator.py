@@ -139,10 +139,9 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
             self._speculate(operation, silent_node=nodes[0])
 
     def _speculate(self, operation: LevelOperation, silent_node: str) -> None:
-        """Ask the nearest other replica that counts for the same quorum as a silent node, if there is one."""
+        """Ask the nearest other replica that counts for the level, if there is one."""
         tally = operation.tally
-        quorum = next(quorum for quorum in tally.quorums if silent_node in quorum.replicas)
-        unasked = tuple(node for node in quorum.replicas if node not in tally.asked)
+        unasked = tuple(node for node in tally.replicas if node not in tally.asked)
         for node in nearest(self.host, unasked, 1):
             tally.ask((node,))
             self.note("speculates", operation, node=node, silent=silent_node)

@@ -333,8 +333,10 @@ function describePending(picture, operation) {
     const code = reads(state.type) ? "caption.asks_via" : "caption.sends_via";
     return { code, sentences: [aboutDetour(picture, operation) || t("caption.via.detail", facts)] };
   }
-  if (operation.isUnavailable)
-    return { code: "caption.unavailable.answers", sentences: [t("caption.unavailable.why", facts)] };
+  if (operation.isUnavailable) {
+    const why = steps?.length ? reasonSentence("commit_unavailable") : t("caption.unavailable.why", facts);
+    return { code: "caption.unavailable.answers", sentences: [why] };
+  }
   if (operation.isHinted) return { code: "caption.hinted.answers", sentences: [t("caption.hinted", facts)] };
 
   const hasCoordinatorDecided = by && decision !== "pending";
@@ -508,7 +510,8 @@ function describeCompareAndSet(operation) {
   const { state, steps, values } = operation;
   const facts = { ...factsOf(operation), expected: state.expected ?? "" };
   const paxosRounds = steps?.filter((step) => step !== "back_off").length;
-  const tries = steps?.filter((step) => step === "prepare").length ?? 0;
+  // Catching up takes a new ballot, but no try has failed.
+  const tries = steps?.filter((step, i) => step === "prepare" && steps[i - 1] !== "catch_up").length ?? 0;
   const cost =
     paxosRounds && t(tries > 1 ? "caption.paxos.cost_of_tries" : "caption.paxos.cost", { tries }, paxosRounds);
   if (state.applied)
@@ -557,7 +560,7 @@ function describeFailure(picture, operation, suggests) {
     };
   }
   if (state.code === "too_old") return { code: "caption.fails", sentences: [whyTooOld(picture, operation)] };
-  if (operation.isUnavailable) {
+  if (state.code === "unavailable") {
     // An earlier attempt may have reached replicas through another coordinator.
     const isUnsent = !reads(state.type) && state.attempt === 1 && !operation.holders.length;
     return {
@@ -567,7 +570,8 @@ function describeFailure(picture, operation, suggests) {
   }
   if (steps) {
     const mayStillApply = !reads(state.type) && (steps.includes("propose") || state.code === "preempted");
-    return { code: "caption.fails", sentences: [reasonSentence(state.code), mayStillApply && t("caption.paxos.open")] };
+    const code = operation.isUnavailable ? "caption.unavailable" : "caption.fails";
+    return { code, sentences: [reasonSentence(state.code), mayStillApply && t("caption.paxos.open")] };
   }
   if (operation.isConfirmed) return { code: "caption.fails", sentences: [t("caption.unconfirmed", facts)] };
   return describeMissingQuorum(picture, operation);
@@ -696,9 +700,12 @@ function describeStaleRead(picture, read, missed) {
 
   const quorum = visibleQuorum(picture, read);
   // A value that has expired is purged, too, but no one has deleted it.
-  const purgers = missed.value.text === TOMBSTONE ? quorum.filter((id) => missed.lacking[id] === "purged") : [];
+  const withoutTombstone = missed.value.text === TOMBSTONE ? quorum : [];
+  /** @param {string} cause */
+  const lacking = (cause) => withoutTombstone.filter((id) => missed.lacking[id] === cause);
   const reason =
-    aboutNodes("caption.why.purged", purgers, facts) ||
+    aboutNodes("caption.why.purged", lacking("purged"), facts) ||
+    aboutNodes("caption.why.omitted", lacking("omitted"), facts) ||
     (missed.reason === "missed" && aboutNodes("caption.why.lacked", quorum, facts)) ||
     t(`caption.why.${missed.reason}`, facts);
 

@@ -84,7 +84,7 @@ export function outcomeOf(timeline, id, { outcome }) {
  * @param {string} outcome @param {Pick<OperationState, "code" | "applied">} state
  */
 export function outcomeName(outcome, { code, applied }) {
-  if (code === "unavailable") return t("operation.unavailable");
+  if (code.endsWith("unavailable")) return t("operation.unavailable");
   if (applied === false) return t("operation.too_late");
   return t(`operation.${outcome}`);
 }

@@ -46,7 +46,7 @@ export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, 
   const quorum = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const compared = timeline.at("read_report", id, at_us)?.writes ?? [];
   const missed = missedWrite(context, compared);
-  const isUnavailable = (state.outcome === "pending" ? request : state).code === "unavailable";
+  const isUnavailable = (state.outcome === "pending" ? request : state).code.endsWith("unavailable");
   return {
     id,
     state,

@@ -113,7 +113,7 @@
  * @property {Value[]} handled what that coordinator writes, or has read
  * @property {string} [level] its consistency level
  * @property {string} place the coordinator's data center; "": there are no others
- * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
+ * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up to begin, or to commit
  * @property {{ up: number, needed: number } | null} shortage how many those were, and how many it needed
  * @property {boolean} isHinted whether the coordinator said OK to a write that no replica has acknowledged
  * @property {string} decision the outcome as its coordinator knows it, which its client may not yet

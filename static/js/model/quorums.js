@@ -106,7 +106,7 @@ export function replier({ via, outcome, answers }) {
  * @param {OperationState} state @param {QuorumRequest} request @param {ClusterState | null} cluster
  */
 export function isCounted({ type, via }, { by, code }, cluster) {
-  return (via === by && code !== "unavailable") || (reads(type) && protocolOf(cluster).has_leader);
+  return (via === by && !code.endsWith("unavailable")) || (reads(type) && protocolOf(cluster).has_leader);
 }
 
 /**

@@ -27,7 +27,9 @@ from engine.model.commands import (
 )
 from engine.model.operations import TOMBSTONE
 from engine.model.units import DAY, HOUR, MS
+from engine.model.values import ReadLevel
 from tests.engine.cassandra.outcomes import Ring, rows
+from tests.engine.properties.card import checked
 from webapp.histories.files import read_file
 
 ALL = ["n1", "n2", "n3"]
@@ -123,8 +125,47 @@ def test_skipped_time_counts_for_the_hint_window() -> None:
     assert ring.holders("plum") == ["n1", "n2"]
 
 
-def test_reads_alternate_while_an_old_tombstone_is_left() -> None:
+@pytest.mark.parametrize("level", ["ALL", "SERIAL"])
+@pytest.mark.parametrize(
+    ("days", "mode", "value"), [(9, "timeout", None), (11, "timeout", "plum"), (11, "repair", None)]
+)
+def test_an_old_tombstone_stops_working_before_its_compaction(
+    level: ReadLevel, days: int, mode: str, value: str | None
+) -> None:
+    ring = missed_delete(auto_compaction=False, hint_window_us=0, tombstone_gc=mode)
+    ring.play(SkipTime(days * DAY), Restart("n3"))
+    assert ring.run(Read("B", "x", "n3", level=level)).value == value
+    assert ring.holders(TOMBSTONE) == (["n1", "n2"] if value else ALL)
+
+
+def test_an_omitted_tombstone_is_the_cause_of_the_stale_read() -> None:
     ring = missed_delete(auto_compaction=False)
+    ring.play(SkipTime(11 * DAY), Restart("n3"), READ_ALL)
+    changes = ring.sim.take_changes()
+    entities: dict[tuple[str, str], Any] = {(change.kind, change.id): change.fields for change in checked(changes)}
+    assert entities["broken_guarantee", "fresh_reads"].causes == ("purged",)
+    (delete,) = (write for write in entities["read_report", "op3"].writes if write.write == "op2")
+    assert delete.lacking == {"n1": "omitted", "n2": "omitted", "n3": "not_stored"}
+    assert [operation.may_purge for operation in from_changes(changes)] == [False, False, True]
+
+
+def test_a_write_that_asks_for_versions_still_beats_an_old_tombstone() -> None:
+    ring = missed_delete(auto_compaction=False, versions="ask")
+    ring.play(SkipTime(11 * DAY), Write("B", "x", "pear", "n2"))
+    assert ring.holders("pear") == ["n1", "n2"]
+
+
+def test_a_repair_only_sends_an_old_tombstone_to_a_replica_that_has_a_value() -> None:
+    ring = missed_delete(auto_compaction=False)
+    ring.play(SkipTime(11 * DAY), Restart("n3"), Compact("n1"), Repair())
+    assert (ring.holders("plum"), ring.holders(TOMBSTONE)) == (["n1"], ["n2", "n3"])
+    ring.play(Repair())
+    assert ring.holders(TOMBSTONE) == ALL
+
+
+def test_with_another_strategy_reads_alternate_while_an_old_tombstone_is_left() -> None:
+    ring = missed_delete(auto_compaction=False, hint_window_us=0)
+    ring.do(Configure(strategy="coordinator", read_from="exact"))
     ring.play(SkipTime(11 * DAY), Restart("n3"), Compact("n1"))
     values = [ring.run(Read("B", "x")).value for _ in range(40)]
     assert set(values[20:]) == {"plum", None}

@@ -7,6 +7,7 @@ import pytest
 from msgspec import structs
 
 from engine.checks import Operation, from_changes, linearizable
+from engine.checks.formats.jepsen import write_edn
 from engine.checks.guarantees import winner
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.linearizability.register import OPERATIONS_MAX
@@ -16,6 +17,7 @@ from engine.model.changes import Change, MessageState, OperationState, RecordSta
 from engine.model.commands import CompareAndSet, Crash, Delete, Drop, Read, Restart, Skew, Write
 from engine.model.outcomes import OUTCOMES
 from engine.model.units import MS
+from engine.model.values import Record, Step
 from engine.protocols import cassandra
 from engine.protocols.paxos import Acceptor, Proposer, Transaction
 from engine.protocols.paxos.messages import Propose
@@ -92,10 +94,31 @@ def test_a_commit_loses_to_a_plain_write_with_a_later_timestamp() -> None:
     assert ring.run(Read("B", "x", level="SERIAL")).value == "free"
 
 
+def test_an_unavailable_transaction_can_still_happen() -> None:
+    ring = Ring([3])
+    ring.do(Crash("n3"))
+    assert ring.run(CompareAndSet("A", "x", "apple", level="ALL")).code == "commit_unavailable"
+    assert ring.run(Read("B", "x")).value is None
+    assert ring.run(Read("B", "x", level="SERIAL")).value == "apple"
+    changes = ring.sim.take_changes()
+    history = from_changes(changes)
+    assert live_verdict(changes).word == linearizable(history).word == "ok"
+    assert history[0].end_us is None and ":fail" not in "".join(write_edn(history))
+
+
+def test_a_false_condition_needs_no_commit_unless_it_finishes_an_earlier_proposal() -> None:
+    ring = Ring([3])
+    ring.play(Write("A", "x", "apple"), Crash("n3"))
+    if_empty = CompareAndSet("B", "x", "plum", level="ALL")
+    assert ring.run(if_empty).applied is False
+    ring.run(CompareAndSet("A", "x", "pear", "apple", level="ALL"))
+    assert ring.run(if_empty).code == "commit_unavailable"
+    assert ring.coordination().steps == ("prepare", "finish", "commit")
+
+
 def test_a_commit_waits_for_its_level_and_leaves_hints() -> None:
     ring = Ring([3])
     ring.do(Crash("n3"))
-    assert ring.run(CompareAndSet("A", "x", "Ada", via="n1", level="ALL")).code == "unavailable"
     assert ring.run(CompareAndSet("A", "x", "Ada", via="n1", level="ONE")).applied is True
     assert ring.coordination().needed == 1
     ring.play(Restart("n3"))
@@ -204,18 +227,22 @@ class BreaksPromises(Acceptor):
 
 class IgnoresEarlierProposals(Proposer):
     def promised(self, transaction: Transaction) -> None:
-        transaction.promisers = tuple(transaction.tally.yes)
-        self.read(transaction)
+        if transaction.writes:
+            self.read(transaction)
+        else:
+            self.propose(transaction, None, "propose")
 
 
 class ProposesNothing(Proposer):
     """Cassandra before CASSANDRA-12126."""
 
-    def compare(self, transaction: Transaction) -> None:
-        if transaction.writes and transaction.allows(transaction.found):
-            super().compare(transaction)
-        else:
+    def propose(self, transaction: Transaction, record: Record | None, step: Step) -> None:
+        if record:
+            super().propose(transaction, record, step)
+        elif transaction.writes:
             self.conclude(transaction, "quorum_reached")
+        else:
+            self.read(transaction)
 
 
 class AlwaysTriesAgain(Proposer):
@@ -227,9 +254,9 @@ class AlwaysTriesAgain(Proposer):
     ("bug", "seed"),
     [
         (BreaksPromises, 1),
-        (IgnoresEarlierProposals, 66),
-        (ProposesNothing, 56),
-        (AlwaysTriesAgain, 17),
+        (IgnoresEarlierProposals, 28),
+        (ProposesNothing, 497),
+        (AlwaysTriesAgain, 12),
     ],
 )
 def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -27,7 +27,12 @@ from tests.support.observed_run import ObservedRun
 
 RUNS = 5_000
 NEVER_STORED = ("not_stored", "in_flight", "down", "lost", "hint")
-NOTES_BY_CAUSE = {"purged": {"purged"}, "wiped": {"disk_lost", "disk_wiped"}, "discarded": {"write_lost"}}
+NOTES_BY_CAUSE = {
+    "purged": {"purged"},
+    "omitted": {"tombstone_omitted"},
+    "wiped": {"disk_lost", "disk_wiped"},
+    "discarded": {"write_lost"},
+}
 
 # The name of a comparison, and its problem, or "" if it has none.
 Comparison: TypeAlias = tuple[str, str]

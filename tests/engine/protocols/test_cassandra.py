@@ -3,6 +3,8 @@
 from functools import partial
 from typing import Any
 
+import pytest
+
 from engine.model.commands import AddNode, CompareAndSet, Configure, Crash, Freeze, Increment, Restart
 from engine.model.datacenters import lay_out
 from engine.model.units import MS, SECOND
@@ -123,11 +125,23 @@ def test_a_read_speculates_once_with_the_nearest_other_replica() -> None:
     ]
 
 
-def test_a_speculative_retry_stays_in_the_quorum_of_the_silent_replica_and_its_answer_counts() -> None:
+@pytest.mark.parametrize(
+    ("level", "outcome"),
+    [("LOCAL_QUORUM", "13 outcome op1: quorum_reached"), ("EACH_QUORUM", "201 outcome op1: timeout")],
+)
+def test_a_speculative_retry_asks_a_replica_that_counts_but_never_at_each_quorum(
+    level: ReadLevel, outcome: str
+) -> None:
     cluster = cassandra(copies=(1, 3), far_us=0, speculate_after_us=10 * MS)
-    cluster.run(read(via="n2", level="EACH_QUORUM"), 1)
+    cluster.run(read(via="n2", level=level), 1)
     (silent,) = set(cluster.state("coordination", "op1@n2").asked) - {"n1", "n2"}
-    assert cluster.trace(lose("get_request", silent), 20, only="outcome") == ["13 outcome op1: quorum_reached"]
+    assert cluster.trace(lose("get_request", silent), 205, only="outcome") == [outcome]
+
+
+def test_the_repair_of_a_read_at_each_quorum_does_speculate() -> None:
+    cluster = cassandra(read_repair="blocking", speculate_after_us=10 * MS)
+    cluster.run(stored("n1", APPLE), lose("repair_request", "n2"), read(level="EACH_QUORUM"), 20)
+    assert cluster.state("coordination", "op1@n1").asked == ("n1", "n2", "n3")
 
 
 def test_a_blocking_repair_speculates_too() -> None:

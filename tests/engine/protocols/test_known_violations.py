@@ -81,7 +81,7 @@ def describe_step(step: PlanStep) -> str:
         case Partition():
             return " | ".join(" ".join(group) for group in step.groups)
     assert getattr(step, "key", "x") == "x"
-    fields = [str(value) for value in structs.astuple(step) if value not in (None, "x", "kept")]
+    fields = [str(value) for value in structs.astuple(step) if value not in (None, "x", "kept") and value is not False]
     return " ".join([type(step).__name__, *fields])
 
 

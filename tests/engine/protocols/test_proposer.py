@@ -22,7 +22,7 @@ from engine.model.commands import (
 from engine.model.operations import OperationKind
 from engine.model.units import DAY, HOUR, MS, SECOND
 from engine.model.values import Version
-from engine.protocols.paxos.messages import Prepare
+from engine.protocols.paxos.messages import Prepare, Proposal
 from engine.protocols.paxos.proposer import Proposer
 from tests.support.traces import (
     APPLE,
@@ -101,20 +101,21 @@ def test_the_coordinator_shows_the_level_and_the_answers_of_each_round() -> None
 
 
 def test_a_failed_condition_and_a_serial_read_propose_nothing() -> None:
-    for command in (claim("pear"), SERIAL_READ):
-        cluster = cassandra().run(stored("n1 n2", APPLE), command, 4)
-        assert cluster.trace(5, only="paxos commit client_reply") == [
-            "1 paxos client=n1 key=f step=propose_nothing value= needed=2",
-            "3 n1 > A: client_reply apple@1 code=quorum_reached",
+    for command, rounds in ((claim("pear"), "prepare read propose"), (SERIAL_READ, "prepare propose read")):
+        cluster = cassandra().run(stored("n1 n2", APPLE))
+        assert cluster.trace(command, 9, only="commit client_reply") == [
+            "7 n1 > A: client_reply apple@1 code=quorum_reached"
         ]
+        assert steps(cluster) == f"{rounds}: quorum_reached"
+        assert cluster.actor("n2").storage.paxos[KEY].accepted == Proposal(Version(1000, "n1"))
 
 
-def test_an_unfinished_proposal_is_finished_by_a_majority_first() -> None:
+def test_an_unfinished_proposal_is_finished_first_at_the_level_of_the_new_transaction() -> None:
     cluster = cassandra().run(lose("propose", "n2 n3"), claim(), 300, release)
-    assert cluster.trace(claim("pear", level="ANY"), 20, only="paxos commit client_reply") == [
+    assert cluster.trace(claim("pear", level="ALL"), 20, only="paxos commit client_reply") == [
         "1 paxos client=n1 key=f step=prepare value= needed=2",
         "3 paxos client=n1 key=f step=finish value=apple needed=2",
-        "5 paxos client=n1 key=f step=commit value=apple needed=2",
+        "5 paxos client=n1 key=f step=commit value=apple needed=3",
         "5 n1 > n2 n3: commit apple@301000 ballot=301000.n1 chosen=301000.n1",
         "7 paxos client=n1 key=f step=prepare value= needed=2",
         "9 paxos client=n1 key=f step=read value= needed=2",
@@ -125,30 +126,53 @@ def test_an_unfinished_proposal_is_finished_by_a_majority_first() -> None:
 
 def test_an_empty_proposal_buries_an_older_one() -> None:
     cluster = cassandra().run(lose("propose", "n1 n2"), claim(via="n3"), 300, release)
-    cluster.run(SERIAL_READ, 4, lose("propose", "n3"), 6)
+    cluster.run(lose("propose", "n3"), SERIAL_READ, 10)
     cluster.run(release, Crash("n2"), SERIAL_READ, 20)
-    assert steps(cluster, "op3") == "prepare read propose: quorum_reached"
+    assert steps(cluster, "op3") == "prepare propose read: quorum_reached"
 
 
-def test_a_replica_that_missed_the_last_commit_gets_it_before_the_read() -> None:
+def test_a_replica_that_missed_the_last_commit_gets_it_before_a_new_prepare() -> None:
     cluster = cassandra().run(lose("commit", "n2"), claim(), 10, release)
     assert cluster.trace(SERIAL_READ, 20, only="paxos commit") == [
         "1 paxos client=n1 key=f step=prepare value= needed=2",
         "3 paxos client=n1 key=f step=catch_up value=apple needed=1",
         "3 n1 > n2: commit apple@1000 ballot=11000.n1 chosen=1000.n1",
-        "5 paxos client=n1 key=f step=read value= needed=2",
+        "5 paxos client=n1 key=f step=prepare value= needed=2",
         "7 paxos client=n1 key=f step=propose_nothing value= needed=2",
+        "9 paxos client=n1 key=f step=read value= needed=2",
     ]
+
+
+def test_another_majority_can_promise_if_a_replica_never_catches_up() -> None:
+    for timeout_ms, prepared_ms in ((200, 4), (50, 2)):
+        cluster = cassandra(timeout_us=timeout_ms * MS).run(lose("commit", "n2"), claim(), 10, SERIAL_READ, 3)
+        assert cluster.timers("n1")[0] == (prepared_ms, "RoundDue")
+        cluster.run(lose("prepare", "n2"), 20)
+        assert steps(cluster, "op2") == "prepare catch_up prepare propose read: quorum_reached"
 
 
 def test_the_read_repairs_a_missed_plain_write_unless_repair_is_off() -> None:
-    cluster = cassandra(read_repair="async").run(stored("n1", PEAR), stored("n2", APPLE))
-    assert cluster.trace(SERIAL_READ, 20, only="commit outcome") == [
-        "5 n1 > n2: commit pear@2 ballot=1000.n1",
+    cluster = cassandra(read_repair="async").run(stored("n1 n3", PEAR), stored("n2", APPLE))
+    assert cluster.trace(SERIAL_READ, 20, only="commit paxos_repair outcome") == [
+        "7 n1 > n2: paxos_repair pear@2 ballot=1000.n1",
         "10 outcome op1: quorum_reached pear",
     ]
-    assert steps(cluster.run(SERIAL_READ, 20), "op2") == "prepare read propose: quorum_reached"
-    assert steps(cassandra().run(stored("n1", PEAR), SERIAL_READ, 20)) == "prepare read propose: quorum_reached"
+    assert steps(cluster.run(SERIAL_READ, 20), "op2") == "prepare propose read: quorum_reached"
+    assert steps(cassandra().run(stored("n1", PEAR), SERIAL_READ, 20)) == "prepare propose read: quorum_reached"
+
+
+def test_a_replica_that_has_not_promised_can_be_read_and_repaired() -> None:
+    cluster = cassandra(read_repair="blocking").run(stored("n1 n3", PEAR), lose("prepare", "n2"), claim(), 20)
+    assert steps(cluster) == "prepare read repair propose: quorum_reached"
+    assert cluster.disks() == ["pear@2"] * 3
+
+
+def test_a_repair_goes_to_all_other_replicas_if_one_is_silent() -> None:
+    cluster = cassandra(nodes=5, read_repair="blocking", speculate_after_us=10 * MS).run(stored("n1", PEAR), claim(), 3)
+    _, silent, _ = cluster.state("coordination", "op1@n1").asked
+    cluster.run(lose("paxos_repair", silent), 30)
+    assert steps(cluster) == "prepare read repair propose: quorum_reached"
+    assert cluster.disks().count("pear@2") == 4
 
 
 def test_a_proposal_expires_after_the_grace_period_but_at_least_half_an_hour() -> None:
@@ -162,7 +186,7 @@ def test_a_proposal_expires_after_the_grace_period_but_at_least_half_an_hour() -
         purging: dict[str, Any] = {"tombstone_gc": "timeout", "gc_grace_us": grace_us}
         assert second_step(kept_us - 1, **purging) == "finish"
         assert second_step(kept_us - 1, lost="n2", **purging) == "catch_up"
-        assert second_step(kept_us, **purging) == second_step(kept_us, lost="n2", **purging) == "read"
+        assert second_step(kept_us, **purging) == second_step(kept_us, lost="n2", **purging) == "propose"
 
 
 def test_a_ballot_that_ties_with_the_stored_value_is_replaced_if_values_break_ties() -> None:
@@ -200,7 +224,7 @@ def test_a_proposal_is_only_tried_again_if_every_replica_has_rejected_it() -> No
     assert after_proposing("n1") == "propose commit: pending"
     assert after_proposing("n1 n2") == after_proposing("n1 n2", Crash("n3")) == "propose: preempted"
     assert after_proposing("n1 n2", Freeze("n3")) == "propose: pending"
-    assert after_proposing("", Crash("n2"), Crash("n3")) == "propose: quorum_impossible"
+    assert after_proposing("", Crash("n2"), Crash("n3"), 200) == "propose: timeout"
 
 
 def test_a_second_try_outbids_the_highest_rival_and_reads_again() -> None:
@@ -211,20 +235,27 @@ def test_a_second_try_outbids_the_highest_rival_and_reads_again() -> None:
     assert cluster.state("coordination", "op1@n1").ballots[4] == Version(900_001, "n1")
 
 
-def test_the_read_asks_the_other_replicas_after_a_refusal_or_a_speculative_wait() -> None:
-    cluster = cassandra()
-    assert cluster.trace(SERIAL_READ, 3, Crash("n2"), 20, only="paxos_read outcome") == [
-        "3 n1 > n2: paxos_read ballot=1000.n1",
-        "5 n1 > n3: paxos_read ballot=1000.n1",
+def test_the_read_asks_another_replica_after_a_refusal_or_a_speculative_wait() -> None:
+    cluster = cassandra(speculate_after_us=10 * MS)
+    assert cluster.trace(SERIAL_READ, 5, Crash("n2"), 20, only="paxos_read outcome") == [
+        "5 n1 > n2: paxos_read ballot=1000.n1",
+        "7 n1 > n3: paxos_read ballot=1000.n1",
         "10 outcome op1: quorum_reached",
     ]
     cluster = cassandra(speculate_after_us=10 * MS).run(lose("paxos_read", "n2"))
     assert cluster.trace(SERIAL_READ, 30, only="paxos_read outcome") == [
-        "3 n1 > n2: paxos_read ballot=1000.n1",
-        "13 n1 > n3: paxos_read ballot=1000.n1",
+        "5 n1 > n2: paxos_read ballot=1000.n1",
+        "15 n1 > n3: paxos_read ballot=1000.n1",
         "18 outcome op1: quorum_reached",
     ]
-    assert cluster.run(release, SERIAL_READ, 5).timers("n1") == [(196, "TransactionTimeout")]
+    assert cluster.run(release, claim(), 5).timers("n1") == [(196, "TransactionTimeout")]
+
+
+def test_the_read_speculates_at_most_once() -> None:
+    for patience_us, asked in ((0, 3), (10 * MS, 4)):
+        cluster = cassandra(nodes=5, speculate_after_us=patience_us)
+        cluster.run(claim(), 3, *map(Crash, ("n2", "n3", "n4", "n5")), 205)
+        assert (steps(cluster), len(cluster.state("coordination", "op1@n1").asked)) == ("prepare read: timeout", asked)
 
 
 def test_a_transaction_that_times_out_returns_nothing_and_ignores_late_replies() -> None:
@@ -235,15 +266,16 @@ def test_a_transaction_that_times_out_returns_nothing_and_ignores_late_replies()
     assert steps(cassandra().run(lose("prepare", "n2 n3"), claim(), 250)) == "prepare: timeout"
 
 
-def test_both_levels_have_to_be_available_before_anything_is_sent() -> None:
+def test_the_serial_level_is_checked_first_and_that_of_the_commit_only_once_the_value_is_chosen() -> None:
     cluster = cassandra().run(Crash("n3"))
     assert cluster.trace(
-        claim(level="ALL"), 5, Crash("n2"), claim(level="ONE"), 5, only="prepare unavailable outcome"
+        claim(level="ALL"), 10, Crash("n2"), claim(level="ONE"), 5, only="prepare commit hint unavailable outcome"
     ) == [
-        "1 unavailable client=n1 key=f level=ALL up=2 needed=3",
-        "2 outcome op1: unavailable apple",
-        "6 unavailable client=n1 key=f level=SERIAL up=1 needed=2",
-        "7 outcome op2: unavailable apple",
+        "1 n1 > n2: prepare ballot=1000.n1",
+        "7 unavailable client=n1 key=f level=ALL up=2 needed=3",
+        "8 outcome op1: commit_unavailable apple",
+        "11 unavailable client=n1 key=f level=SERIAL up=1 needed=2",
+        "12 outcome op2: unavailable apple",
     ]
 
 
@@ -257,16 +289,20 @@ def test_only_a_commit_leaves_hints_for_replicas_that_are_down_or_silent() -> No
     ]
     cluster = cassandra().run(lose("propose", "n2 n3"))
     assert cluster.trace(claim(), 205, only="hint") == []
-    assert (
-        cluster.trace(release, Crash("n3"), lose("commit", "n2"), SERIAL_READ, 205, only="hint no_hint keeps_hint")
-        == []
-    )
 
 
-def test_a_commit_at_any_waits_for_no_replica() -> None:
-    cluster = cassandra()
-    assert cluster.trace(claim(level="ANY"), 20, only="client_reply") == [
-        "7 n1 > A: client_reply apple@1000 code=quorum_reached"
+def test_the_commit_of_an_earlier_proposal_only_leaves_hints_for_silent_replicas() -> None:
+    cluster = cassandra(nodes=5).run(lose("propose", "n2 n3 n4 n5"), claim(), 205, release)
+    assert cluster.trace(Crash("n4"), lose("commit", "n5"), claim("pear", level="ONE"), 205, only="hint") == [
+        "201 hint n1/n5/f: apple@206000"
+    ]
+
+
+def test_a_commit_at_any_waits_for_no_replica_and_leaves_no_hint_for_a_silent_one() -> None:
+    cluster = cassandra(nodes=5).run(Crash("n4"), lose("commit", "n5"))
+    assert cluster.trace(claim(level="ANY"), 205, only="client_reply hint") == [
+        "7 hint n1/n4/f: apple@1000",
+        "7 n1 > A: client_reply apple@1000 code=quorum_reached",
     ]
 
 

@@ -516,6 +516,7 @@ const CLAIMS = {
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
   "caption.why.purged": (facts, seen) => facts.newer.includes("tombstone") && missed(facts, seen),
+  "caption.why.omitted": (facts, seen) => CLAIMS["caption.why.purged"](facts, seen),
   "caption.why.missed": missed,
   "caption.why.outranked": missed,
   "caption.why.expired": (_, seen) => seen.card.reason.includes("expired too early"),
@@ -590,7 +591,8 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
   caption.note.steps_down caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
   note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
-  note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns`;
+  note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns
+  note.tombstone_omitted`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
 for (const rule of ["some_asks", "some_calls", "back"]) CLAIMS[`caption.round.${rule}`] = exist;
 for (const fault of ["cut", "lost", "down", "frozen"])

@@ -55,7 +55,7 @@ def test_deleted_row_returns(run: Run, fixed: Run) -> None:
 
 def test_flickering_row(run: Run, fixed: Run) -> None:
     assert run.values(3, 4, 5, 6) == [None, "plum", None, "plum"]
-    assert {run.op(read).level for read in (3, 4, 5, 6)} == {"QUORUM"}
+    assert run.scenario.settings.r == 2
     assert run.held() == {"n1": "plum", "n2": TOMBSTONE, "n3": "plum"}
     assert fixed.values(3, 4, 5, 6) == [None] * 4 and fixed.held() == dict.fromkeys(EVERYONE, TOMBSTONE)
 

@@ -138,6 +138,10 @@ function nodeActions(id, { scene }) {
       ? offer("thaw", { key: "f", commands: [{ type: "thaw", node: id }] })
       : offer("freeze", { key: "f", why: unless("down"), commands: [{ type: "freeze", node: id }] }),
   ];
+  if (uses(cluster, "detect_after_us") && cluster.detect_after_us) {
+    const why = unless("down", "frozen");
+    actions.push(offer("stop_cleanly", { why, commands: [{ type: "crash", node: id, announced: true }] }));
+  }
   if (uses(cluster, "gossip_every_us")) {
     actions.push(
       offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] }),

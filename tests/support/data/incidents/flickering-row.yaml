@@ -9,7 +9,8 @@ text: >-
   finds nothing, and any other finds plum. Read repair doesn’t pass on a tombstone that old.
 
 preset: cassandra
-settings: {auto_compaction: false}
+# Our cassandra leaves an old tombstone out of its replies, and ScyllaDB didn't.
+settings: {strategy: coordinator, r: 2, auto_compaction: false}
 script:
   - {at_ms: 0, command: {type: write, client: A, key: x, value: plum, via: n1}}
   - {at_ms: 5, command: {type: crash, node: n3}}
@@ -17,6 +18,7 @@ script:
   - {at_ms: 11, command: {type: skip_time, duration_us: 950400000000}}  # 11 days
   - {at_ms: 13, command: {type: compact, node: n1}}
   - {at_ms: 15, command: {type: restart, node: n3}}
+  - {at_ms: 21, command: {type: link, source: n2, target: n3, cut: true}}  # So n3 hears from n1.
   - {at_ms: 22, command: {type: read, client: B, key: x, via: n2}}
   - {at_ms: 29, command: {type: read, client: B, key: x, via: n3}}
   - {at_ms: 36, command: {type: read, client: B, key: x, via: n2}}
