@@ -117,9 +117,9 @@ class Shortcuts:
         return self._start(Delete(client, key, via, w, level, timestamp_us))
 
     @explained()
-    def crash(self, node: str, disk: Literal["kept", "lost"] = "kept") -> None:
+    def crash(self, node: str, disk: Literal["kept", "lost"] = "kept", announced: bool = False) -> None:
         """Crash a node."""
-        self.apply(Crash(node, disk))
+        self.apply(Crash(node, disk, announced))
 
     @explained()
     def restart(self, node: str) -> None:

@@ -21,8 +21,8 @@ CLIENTS_MAX = 26
 TIMEOUT_MAX_US = 60 * SECOND
 # The longest round trip within a data center, with the latencies that are made for watching.
 NEAR_ROUND_TRIP_US = 3 * MS
-# A transaction takes four rounds, and up to four more if the commit of the one before is still on its way.
-ROUNDS_MAX = 8
+# A transaction takes four rounds, and three more if the commit of the one before is still on its way.
+ROUNDS_MAX = 7
 
 Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "deletes", "gossip", "network", "expert"]
 """The sections of the dialog, in order. The quorums have sliders of their own."""

@@ -951,7 +951,7 @@ export interface Coverage {
 /**
  * Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
  *
- * With `announced`, it's a clean stop: the nodes that it can reach know immediately, without `detect_after_us`.
+ * If it's `announced`, like a clean stop, reachable nodes know without `detect_after_us`.
  *
  * Refusals: `already_down`, `unknown_node`.
  */

@@ -57,7 +57,7 @@ def test_no_operation_times_out(name: str) -> None:
 @pytest.mark.parametrize(
     ("changes", "timeout_ms"),
     [
-        ([{"datacenters": TWO}], 72),
+        ([{"datacenters": TWO}], 63),
         ([{"far_us": SECOND}], 15),
         ([{"datacenters": TWO, "timeout_us": 5 * MS}], 5),
         ([{"datacenters": TWO, "timeout_us": 5 * MS}, {"far_us": MS}, {"retries": 1}], 5),
