@@ -487,7 +487,7 @@ def _sentence(group: list[Command]) -> Sentence:
     """Describe commands that are the same except for their nodes."""
     first = group[0]
     event = str(first.__struct_config__.tag)
-    facts = named(first)
+    facts = {name: value for name, value in named(first).items() if not isinstance(value, bool)}
     match first:
         case commands.Link(cut=cut):
             event = "lost" if cut else "far"
