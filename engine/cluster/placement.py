@@ -105,6 +105,11 @@ class Placement(Struct, frozen=True):
             return spread(self.ring.after(token, len(self.members)), self.datacenters)
         return self.ring.after(token, self.n)
 
+    def neighbors(self, node: str) -> list[str]:
+        """Return the other nodes that share a range of tokens with this one."""
+        sharing = _sharing(self.members, self.vnodes, self.n, self.datacenters).get(node, ())
+        return [other for other in self.members if other in sharing and other != node]
+
     def has_replicas_of(self, other: "Placement") -> bool:
         """Return True if every key has the same replicas in both."""
         layout = [(datacenter.n, datacenter.racks) for datacenter in self.datacenters]
@@ -115,6 +120,18 @@ class Placement(Struct, frozen=True):
     def repaired(self) -> int:
         """The number of replicas that must have a record so that no read quorum misses it."""
         return self.n - self.r + 1
+
+
+# It takes a walk around the whole ring, and neither quorums nor epochs change the result.
+@lru_cache(maxsize=8)
+def _sharing(members: tuple[str, ...], vnodes: int, n: int, datacenters: Datacenters) -> dict[str, set[str]]:
+    """Return for each node all replicas of the ranges that it stores."""
+    placement = Placement(members, vnodes, n, w=n, r=n, datacenters=datacenters)
+    sharing: dict[str, set[str]] = {node: set() for node in members}
+    for replicas in map(placement.after, placement.ring.tokens):
+        for node in replicas:
+            sharing[node].update(replicas)
+    return sharing
 
 
 class Topology:

@@ -2505,6 +2505,7 @@ export interface RenameRequest {
  * Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
  *
  * It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+ * One node's repair doesn't start if it knows that another replica of its ranges is down.
  *
  * Refusals: `frozen`, `no_node_up`, `node_down`, `too_many_messages`, `unknown_node`, `unsupported`.
  */

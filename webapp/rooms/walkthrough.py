@@ -33,7 +33,7 @@ _MESSAGE_FAULTS = ("held", "dropped", "released")
 _TURNING_POINTS = frozenset(
     {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
     | {"partitioned", "healed", "link_cut", "link_restored", "leads", "write_lost", "hint_delivered"}
-    | {"time_skipped", "repair_done", "repair_fails", "hint_expired"}
+    | {"time_skipped", "repair_done", "repair_fails", "repair_refused", "hint_expired"}
 )
 
 

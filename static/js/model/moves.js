@@ -28,6 +28,7 @@ export const COMMANDED = new Set([
   "partitioned",
   "promoted",
   "repair_begins",
+  "repair_refused",
   "setting",
   "settings",
   "skewed",

@@ -51,6 +51,19 @@ def test_a_node_that_is_known_to_be_down_is_not_asked() -> None:
     ]
 
 
+def test_a_node_repairs_nothing_while_it_knows_that_a_neighbor_is_down() -> None:
+    cluster = TracedCluster(strategy="cassandra", n=2).run(stored("n2", APPLE), Crash("n3"))
+    assert cluster.trace(Repair("n2"), 10) == ["0 repair_refused node=n2 nodes=n3"]
+
+
+def test_a_repair_starts_if_a_node_that_is_down_shares_nothing_or_is_not_detected_yet() -> None:
+    for cluster in (
+        TracedCluster(strategy="cassandra", copies=(2, 0), sizes=(2, 1)),
+        TracedCluster(strategy="cassandra", n=2, detect_after_us=100 * MS),
+    ):
+        assert cluster.run(stored("n2", APPLE), Crash("n3"), Repair("n2"), 10).records("n1") == (APPLE,)
+
+
 def test_replicas_learn_which_of_their_keys_are_repaired() -> None:
     cluster = TracedCluster(nodes=4, n=2, tombstone_gc="repair").run(
         stored("n1", APPLE), stored("n1", APPLE, key=MOVING_KEY), 5
