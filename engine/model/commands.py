@@ -281,7 +281,7 @@ class AddClient(_Command, frozen=True, tag="add_client"):
 class Crash(_Command, frozen=True, tag="crash"):
     """Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
 
-    With ``announced``, it's a clean stop: the nodes that it can reach know immediately, without ``detect_after_us``.
+    If it's ``announced``, like a clean stop, reachable nodes know without ``detect_after_us``.
 
     Refusals: ``already_down``, ``unknown_node``.
     """
@@ -465,6 +465,7 @@ class Repair(_Command, frozen=True, tag="repair"):
     """Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
 
     It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+    One node's repair doesn't start if it knows that another replica of its ranges is down.
 
     Refusals: ``frozen``, ``no_node_up``, ``node_down``, ``too_many_messages``, ``unknown_node``, ``unsupported``.
     """
