@@ -223,6 +223,7 @@ export interface AssessedCluster {
   readonly report: Record<string, Section>;
   readonly database: "cassandra" | "dynamo" | "riak" | "scylladb" | null;
   readonly datacenters: string[];
+  readonly procedures: Procedure[];
   readonly cql: string;
   readonly packed: string | null;
 }
@@ -1033,7 +1034,7 @@ export interface DeliverCommand {
 /**
  * The `broken` run, or null if none of the `runs` that were tried is. `fix` is null if no setting helps.
  *
- * In a real database, `remedies` say what else does. `has_fewest_faults` is null if there are no faults,
+ * In a real database, `remedies` say where settings end. `has_fewest_faults` is null if there are no faults,
  * or if the search has no check for what the run shows.
  */
 export interface Demonstration {
@@ -1116,6 +1117,20 @@ export interface EditMember {
   readonly member: string;
   readonly name: string;
   readonly student_id: string;
+}
+
+/**
+ * Something that a change makes better or worse.
+ *
+ * Attributes:
+ *     row: The short name of a guarantee, a kind of failure, or "costs".
+ *     labels: What it's about, unless its states say that.
+ *     states: The old and the new one, or none if the labels say it all.
+ */
+export interface Effect {
+  readonly row: string;
+  readonly labels: Sentence[];
+  readonly states: Sentence[];
 }
 
 /**
@@ -1899,7 +1914,7 @@ export interface MishandleCommand {
 /**
  * A row of the guarantees card with a short `name`, which the Python API promises to keep.
  *
- * Unless it holds, `advice` says which tables are behind that, and what helps in this database.
+ * Unless it holds, `advice` explains why. If one of the procedures helps, `procedure` is its number, from 1.
  */
 export interface NamedRow {
   readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
@@ -1909,6 +1924,7 @@ export interface NamedRow {
   readonly caveats: readonly string[];
   readonly name: string;
   readonly advice: Sentence[];
+  readonly procedure: number | null;
 }
 
 /**
@@ -2220,6 +2236,26 @@ export interface PollView {
   readonly tally: VoteCounts | null;
   readonly why: Sentence | null;
   readonly possible: readonly Sentence[];
+}
+
+/**
+ * A change, what gets `better` and `worse`, what must hold `first`, and what's unsafe `meanwhile`.
+ */
+export interface Procedure {
+  readonly title: Sentence[];
+  readonly better: Effect[];
+  readonly worse: Effect[];
+  readonly first: Sentence[];
+  readonly steps: ProcedureStep[];
+  readonly meanwhile: Sentence[];
+}
+
+/**
+ * What to do and where, and the exact `commands`. It has none if they depend on the driver or the platform.
+ */
+export interface ProcedureStep {
+  readonly text: Sentence;
+  readonly commands: string[];
 }
 
 /**

@@ -37,7 +37,7 @@ test("a status decides what depended on the racks, and Cassandra only gets its o
   const keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'us': 3};";
   const page = await open(`#${new URLSearchParams({ keyspace })}`);
   await page.shows("#failures", /Any one zone or rack ?\? Depends ?\? Depends/);
-  await page.shows("#advice", /Deleted values can come back\. Finish nodetool repair/);
+  await page.shows("#advice", /Deleted values can come back\. A tombstone only protects/);
 
   const nodes = [1, 2, 3, 4].map((number) => `UN  10.0.0.${number}  1 GiB  16  ?  id  rack1`);
   await page.fill("#keyspace", [keyspace, "Datacenter: us", ...nodes].join("\n"));
@@ -47,8 +47,24 @@ test("a status decides what depended on the racks, and Cassandra only gets its o
 
   await page.press("[data-guarantee=no_lost_writes] button", "Show me");
   await toEndOfRun(page);
-  await page.shows(".frame-story", "Use lightweight transactions");
+  await page.shows(".frame-story", "no setting protects against a wrong clock");
   assert.equal(page.text(".step-next"), "Close");
+});
+
+test("a procedure has its effects and commands, and a cluster that fails now says so", async () => {
+  const cql = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'us': 2};";
+  const nodes = [1, 2, 3].map((number) => `UN  10.0.0.${number}  1 GiB  16  ?  id  rack1`);
+  const keyspace = [cql, "Datacenter: us", ...nodes].join("\n");
+  const page = await open(`#${new URLSearchParams({ keyspace })}`);
+  await page.shows(".procedure summary", "Procedure 1: Add copies");
+  await page.shows("[data-points=better]", "Any one node down · Reads and writes: Fail → Work");
+  await page.shows("[data-points=worse]", "More copies take more disk space.");
+  await page.shows(".procedure ol", /'us': 3\};.*10\.0\.0\.3.*nodetool repair --full -pr shop/);
+
+  await page.fill("#keyspace", keyspace.replace("UN", "DN"));
+  await page.shows("[data-guarantee=availability]", "Requests can already fail");
+  await page.gone("[data-guarantee=availability] button");
+  await page.shows(".procedure ol", "Start Cassandra on each node that’s down (10.0.0.1)");
 });
 
 test("another system has fewer levels, and opens as a running sandbox (long)", async () => {

@@ -8,14 +8,15 @@ from msgspec import Struct, structs
 from engine import Scenario, Simulation
 from engine.checks.guarantees import CardRow
 from engine.cluster import first_settings
-from engine.model.changes import ClusterState, Fact, OperationState, operations_in
+from engine.model.changes import ClusterState, OperationState, operations_in
 from engine.model.commands import OperationCommand, Read, Write
-from engine.model.guarantees import Guarantee
 from engine.model.sentence import Sentence
 from engine.model.units import MS, SECOND
 from webapp.i18n.catalog import ENGLISH, sentence
-from webapp.mycluster.card import advice, claim_of, real_rows
+from webapp.mycluster.advice import Advisor, Procedure
+from webapp.mycluster.card import SHORT_NAMES, claim_of, real_rows, reason_of
 from webapp.mycluster.cluster import MyCluster
+from webapp.mycluster.effects import Effect
 from webapp.mycluster.failures import Failure, FailureCases, cases_of
 from webapp.mycluster.summary import listed, phrase, summary
 from webapp.rooms.remedies import Database, database_of
@@ -42,7 +43,11 @@ class Section(Struct, frozen=True):
         rows = [[_cell_text(cell) for cell in row] for row in self.table]
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
         table = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
-        return "\n  ".join([title, *table, *(sentence(line.code, line.facts) for line in self.lines)])
+        return "\n  ".join([title, *table, *_texts(self.lines)])
+
+
+def _texts(lines: list[Sentence]) -> list[str]:
+    return [sentence(line.code, line.facts) for line in lines]
 
 
 def _cell_text(cell: Sentence) -> str:
@@ -53,21 +58,12 @@ def _cell_text(cell: Sentence) -> str:
 class NamedRow(CardRow, frozen=True, kw_only=True):
     """A row of the guarantees card with a short ``name``, which the Python API promises to keep.
 
-    Unless it holds, ``advice`` says which tables are behind that, and what helps in this database.
+    Unless it holds, ``advice`` explains why. If one of the procedures helps, ``procedure`` is its number, from 1.
     """
 
     name: str
     advice: list[Sentence]
-
-
-_SHORT_NAMES: dict[Guarantee, str] = {
-    "availability": "available",
-    "fresh_reads": "fresh",
-    "monotonic_reads": "monotonic",
-    "no_lost_writes": "durable",
-    "stays_deleted": "deleted",
-    "changes_count_once": "merged",
-}
+    procedure: int | None = None
 
 
 class Assessment(Struct, frozen=True):
@@ -77,7 +73,8 @@ class Assessment(Struct, frozen=True):
         scenario: The cluster for a ``Simulation``, with at most 50 nodes. The client is in its first data center.
         settings: Its settings, including the defaults.
         promises: The rows of the guarantees card. Each has its ``guarantee`` and a short ``name`` for it, whether it
-            ``holds``, the ``reason``, the names of its exceptions as ``caveats``, and ``advice``.
+            ``holds``, the ``reason``, the names of its exceptions as ``caveats``, ``advice``, and the number of the
+            ``procedure`` that helps, from 1.
         failures: Whether ``reads`` and ``writes`` work (yes, failover, maybe, no, or depends) if one ``kind`` of thing
             is down: a node, a zone, or a ``datacenter``. With maybe, a read can be OK and find nothing. With depends,
             the input leaves it open. If the cluster already lacks nodes, the first kind is "now".
@@ -86,6 +83,8 @@ class Assessment(Struct, frozen=True):
         report: What the page and the terminal say: ``summary``, ``failures``, ``costs``, and ``simplified``.
         database: The one that the advice is for: cassandra, scylladb, riak, dynamo, or None.
         datacenters: The names of those in which the client can be. It's in the first one.
+        procedures: Changes that help, for Cassandra. Each says what gets ``better`` and ``worse``, what must hold
+            ``first``, its ``steps`` with their ``commands``, and what's unsafe ``meanwhile``.
     """
 
     scenario: Scenario
@@ -97,6 +96,7 @@ class Assessment(Struct, frozen=True):
     report: dict[str, Section]
     database: Database | None = None
     datacenters: list[str] = []
+    procedures: list[Procedure] = []
 
     def __repr__(self) -> str:
         n, w, r = self.settings.quorums
@@ -106,6 +106,9 @@ class Assessment(Struct, frozen=True):
         parts = [self.report["summary"].text(self.scenario.title), _card_text(self.promises)]
         if advice_lines := [_advice_text(row) for row in self.promises if row.advice]:
             parts.append("\n  ".join([sentence("mycluster.advice"), *advice_lines]))
+        parts += [_procedure_text(number, procedure) for number, procedure in enumerate(self.procedures, 1)]
+        if self.procedures:
+            parts.append(sentence("mycluster.procedure.how"))
         for name, section in self.report.items():
             if name != "summary":
                 parts.append(section.text(sentence(f"mycluster.{name}")))
@@ -117,9 +120,7 @@ def _card_text(rows: list[NamedRow]) -> str:
     table = []
     caveats = []
     for row in rows:
-        facts: dict[str, Fact] = {"count": row.count, "reason": row.reason}
-        reason = Sentence(f"guarantees.why.{row.reason}", facts)
-        table.append([phrase(f"holds.{row.holds}"), claim_of(row), reason])
+        table.append([phrase(f"holds.{row.holds}"), claim_of(row), reason_of(row)])
         for name in row.caveats:
             title = sentence(f"guarantees.yes.{row.guarantee}")
             caveat = sentence(f"guarantees.caveat.{name}")
@@ -128,8 +129,31 @@ def _card_text(rows: list[NamedRow]) -> str:
 
 
 def _advice_text(row: NamedRow) -> str:
-    claim, *lines = (sentence(line.code, line.facts) for line in (claim_of(row), *row.advice))
+    claim, *lines = _texts([claim_of(row), *row.advice])
     return " ".join([f"{claim}.", *lines])
+
+
+def _procedure_text(number: int, procedure: Procedure) -> str:
+    steps = []
+    for place, step in enumerate(procedure.steps, 1):
+        steps.append(f"{place}. {sentence(step.text.code, step.text.facts)}")
+        steps += [f"     {command}" for command in step.commands]
+    parts = {
+        "better": [*map(_effect_text, procedure.better)],
+        "worse": [*map(_effect_text, procedure.worse)],
+        "first": _texts(procedure.first),
+        "meanwhile": _texts(procedure.meanwhile),
+        "steps": steps,
+    }
+    title = sentence("mycluster.procedure", {"number": number, "title": " · ".join(_texts(procedure.title))})
+    blocks = ["\n    ".join([sentence(f"mycluster.procedure.{name}"), *part]) for name, part in parts.items() if part]
+    return "\n  ".join([title, *blocks])
+
+
+def _effect_text(effect: Effect) -> str:
+    labels = " · ".join(_texts(effect.labels))
+    states = " → ".join(_texts(effect.states))
+    return ": ".join(filter(None, (labels, states)))
 
 
 def assess(cluster: MyCluster) -> Assessment:
@@ -140,6 +164,8 @@ def assess(cluster: MyCluster) -> Assessment:
     simulation = Simulation(scenario, 1)
     writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
     reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
+    if cluster.refuses_writes(settings):
+        writes = None
 
     cases_by_home = cases_of(cluster, settings)
     homes = list(cases_by_home)
@@ -159,11 +185,12 @@ def assess(cluster: MyCluster) -> Assessment:
         "simplified": Section(_simplified(cluster.preset)),
     }
     database = database_of(cluster.preset, settings)
-    rows = [
-        NamedRow(**structs.asdict(row), name=_SHORT_NAMES[row.guarantee], advice=advice(row, cluster, settings))
-        for row in real_rows(cluster, settings)
-    ]
-    return Assessment(scenario, settings, rows, failures, reads, writes, report, database, homes)
+    advisor = Advisor(cluster, settings)
+    rows = []
+    for row in real_rows(cluster, settings, cases_by_home):
+        advice, number = advisor.advise(row)
+        rows.append(NamedRow(**structs.asdict(row), name=SHORT_NAMES[row.guarantee], advice=advice, procedure=number))
+    return Assessment(scenario, settings, rows, failures, reads, writes, report, database, homes, advisor.procedures)
 
 
 def _simplified(preset: str) -> list[Sentence]:
@@ -193,7 +220,7 @@ def _failure_notes(cluster: MyCluster, rows: list[tuple[Sentence, Failure]]) -> 
     notes = [phrase(f"depends_on.{cluster.unknown}")] if "depends" in results else []
     notes.append(phrase("failures_how"))
     notes += [phrase(f"{result}_how") for result in ("no", "failover", "maybe") if result in results]
-    if cluster.scenario.settings.write_level == "ANY":
+    if cluster.scenario.settings.write_level == "ANY" and any(failure.writes != "no" for _, failure in rows):
         notes.append(phrase("any_how"))
     return notes
 

@@ -15,7 +15,7 @@ from engine.model.units import DAY, MS, SECOND
 from engine.model.values import Level, ReadLevel, WriteLevel
 from engine.protocols.levels import block_for
 from engine.scenarios.presets import PRESETS, for_watching
-from webapp.mycluster.cql import BYTES_MAX, TEXT_MAX, CqlTable, Keyspace, mentions_schema, read_keyspace
+from webapp.mycluster.cql import CqlTable, Keyspace, check_length, mentions_schema, read_keyspace
 from webapp.mycluster.layout import (
     RealDatacenter,
     RealLayout,
@@ -24,8 +24,7 @@ from webapp.mycluster.layout import (
     to_simulate,
     with_even_racks,
 )
-from webapp.mycluster.status import REAL_NODES_MAX, Status, read_status, storing, write_status
-from webapp.mycluster.tokens import Token, mistake
+from webapp.mycluster.status import REAL_NODES_MAX, Status, StatusRow, read_status, storing, write_status
 from webapp.rooms.commands import SPEED_DEFAULT
 from webapp.rooms.remedies import has_read_level
 from webapp.rooms.scenarios import RoomStart
@@ -97,6 +96,23 @@ class MyCluster(Struct, frozen=True):
         return "nodes" if self.choices.zones else "nodes_and_zones"
 
     @property
+    def nodes(self) -> list[StatusRow]:
+        """All rows of the status."""
+        return [row for rows in self.status.values() for row in rows]
+
+    def nodes_in(self, datacenter: str) -> int:
+        """Return how many nodes store data in a data center. The name "" stands for all of them."""
+        return sum(place.nodes for place in self.layouts[0].datacenters if datacenter in ("", place.name))
+
+    @property
+    def has_down_nodes(self) -> bool:
+        return not all(row.is_up for row in self.nodes)
+
+    def refuses_writes(self, settings: ClusterState) -> bool:
+        """Return True if no table can be written at this level (``validateCounterForWrite``)."""
+        return settings.write_level == "ANY" and self.keyspace is not None and self.keyspace.has_only_counters
+
+    @property
     def lacks_nodes(self) -> bool:
         """Whether a node is down, or some copies have no node."""
         return any(place.down or self.missing_copies(place) for place in self.layouts[0].datacenters)
@@ -105,8 +121,7 @@ class MyCluster(Struct, frozen=True):
         """Return how many copies in a data center have no node. With SimpleStrategy, that's for the whole cluster."""
         copies = self.keyspace.copies if self.keyspace else {}
         if "" in copies:
-            all_nodes = sum(other.nodes for other in self.layouts[0].datacenters)
-            return max(0, copies[""] - all_nodes)
+            return max(0, copies[""] - self.nodes_in(""))
         room = sum(rack.gets_copies for rack in place.racks) if place.has_rack_list else place.nodes
         return max(0, copies.get(place.name, 0) - room)
 
@@ -138,10 +153,16 @@ def set_up(choices: Choices, text: str | None = None) -> MyCluster:
         Refused: no_keyspaces, bad_cql, unknown_datacenter, fewer_nodes_than_copies, fewer_zones_than_listed,
             cluster_too_large, too_many_datacenters, unknown_level, no_each_quorum, or level_too_high.
     """
-    defaults = first_settings(PRESETS[choices.preset])
-    if text is not None and not has_levels(defaults):
+    if text is None:
+        return cluster_of(choices, None, {})
+    if not has_levels(first_settings(PRESETS[choices.preset])):
         raise Refused("no_keyspaces", "preset")
-    keyspace, status = (None, {}) if text is None else _read(text)
+    return cluster_of(choices, *_read(text))
+
+
+def cluster_of(choices: Choices, keyspace: Keyspace | None, status: Status) -> MyCluster:
+    """Do the same as ``set_up``, for a text that has been read."""
+    defaults = first_settings(PRESETS[choices.preset])
     dialects = keyspace.dialects if keyspace else ()
     name = next(iter(dialects)) if len(dialects) == 1 else choices.preset
     preset = PRESETS[name]
@@ -179,8 +200,7 @@ def set_up(choices: Choices, text: str | None = None) -> MyCluster:
 
 def _read(text: str) -> tuple[Keyspace | None, Status]:
     """Return the keyspace and the status in a text. It needs at least one of them."""
-    if len(text.encode(errors="replace")) > BYTES_MAX:
-        raise mistake(text, "too_long", Token("sign", text[TEXT_MAX], TEXT_MAX), max=TEXT_MAX)
+    check_length(text)
     status, cql = read_status(text)
     if status and not mentions_schema(cql):
         return None, status

@@ -16,13 +16,17 @@ from engine.model.settings import NODES_MAX
 from webapp.mycluster.status import DATACENTER_NAME_MAX
 from webapp.mycluster.tokens import Token, mistake, printable, scan
 
-TEXT_MAX = 100_000
+# DESCRIBE prints about 1,000 characters for a table, and FULL SCHEMA adds 70,000 for the system's.
+TEXT_MAX = 300_000
 # UTF-8 has up to four bytes for a character.
 BYTES_MAX = 4 * TEXT_MAX
 # What Cassandra calls the data center of a node that wasn't given one.
 UNNAMED = "datacenter1"
+# What a link has in place of the names of tables.
+ANY_TABLE = "any_table"
 
 _FACTOR = "replication_factor"
+_AUTH = "system_auth"
 # The keyspaces of the database and its tools begin with one of these words.
 _SYSTEMS = ("system", "dse", "solr", "cfs", "dsefs", "opscenter", "hivemetastore", "reaper", "audit")
 _BOOLEANS = {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}
@@ -97,6 +101,8 @@ class Keyspace(Struct, kw_only=True):
     Attributes:
         copies: The replication factor of each data center. With SimpleStrategy, there's one, and its name is "".
         rack_lists: The racks of the data centers that name them.
+        spellings: How the text writes its name and those of its tables, which may need quotes.
+        auth_copies: The ``copies`` of system_auth, if the text has that keyspace.
         unused: The options of tables that may matter, but that we don't simulate or don't know.
         features: For each of the ``FEATURES``, the names of the tables that have it, or of the views, and so on.
         other_keyspaces: The names of the other keyspaces in the text.
@@ -110,6 +116,8 @@ class Keyspace(Struct, kw_only=True):
     copies: dict[str, int] = {}
     rack_lists: dict[str, list[str]] = {}
     tables: dict[str, CqlTable] = {}
+    spellings: dict[str, str] = {}
+    auth_copies: dict[str, int] = {}
     unused: set[str] = set()
     features: dict[str, set[str]] = {}
     other_keyspaces: set[str] = set()
@@ -125,6 +133,10 @@ class Keyspace(Struct, kw_only=True):
         purges_first = min(tables, key=lambda table: (_GC_MODES.index(table.tombstone_gc), table.gc_grace_seconds))
         read_repair = min((table.read_repair for table in tables), key=_READ_REPAIRS.index)
         return structs.replace(purges_first, read_repair=read_repair)
+
+    @property
+    def has_only_counters(self) -> bool:
+        return bool(self.tables) and self.features.get("counter") == self.tables.keys()
 
     def set_feature(self, feature: str, name: str, *, is_on: bool = True) -> None:
         names = self.features.setdefault(feature, set())
@@ -159,6 +171,20 @@ def read_keyspace(text: str, datacenters: Sequence[str] = ()) -> Keyspace:
     return _SchemaParser(text, datacenters).read()
 
 
+def check_length(text: str) -> None:
+    if len(text) > TEXT_MAX:
+        raise mistake(text, "too_long", Token("sign", text[TEXT_MAX], TEXT_MAX), max=TEXT_MAX)
+
+
+def replication_map(copies: dict[str, int]) -> str:
+    """Return a keyspace's copies as CQL. It names each data center, because a plain factor only affects new ones."""
+    if "" in copies:
+        return f"{{'class': 'SimpleStrategy', '{_FACTOR}': {copies['']}}}"
+    escaped = {name.replace("'", "''"): n for name, n in copies.items()}
+    factors = ", ".join(f"'{name}': {n}" for name, n in escaped.items())
+    return f"{{'class': 'NetworkTopologyStrategy', {factors}}}"
+
+
 def mentions_schema(text: str) -> bool:
     """Return True if a text has a part of a schema, even a mistyped one. Without its keyspace, that's a mistake."""
     return bool(re.search(r"\b(?:KEYSPACE|TABLE|VIEW|INDEX)\b|replication\s*=", text, re.IGNORECASE))
@@ -177,6 +203,8 @@ def _summarize_tables(keyspace: Keyspace) -> None:
         unused = "".join(f' AND "{name}" = 0' for name in quoted)
         keyspace.statements.append(f"ALTER TABLE any_table WITH {weakest}{unused};")
     keyspace.statements += [statement.format(options=weakest) for statement in features]
+    if keyspace.features.get("counter") and not keyspace.has_only_counters:
+        keyspace.statements.append(f"ALTER TABLE any_other_table WITH {weakest};")
     if any(table != weakest for table in keyspace.tables.values()):
         keyspace.notes.add("tables_differ")
 
@@ -194,8 +222,7 @@ class _SchemaParser:
     def __init__(self, text: str, datacenters: Sequence[str]) -> None:
         self.text = text
         self.datacenters = datacenters
-        if len(text) > TEXT_MAX:
-            raise self.refusal("too_long", Token("sign", text[TEXT_MAX], TEXT_MAX), max=TEXT_MAX)
+        check_length(text)
         self.tokens: list[Token] = []
         end = 0
         for token in scan(text, range(len(text))):
@@ -281,9 +308,26 @@ class _SchemaParser:
             self.used_starts.add(head.start)
 
         _summarize_tables(keyspace)
+        keyspace.spellings[name] = last_definition.name.text
+        keyspace.auth_copies = self.read_auth_copies(heads)
+        if keyspace.auth_copies and name != _AUTH:
+            replication = replication_map(keyspace.auth_copies)
+            keyspace.statements.append(f"ALTER KEYSPACE {_AUTH} WITH replication = {replication};")
         keyspace.other_keyspaces = other_keyspaces
         keyspace.skipped = [*dict.fromkeys(map(_first_words, self.unused_statements(heads)))]
         return keyspace
+
+    def read_auth_copies(self, heads: list[_Head]) -> dict[str, int]:
+        """Return the copies of system_auth. If we can't read them, that's no reason to refuse another keyspace."""
+        auth = Keyspace(name=_AUTH)
+        for head in heads:
+            if head.subject == "keyspace" and head.keyspace == _AUTH:
+                self.place = head.end
+                try:
+                    self.read_keyspace_options(auth)
+                except Refused:
+                    return {}
+        return auth.copies
 
     def unused_statements(self, heads: list[_Head]) -> Iterator[list[Token]]:
         """Yield the tokens of each statement that had no effect. Outside of CQL, a line that isn't indented is one."""
@@ -444,6 +488,7 @@ class _SchemaParser:
             return
 
         keyspace.tables.setdefault(name, CqlTable())
+        keyspace.spellings[name] = head.name.text
         keyspace.set_feature("view", name, is_on=head.subject == "view")
         changes_columns = head.verb == "ALTER" and self.accept("ADD", "ALTER", "DROP", "RENAME")
         if self.next.text == "(":

@@ -60,11 +60,14 @@ def cases_of(cluster: MyCluster, settings: ClusterState) -> dict[str, list[Failu
     """
     homes = [place.name for place in cluster.layouts[0].datacenters if place.racks]
     examples: dict[str, _ExamplesByFailure] = {home: {} for home in homes}
+    refuses_writes = cluster.refuses_writes(settings)
     for layout in cluster.layouts:
         for kind, name, outages in _failures(layout.datacenters):
             results = [_results(settings, outage, homes) for outage in outages]
             for home in homes:
                 worst = _worst(result[home] for result in results)
+                if refuses_writes:
+                    worst = worst._replace(writes="no")
                 labels = examples[home].setdefault((kind, name), {})
                 # The first layout with a result is its example.
                 labels.setdefault(Failure(kind, name, worst.reads, worst.writes), layout.label)
@@ -132,12 +135,14 @@ def _with_racks(datacenters: _Datacenters, changed: RealDatacenter, racks: list[
 
 def _results(settings: ClusterState, datacenters: _Datacenters, homes: list[str]) -> dict[str, _Result]:
     """Return what works for a client in each of these data centers."""
-    # Only writes go to pending replicas.
-    for_reads = _Survivors(settings, tuple(structs.replace(place, pending=0) for place in datacenters))
+    settled = _Survivors(settings, tuple(structs.replace(place, pending=0) for place in datacenters))
     if not has_levels(settings):
-        return dict.fromkeys(homes, for_reads.result_with_quorums())
+        return dict.fromkeys(homes, settled.result_with_quorums())
+    # Only writes and Paxos go to pending replicas.
+    with_pending = _Survivors(settings, datacenters) if any(place.pending for place in datacenters) else settled
+    for_reads = with_pending if settings.read_level.endswith("SERIAL") else settled
     reads = for_reads.survival(settings.read_level)
-    writes = _Survivors(settings, datacenters).survival(settings.write_level)
+    writes = with_pending.survival(settings.write_level)
     return {home: _Result(reads[home], writes[home]) for home in homes}
 
 
@@ -153,6 +158,7 @@ class _Survivors:
         copies = {datacenter.name: datacenter.n for datacenter in settings.datacenters}
         # The engine only knows the data centers that have copies or clients.
         self.copies = tuple(Datacenter(name, copies.get(name, 0), racks=()) for name in self.names if copies)
+        self.pending = {place.name: place.pending for place in datacenters if not copies or copies.get(place.name)}
         self.replicas: dict[str | None, int]
         if copies:
             self.replicas = {place.name: _replicas_up(place, copies.get(place.name, 0)) for place in datacenters}
@@ -171,6 +177,11 @@ class _Survivors:
 
     def works(self, level: Level, home: str) -> bool:
         """Return True if a client has a coordinator in its data center, and the replicas that its level needs."""
+        if level.endswith("SERIAL"):
+            pending = self.pending.get(home, 0) if is_local(level) else sum(self.pending.values())
+            # Paxos refuses a key with two pending replicas (ReplicaPlans.forPaxos).
+            if pending > 1:
+                return False
         needs = {} if level == "ANY" else block_for(level, self.settings.n, self.copies, home)
         if is_local(level) and not self.copies:
             # With SimpleStrategy, it's a share of all copies, but only local replicas count.

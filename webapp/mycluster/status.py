@@ -9,13 +9,15 @@ import re
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.mycluster.tokens import Token, mistake
+from webapp.mycluster.tokens import Token, mistake, printable
 
 REAL_NODES_MAX = 5_000
 DATACENTER_NAME_MAX = 32
 _REAL_DATACENTERS_MAX = 20
 # nodetool prints no longer lines, and the patterns would be slow on them.
 _LINE_MAX = 500
+# What a link has in place of an address.
+_NO_ADDRESS = "node"
 
 # What quotes a line in a mail, or comments it out.
 _MARGIN = re.compile(r"[\s\ufeff>#/|-]*")
@@ -26,7 +28,7 @@ _LEGEND = re.compile(rf"=+$|Status=Up|State=Normal|{_COLUMNS.pattern}")
 _AROUND = re.compile(r"Note: |(?!.*(?:CREATE|ALTER|DROP)\s).*\bnodetool\b.*\bstatus\b[\w .-]*$", re.IGNORECASE)
 _ROW_START = re.compile(r"[UDX?][NJLMS?]\s")
 _ROW = re.compile(
-    r"""(?P<status>[UDX?]) (?P<state>[NJLMS?]) \s+ \S+ \s+
+    r"""(?P<status>[UDX?]) (?P<state>[NJLMS?]) \s+ (?P<address>\S+) \s+
         \S+ (?:\s+[A-Za-z]+)? \s+                   # the load, and its unit
         (?: (?P<tokens>\d+|\?) \s+ )?
         (?: \? | [\d.,]+\s?% ) \s+                  # what it owns
@@ -47,6 +49,7 @@ class StatusRow(Struct, frozen=True):
     is_up: bool
     state: str
     has_tokens: bool
+    address: str = ""
 
 
 Status = dict[str, list[StatusRow]]
@@ -70,7 +73,7 @@ def write_status(status: Status) -> str:
         lines.append(f"Datacenter: {name}")
         for row in rows:
             tokens = "?" if row.has_tokens else "0"
-            lines.append(f"{'U' if row.is_up else 'D'}{row.state} node ? {tokens} ? ? {row.rack}")
+            lines.append(f"{'U' if row.is_up else 'D'}{row.state} {_NO_ADDRESS} ? {tokens} ? ? {row.rack}")
     return "\n".join(lines)
 
 
@@ -136,7 +139,8 @@ class _StatusReader:
             raise self.refusal("nodes", line, max=REAL_NODES_MAX)
         # A node only gets its tokens while it joins.
         has_tokens = row["tokens"] != "0" or row["state"] == "J"
-        self.rows.append(StatusRow(row["rack"], row["status"] == "U", row["state"], has_tokens))
+        address = "" if row["address"] == _NO_ADDRESS else printable(row["address"])
+        self.rows.append(StatusRow(row["rack"], row["status"] == "U", row["state"], has_tokens, address))
 
 
 def _content(line: re.Match[str]) -> Token:

@@ -9,6 +9,7 @@ from webapp.mycluster.cluster import GRACE_MAX_US, MyCluster, copies_in, has_lev
 from webapp.mycluster.cql import FEATURES, Keyspace
 from webapp.mycluster.layout import RealDatacenter, is_changing
 from webapp.mycluster.tokens import printable
+from webapp.rooms.remedies import ENOUGH_COPIES
 
 _NAMES_MAX = 20
 
@@ -30,6 +31,8 @@ def summary(cluster: MyCluster, settings: ClusterState) -> list[Sentence]:
     else:
         lines = [phrase("levels", write_level=f"w = {settings.w}", read_level=f"r = {settings.r}")]
     lines += [_place(cluster, settings, place) for place in cluster.layouts[0].datacenters]
+    if cluster.keyspace:
+        lines += _warnings(cluster, cluster.keyspace, settings)
     if cluster.status:
         lines += _status_notes(cluster, settings)
     lines += _assumptions(cluster, settings)
@@ -52,6 +55,23 @@ def _place(cluster: MyCluster, settings: ClusterState, place: RealDatacenter) ->
     return phrase("place", name=place.name, n=n, nodes=nodes, zones=zones)
 
 
+def _warnings(cluster: MyCluster, keyspace: Keyspace, settings: ClusterState) -> Iterator[Sentence]:
+    """Yield what can fail even where the table of failures says that requests work."""
+    counters = sorted(keyspace.features.get("counter", ()))
+    if counters and settings.write_level == "ANY":
+        yield phrase("note.counter_at_any", names=listed(map(printable, counters)))
+    if keyspace.auth_copies and not _logins_can_spare_a_node(cluster, keyspace.auth_copies):
+        yield phrase("note.auth_now" if cluster.has_down_nodes else "note.auth")
+
+
+def _logins_can_spare_a_node(cluster: MyCluster, copies: dict[str, int]) -> bool:
+    """Return True if each data center has enough copies. By default, Cassandra 5 reads roles at LOCAL_QUORUM."""
+    names = [place.name for place in cluster.layouts[0].datacenters if place.racks]
+    if "" in copies:
+        return len(names) == 1 and copies[""] >= ENOUGH_COPIES
+    return all(copies.get(name, 0) >= ENOUGH_COPIES for name in (names if cluster.status else copies))
+
+
 def _status_notes(cluster: MyCluster, settings: ClusterState) -> Iterator[Sentence]:
     """Yield what is unusual about the nodes, and where they don't fit the keyspace."""
     places = cluster.layouts[0].datacenters
@@ -72,13 +92,15 @@ def _status_notes(cluster: MyCluster, settings: ClusterState) -> Iterator[Senten
             else:
                 yield from _rack_notes(place, copies[place.name])
 
-    rows = [row for rows in cluster.status.values() for row in rows]
+    rows = cluster.nodes
     counts = {
         "down": sum(not row.is_up for row in rows if row.has_tokens),
         "changing": sum(map(is_changing, rows)),
         "no_tokens": sum(not row.has_tokens for row in rows),
     }
     yield from (phrase(f"note.{code}", nodes=nodes) for code, nodes in counts.items() if nodes)
+    if counts["changing"] > 1:
+        yield phrase("note.two_pending")
     if cluster.choices.nodes or cluster.choices.zones:
         yield phrase("note.status_wins")
     if settings.nodes != sum(place.nodes for place in places) or cluster.lacks_nodes:

@@ -5,7 +5,6 @@ rules apply, and everywhere else a shell's.
 """
 
 import re
-import shlex
 from collections.abc import Iterator, Sequence
 
 from msgspec import Struct
@@ -43,6 +42,8 @@ _SHELL = re.compile(
       | (?P<shell> \w+(?:\ *=)? | \\?. )""",
     _FLAGS,
 )
+# shlex does the same, but it takes seconds for a long argument.
+_QUOTING = re.compile(r"""'(?P<single>[^']*)' | "(?P<double>(?:[^"\\]|\\.)*)" | \\(?P<escaped>.)""", _FLAGS)
 
 
 class Token(Struct, frozen=True):
@@ -106,9 +107,15 @@ def scan(text: str, places: Sequence[int]) -> Iterator[Token]:
         start = match.end()
 
 
+def _unquoted(part: re.Match[str]) -> str:
+    if part["double"]:
+        return re.sub(r'\\(["\\])', r"\1", part["double"])
+    return part["single"] or part["escaped"] or ""
+
+
 def _scan_argument(quoted: str, places: Sequence[int]) -> Iterator[Token]:
     """Yield the tokens in an argument. It may be another command, as for ssh."""
-    [text] = shlex.split(quoted)
+    text = _QUOTING.sub(_unquoted, quoted)
     # Unquoting only removes characters, so the others can be found in order.
     remaining = zip(quoted, places, strict=True)
     unquoted_places = [next(place for pasted, place in remaining if pasted == character) for character in text]

@@ -34,7 +34,7 @@ class ShownFix(Fix, frozen=True):
 class Demonstration(Struct, frozen=True):
     """The ``broken`` run, or null if none of the ``runs`` that were tried is. ``fix`` is null if no setting helps.
 
-    In a real database, ``remedies`` say what else does. ``has_fewest_faults`` is null if there are no faults,
+    In a real database, ``remedies`` say where settings end. ``has_fewest_faults`` is null if there are no faults,
     or if the search has no check for what the run shows.
     """
 
@@ -72,6 +72,8 @@ def break_guarantee(claim: Claim, emit: Emit[SearchProgress], database: Database
         fix, fixed = cheapest
         spelled = in_own_words(database, fix, claim.settings) if database else ""
         shown_fix = ShownFix(fix.settings, fix.price, fixed, _first_difference(broken, fixed), spelled)
+        if database:
+            other_remedies.append(Sentence("guarantees.remedy.simulated"))
     has_faults = bool(counterexample.faults or faults_in(plan_of(scenario, seed)))
     has_fewest_faults = counterexample.has_fewest_faults if has_faults and claim.space else None
     return Demonstration(result.runs, broken, shown_fix, other_remedies, has_fewest_faults)

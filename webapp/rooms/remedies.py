@@ -1,4 +1,6 @@
-"""What helps against a ⚠ in a real database: only the settings that it has, in its own words, or another remedy.
+"""What helps against a ⚠ in a real database: only the settings that it has, in its own words, or why none does.
+
+Steps for a cluster that has data belong to webapp/mycluster/procedures.py, where a real Cassandra tests them.
 
 Sources: the documentation of Cassandra (“Read repair”, “Tombstones”), ScyllaDB (“Tombstones GC options”), and Riak KV
 (“Replication properties”), and DeCandia et al. 2007, section 4.
@@ -36,7 +38,7 @@ _SPELLINGS: dict[Database, dict[str | tuple[str, Any], str]] = {
 # The guarantees that a wrong clock breaks.
 _NEED_CLOCKS = ("linearizability", "read_your_writes", "fresh_reads", "no_lost_writes")
 # The fewest copies with which a majority can spare one.
-_ENOUGH_COPIES = 3
+ENOUGH_COPIES = 3
 
 
 def database_of(scenario: str, settings: ClusterState) -> Database | None:
@@ -85,7 +87,7 @@ def in_own_words(database: Database, fix: Fix, settings: ClusterState) -> str:
 
 
 def remedies(database: Database, guarantee: Guarantee, settings: ClusterState) -> list[Sentence]:
-    """Return what helps to keep a guarantee, other than the settings that we simulate."""
+    """Return why the database's settings may not be enough for a guarantee."""
     uses_cql = settings.versions == "clock"
     if uses_cql and guarantee == "linearizability":
         code = "transactions"
@@ -104,4 +106,4 @@ def remedies(database: Database, guarantee: Guarantee, settings: ClusterState) -
 
 def _has_few_copies(settings: ClusterState) -> bool:
     copies = [datacenter.n for datacenter in settings.datacenters] or [settings.n]
-    return min(copies) < _ENOUGH_COPIES
+    return min(copies) < ENOUGH_COPIES

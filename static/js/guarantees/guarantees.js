@@ -256,7 +256,7 @@ export class GuaranteesCard {
    */
   searchButton(row, cluster, caveat = "") {
     // The simulated cluster doesn't have the real layout, so no run can show this.
-    if (row.reason === "layout") return nothing;
+    if (row.reason === "layout" || row.reason === "now") return nothing;
     const { search } = this;
     const isSearching = search?.stop && search.name === row.guarantee && search.caveat === caveat;
     const startCode = row.holds === "unproven" ? "guarantees.search" : "guarantees.show";

@@ -1,7 +1,7 @@
 /**
  * “Check my cluster”: a form, and what the engine found out about that cluster (webapp/mycluster/assessment.py).
  *
- * @import { AssessedCluster, Sentence, UnreadableCql } from "../wire.js"
+ * @import { AssessedCluster, Effect, Procedure, ProcedureStep, Sentence, UnreadableCql } from "../wire.js"
  */
 import { html, nothing } from "lit";
 import { GuaranteesCard } from "../guarantees/guarantees.js";
@@ -136,10 +136,13 @@ function problem(facts, text) {
 }
 
 /** @param {AssessedCluster} assessment */
-function showAnswer({ scenario, settings, promises, datacenters, report, packed }) {
+function showAnswer({ scenario, settings, promises, procedures, datacenters, report, packed }) {
   offerDatacenters(datacenters.length > 1 ? datacenters : []);
   card.showRows(promises, settings, scenario.name);
-  showAdvice(promises.filter(({ advice }) => advice.length));
+  showAdvice(
+    promises.filter(({ advice }) => advice.length),
+    procedures,
+  );
   setText(byId("summary-title"), scenario.title);
   byId("open", HTMLAnchorElement).href = `${urlOf("run?start")}#${packed}`;
   for (const [name, { lines, table }] of Object.entries(report)) {
@@ -155,14 +158,50 @@ function showAnswer({ scenario, settings, promises, datacenters, report, packed 
   }
 }
 
-/** @param {AssessedCluster["promises"]} rows */
-function showAdvice(rows) {
+/** @param {AssessedCluster["promises"]} rows @param {readonly Procedure[]} procedures */
+function showAdvice(rows, procedures) {
   const items = rows.map(({ holds, guarantee, reason, advice }) => {
     const claim = withPeriod(t(`guarantees.${holds}.${guarantee}`, { reason }));
     return html`<li><strong>${claim}</strong> ${joinSentences(advice.map(textOf))}</li>`;
   });
-  show(html`<ul class="points">${items}</ul>`, byId("advice-body"));
+  const how = procedures.length ? html`<p class="soft">${t("mycluster.procedure.how")}</p>` : nothing;
+  show(html`<ul class="points">${items}</ul>${procedures.map(procedure)}${how}`, byId("advice-body"));
   byId("advice").hidden = !rows.length;
+}
+
+/** The price and the risks come before the steps. @param {Procedure} procedure @param {number} index */
+function procedure({ title, better, worse, first, meanwhile, steps }, index) {
+  const name = t("mycluster.procedure", { number: index + 1, title: title.map(textOf).join(" · ") });
+  return html`<details class="procedure" ?open=${index === 0}>
+    <summary>${name}</summary>
+    <div class="effects">${points("better", better.map(effect))}${points("worse", worse.map(effect))}</div>
+    ${points("first", first.map(textOf))}
+    ${points("meanwhile", meanwhile.map(textOf))}
+    <h3>${t("mycluster.procedure.steps")}</h3>
+    <ol>${steps.map(step)}</ol>
+  </details>`;
+}
+
+/** @param {string} part of a procedure @param {unknown[]} items */
+function points(part, items) {
+  if (!items.length) return nothing;
+  return html`<div data-points=${part}>
+    <h3>${t(`mycluster.procedure.${part}`)}</h3>
+    <ul class="points">${items.map((item) => html`<li>${item}</li>`)}</ul>
+  </div>`;
+}
+
+/** @param {Effect} effect */
+function effect({ labels, states }) {
+  const about = labels.map(textOf).join(" · ");
+  const [before, after] = states.map(textOf);
+  return after ? html`${about && `${about}: `}${before} → <strong>${after}</strong>` : about;
+}
+
+/** @param {ProcedureStep} step */
+function step({ text, commands }) {
+  const code = html`<pre class="card small sunk" dir="ltr" translate="no">${commands.join("\n")}</pre>`;
+  return html`<li>${textOf(text)} ${commands.length ? code : nothing}</li>`;
 }
 
 /** @param {Sentence} sentence */

@@ -1,4 +1,4 @@
-"""The report names what it assumes or leaves out, and only recommends what the chosen database has."""
+"""The report names what it assumes or leaves out, and explains each ⚠. For what helps, see test_procedures.py."""
 
 import re
 from itertools import product
@@ -12,11 +12,12 @@ from engine.counterexamples import Claim
 from tests.support.placements import status_of
 from webapp.i18n.catalog import sentence
 from webapp.mycluster.assessment import assess
-from webapp.mycluster.card import advice, real_rows
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.summary import summary
 from webapp.rooms.counterexamples import break_guarantee
-from webapp.rooms.remedies import database_of
+from webapp.rooms.remedies import database_of, fixes_in
+
+pytestmark = pytest.mark.usefixtures("few_samples")
 
 KEYSPACE = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'us': 3};\n"
 SIMPLE = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};\n"
@@ -26,12 +27,8 @@ LOCAL = {"write_level": "LOCAL_QUORUM", "read_level": "LOCAL_QUORUM"}
 
 
 def advice_for(text: str | None, **choices: Any) -> dict[str, str]:
-    cluster = set_up(Choices(**choices), text)
-    settings = first_settings(cluster.scenario)
-    return {
-        row.guarantee: " ".join(sentence(line.code, line.facts) for line in advice(row, cluster, settings))
-        for row in real_rows(cluster, settings)
-    }
+    rows = assess(set_up(Choices(**choices), text)).promises
+    return {row.guarantee: " ".join(sentence(line.code, line.facts) for line in row.advice) for row in rows}
 
 
 @pytest.mark.parametrize(
@@ -76,7 +73,7 @@ def test_the_summary(text: str, choices: dict[str, Any], expected: str) -> None:
 )
 def test_the_card_only_counts_on_nodes_that_we_know(text: str | None, choices: Any, expected: tuple[str, int]) -> None:
     cluster = set_up(Choices(**choices), text)
-    availability, *_ = real_rows(cluster, first_settings(cluster.scenario))
+    availability, *_ = assess(cluster).promises
     assert (availability.holds, availability.count) == expected
 
 
@@ -84,49 +81,33 @@ def test_the_tables_behind_a_cross_are_named() -> None:
     tables = """CREATE TABLE carts (id int) WITH read_repair = 'NONE' AND tombstone_gc = {'mode': 'repair'};
         CREATE TABLE orders (id int) WITH gc_grace_seconds = 5;"""
     found = advice_for(KEYSPACE + tables)
-    assert (
-        found["monotonic_reads"]
-        == "Because of these tables: carts (read_repair = 'NONE'). Use read_repair = 'BLOCKING'."
-    )
-    assert found["stays_deleted"].startswith("Because of these tables: orders (gc_grace_seconds = 5). Finish")
+    assert found["monotonic_reads"].startswith("Because of these tables: carts (read_repair = 'NONE'). ")
+    assert found["stays_deleted"].startswith("Because of these tables: orders (gc_grace_seconds = 5). A tombstone")
     assert "every table" in found["no_lost_writes"]
 
 
 @pytest.mark.parametrize(
     ("text", "choices", "guarantee", "expected"),
     [
-        (None, {}, "no_lost_writes", "No setting protects against a wrong clock. Use lightweight transactions"),
-        (None, {}, "stays_deleted", "Finish nodetool repair"),
-        (None, {"preset": "scylladb"}, "stays_deleted", "Use tombstone_gc = {'mode': 'repair'}."),
-        (None, ONE, "fresh_reads", "Use read CL = QUORUM, write CL = QUORUM. No setting"),
-        (TWO, LOCAL, "fresh_reads", "Use write CL = EACH_QUORUM. But then losing one data center"),
-        (None, {"preset": "riak", "nodes": 5}, "fresh_reads", "Use pw = 2, pr = 2."),
+        (None, {}, "no_lost_writes", "The highest timestamp wins"),
+        (None, {}, "stays_deleted", "A tombstone only protects"),
+        (None, {"preset": "scylladb"}, "stays_deleted", "If a replica misses a delete"),
+        (None, ONE, "fresh_reads", "A read at ONE can miss"),
+        (None, ONE, "monotonic_reads", "Two reads may have no replica in common."),
+        (None, {"preset": "riak", "nodes": 5}, "fresh_reads", "Fallback nodes count, too. We’ve only tried"),
         (None, {"preset": "riak", "nodes": 5}, "monotonic_reads", "No quorum of this database"),
         (None, {"preset": "dynamo", "nodes": 5}, "fresh_reads", "No quorum of this database"),
     ],
     ids=range(8),
 )
-def test_each_database_gets_its_own_remedy(text: str | None, choices: Any, guarantee: str, expected: str) -> None:
+def test_each_database_gets_its_own_explanation(text: str | None, choices: Any, guarantee: str, expected: str) -> None:
     assert advice_for(text, **choices)[guarantee].startswith(expected)
 
 
 def test_a_single_copy_is_not_told_to_wait_for_repairs() -> None:
     keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}"
-    assert advice_for(keyspace, preset="scylladb")["stays_deleted"] == "Use tombstone_gc = {'mode': 'disabled'}."
-
-
-@pytest.mark.parametrize(
-    ("racks", "down", "price"),
-    [
-        ("abc", 0, "No setting protects"),
-        ("abc", 1, "But then one crash can stop it."),
-        ("abc", 2, "But with your nodes as they are now, that can fail"),
-        ("a", 0, "But with your nodes as they are now, that can fail"),
-    ],
-)
-def test_the_price_of_a_fix_comes_from_the_real_nodes(racks: str, down: int, price: str) -> None:
-    status = status_of({"us": racks}).replace("UN ", "DN ", down)
-    assert f"write CL = QUORUM. {price}" in advice_for(KEYSPACE + status, **ONE)["fresh_reads"]
+    settings = first_settings(set_up(Choices(preset="scylladb"), keyspace).scenario)
+    assert [fix.settings for fix in fixes_in("scylladb", "stays_deleted", settings)] == [{"tombstone_gc": "never"}]
 
 
 def test_a_table_is_not_blamed_for_what_applies_to_all() -> None:
@@ -139,16 +120,16 @@ def test_a_table_is_not_blamed_for_what_applies_to_all() -> None:
 @pytest.mark.parametrize(
     ("text", "choices", "expected"),
     [
-        (TWO + status_of({"us": "abc", "eu": "aaBc"}), LOCAL, r"Bring back .*: eu/b \(1\)\.$"),
-        (KEYSPACE + status_of({"us": "abC"}), {"write_level": "ALL"}, "Bring back .* Use write CL = QUORUM"),
-        (KEYSPACE.replace("3", "2") + status_of({"us": "abC"}), {}, "Bring back .* at least 3 copies"),
+        (TWO + status_of({"us": "abc", "eu": "aaBc"}), LOCAL, r"Nodes are down .*: eu/b \(1\)\. See procedure 1"),
+        (KEYSPACE + status_of({"us": "abC"}), {"write_level": "ALL"}, "ALL needs .* Nodes are down"),
+        (KEYSPACE.replace("3", "2") + status_of({"us": "abC"}), {}, "Nodes are down .* at least 3 copies"),
         (KEYSPACE + status_of({"us": "ab"}), {}, "Some copies have no node"),
-        (SIMPLE + status_of({"us": "abc", "eu": "abc"}), LOCAL, "Use NetworkTopologyStrategy"),
-        (SIMPLE + status_of({"us": "abc", "eu": "abc"}), {"write_level": "ALL"}, "Use write CL = QUORUM"),
+        (SIMPLE + status_of({"us": "abc", "eu": "abc"}), LOCAL, "LOCAL levels need local copies"),
+        (SIMPLE + status_of({"us": "abc", "eu": "abc"}), {"write_level": "ALL"}, "ALL needs every replica. See"),
     ],
     ids=range(6),
 )
-def test_something_helps_if_one_crash_can_stop_it(text: str, choices: dict[str, Any], expected: str) -> None:
+def test_it_says_why_one_crash_can_stop_it(text: str, choices: dict[str, Any], expected: str) -> None:
     assert re.match(expected, advice_for(text, **choices)["availability"])
 
 
@@ -196,6 +177,7 @@ def test_show_me_has_a_fix_of_this_database_or_another_remedy(preset: Any, level
             if answer.fix:
                 assert {*re.findall(r"(\w[\w ]*) = ", answer.fix.spelled)} <= HAS[preset]
                 assert "versions" not in answer.fix.settings
+                assert answer.remedies[-1].code == "guarantees.remedy.simulated"
 
 
 def test_the_exception_for_a_wrong_clock_has_its_remedy() -> None:

@@ -272,7 +272,7 @@ def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
     for part in (
         "Writes use ONE",
         "Copies: 3, nodes: ?",
-        "lightweight transactions",
+        "No level makes plain writes linearizable",
         "Any one zone",
         "99th percentile",
         "digest",

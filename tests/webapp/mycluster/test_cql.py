@@ -7,7 +7,9 @@ from shlex import quote
 import pytest
 
 from engine.model.outcomes import Refused
+from tests.support.placements import status_of
 from webapp.i18n.catalog import explain
+from webapp.mycluster.assessment import assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import TEXT_MAX, CqlTable, read_keyspace
 
@@ -251,6 +253,16 @@ def test_no_text_takes_long(piece: str) -> None:
     with pytest.raises(Refused):
         read_keyspace(piece * (TEXT_MAX // len(piece)))
     assert time.process_time() - began_s < 2
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("few_samples")
+def test_thousands_of_tables_are_assessed_quickly() -> None:
+    tables = "".join(f"ALTER TABLE t{number} WITH gc_grace_seconds = {number};" for number in range(TEXT_MAX // 48))
+    began_s = time.process_time()
+    [procedure] = assess(set_up(Choices(), f"{status_of({'us': 'abc'})}{SIMPLE};{tables}")).procedures
+    assert time.process_time() - began_s < 5
+    assert len(procedure.steps[0].commands) == tables.count(";")
 
 
 def test_a_keyspace_can_be_exactly_at_each_limit() -> None:

@@ -7,6 +7,8 @@ from tests.support.recorded import assert_recorded
 from webapp.mycluster.assessment import assess
 from webapp.mycluster.cluster import Choices, set_up
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 
 def keyspace(strategy: str = "NetworkTopologyStrategy", **options: int) -> str:
     return f"CREATE KEYSPACE shop WITH replication = { {'class': strategy} | options };\n"
@@ -34,11 +36,6 @@ CLUSTERS = {
     "dynamo": (None, Choices(preset="dynamo", nodes=6, zones=3)),
     "essay": (None, Choices(preset="essay", zones=3)),
 }
-
-
-@pytest.fixture(autouse=True)
-def few_samples(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("webapp.mycluster.assessment.SAMPLES_MAX", 4)
 
 
 @pytest.mark.parametrize("name", CLUSTERS)

@@ -3,6 +3,7 @@
 import random
 
 import pytest
+from msgspec import structs
 
 from engine.model.outcomes import Refused
 from tests.support.placements import status_of
@@ -34,8 +35,11 @@ CQL = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrateg
 )
 def test_nodes_are_read(line: str, row: StatusRow) -> None:
     status, rest = read_status(f"$ nodetool status shop\n{HEAD}{ROW}{line}\n\nNote: Keyspaces don't match")
-    assert (status, rest.strip()) == ({"us": [StatusRow("r1", True, "N", True), row]}, "")
-    assert read_status(write_status(status))[0] == status
+    first = StatusRow("r1", True, "N", True)
+    address = line.removeprefix("> ").split()[1]
+    with_addresses = [structs.replace(first, address="10.0.0.1"), structs.replace(row, address=address)]
+    assert (status, rest.strip()) == ({"us": with_addresses}, "")
+    assert read_status(write_status(status))[0] == {"us": [first, row]}
 
 
 @pytest.mark.parametrize(
