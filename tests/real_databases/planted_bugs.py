@@ -33,7 +33,7 @@ class Bug(NamedTuple):
             assert source.count(self.right) == 1, f"The code has changed. Plant this bug again: {self.name}"
             source = source.replace(self.right, self.wrong)
         else:
-            source = f"def {self.method.__name__}(*_): pass"
+            source = f"def {self.method.__name__}(*_, **__): pass"
         names = dict(self.method.__globals__)
         exec(source, names)
         monkeypatch.setattr(self.method, "__code__", names[self.method.__name__].__code__)
@@ -70,24 +70,56 @@ BUGS = [
 ]
 
 CASSANDRA_BUGS = [
-    Bug("a read doesn't wait for its repair", "?", QuorumRequest._reached, '== "blocking"', '== ""'),
-    Bug("a read never speculates", "?", CassandraCoordinator._speculate),
-    Bug("EACH_QUORUM speculates", "?", CassandraCoordinator.patience_us, '"EACH_QUORUM"', '""'),
-    Bug("a hint counts for every level", "?", CassandraCoordinator._keep_hints, ' and operation.level == "ANY"', ""),
-    Bug("a write leaves no hints", "?", CassandraCoordinator._keep_hints),
-    Bug("an old tombstone still hides a value", "?", tombstones.is_omitted),
-    Bug("a delete loses a tie", "?", tombstones.with_tie, "rank = 2", "rank = -1"),
+    Bug("a read doesn't wait for its repair", "cassandra: Seed 3010", QuorumRequest._reached, '== "blocking"', '== ""'),
+    Bug("a read never speculates", "cassandra: Seed 3284", CassandraCoordinator._speculate),
+    Bug(
+        "EACH_QUORUM speculates",
+        "cassandra: A read at EACH_QUORUM",
+        CassandraCoordinator.patience_us,
+        '"EACH_QUORUM"',
+        '""',
+    ),
+    Bug(
+        "a hint counts for every level",
+        "cassandra: Seed 3015",
+        CassandraCoordinator._keep_hints,
+        ' and operation.level == "ANY"',
+        "",
+    ),
+    Bug("a write leaves no hints", "cassandra: Seed 3005", CassandraCoordinator._keep_hints),
+    Bug("an old tombstone still hides a value", "cassandra: Seed 3002", tombstones.is_omitted),
+    Bug("a delete loses a tie", "cassandra: Seed 3004", tombstones.with_tie, "rank = 2", "rank = -1"),
     Bug(
         "the commit's level is checked first",
-        "?",
+        "cassandra: Seed 3001",
         Proposer.begin,
         "transaction.serial_level):",
         "transaction.serial_level) or self._is_unavailable(transaction, transaction.commit_level):",
     ),
-    Bug("a commit ignores its level", "?", Proposer._commit, "transaction.commit_level", "transaction.serial_level"),
-    Bug("a proposal is never finished", "?", Proposer.promised, "if accepted.records and", "if False and"),
-    Bug("a missed commit isn't repeated", "?", Proposer.promised, "elif behind and", "elif False and"),
-    Bug("a proposal never expires", "?", Proposer._has_expired),
-    Bug("a transaction doesn't repair", "?", Proposer._repair, "if behind and", "if False and"),
-    Bug("a condition always holds", "?", Proposer.compare, "transaction.allows(transaction.found)", "True"),
+    Bug(
+        "a commit ignores its level",
+        "cassandra: Seed 3008",
+        Proposer._commit,
+        "transaction.commit_level",
+        "transaction.serial_level",
+    ),
+    Bug(
+        "a proposal is never finished",
+        "cassandra: Seed 3008",
+        Proposer.promised,
+        "if accepted.records and",
+        "if False and",
+    ),
+    Bug(
+        "a missed commit isn't repeated", "cassandra: Seed 3001", Proposer.promised, "elif behind and", "elif False and"
+    ),
+    Bug("a proposal never expires", "cassandra: Seed 3067", Proposer._has_expired),
+    Bug("a transaction doesn't repair", "cassandra: Seed 3021", Proposer._repair, "if behind and", "if False and"),
+    Bug(
+        "a condition always holds",
+        "cassandra: Seed 3001",
+        Proposer.compare,
+        "transaction.allows(transaction.found)",
+        "True",
+    ),
 ]
