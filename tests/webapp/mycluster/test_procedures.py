@@ -101,12 +101,14 @@ UNADVISED = [
     (keyspace(us=2) + status_of({"us": "abca"}).replace("UN", "UJ", 1), "no change while nodes are joining"),
     (keyspace(us=2) + ONE_DOWN.replace("UN", "UL", 1), "no change while nodes are joining"),
     (keyspace(us=2) + status_of({"us": "abc", "eu": "A"}), "no change of settings while nodes are down"),
-    (keyspace(us=3) + NO_GRACE + ONE_DOWN, "a node that returns can bring back deleted rows"),
+    (keyspace(us=2) + NO_GRACE + ONE_DOWN, "a node that returns can bring back deleted rows"),
     (keyspace(us=2) + VIEW.replace("NONE", "BLOCKING") + THREE, "a keyspace with materialized views"),
     (link_of(keyspace(us=3) + NO_GRACE + THREE), "A link doesn’t name your tables"),
     (keyspace("system_auth", us=1) + THREE, "None of the procedures"),
     (keyspace('"a; reboot"', us=2) + THREE, "None of the procedures"),
     (keyspace(us=2) + "ALTER TABLE t WITH tombstone_gc = {'mode': 'timeout'};\n" + THREE, "only tried procedures on"),
+    (keyspace(us=2) + NO_REPAIR.replace(";", " AND tombstone_gc = {'mode': 'timeout'};") + THREE, "only tried"),
+    (keyspace(us=2) + VIEW.replace("NONE", "BLOCKING") + status_of({"us": "ab"}), "None of the procedures"),
     (keyspace(us=3) + COUNTERS + THREE, "no setting protects against a wrong clock.\n"),
     (keyspace(us=3) + NO_GRACE.replace("0", "10800") + THREE, "can bring the value back.\n"),
 ]
@@ -124,6 +126,22 @@ def test_nothing_advises_transactions() -> None:
     durable = next(row for row in answer.promises if row.name == "durable")
     assert durable.procedure is None
     assert "SERIAL" not in str(answer).split("Which failures")[0]
+
+
+def test_serial_reads_are_never_given_up() -> None:
+    answer = assess(keyspace(us=3, eu=3) + SIX, "LOCAL_QUORUM LOCAL_SERIAL")
+    assert "Read at" not in str(answer)
+
+
+def test_two_of_three_copies_are_enough_to_repair() -> None:
+    text = keyspace(replication_factor=3) + status_of({"us": "a", "eu": "A"})
+    assert outline(procedure_for("available", text)) == "start repair"
+
+
+def test_an_effect_names_its_row() -> None:
+    [procedure] = assess(keyspace(us=2) + THREE).procedures
+    assert [effect.row for effect in procedure.better] == ["available", "node", "zone"]
+    assert procedure.worse[-1].row == "costs"
 
 
 def test_rows_share_a_procedure() -> None:
