@@ -110,14 +110,17 @@ function titleOf(coordinator, operation, { toBallot }) {
 }
 
 /** Return the phases of a transaction's current ballot. @param {Operation} operation */
-function phasesOf({ steps = [], ballots = [], decision }) {
+function phasesOf({ state, steps = [], ballots = [], decision }) {
   const ballotSteps = steps.filter((_, i) => JSON.stringify(ballots[i]) === JSON.stringify(ballots.at(-1)));
   const lastStep = ballotSteps.findLast((step) => step !== "back_off");
   let lastStatus = "current";
   if (decision === "fail" || ballotSteps.at(-1) === "back_off") lastStatus = "failed";
   else if (decision === "ok") lastStatus = "done";
 
-  return PHASES.map((phase) => {
+  // A serial read proposes before it reads.
+  const [prepare, read, propose, commit] = PHASES;
+  const phases = typeOf(state.type).compares ? PHASES : [prepare, propose, read, commit];
+  return phases.map((phase = []) => {
     const step = ballotSteps.findLast((name) => phase.includes(name));
     if (!step) return { step: phase[0], status: "later" };
     return { step, status: step === lastStep ? lastStatus : "done" };

@@ -205,7 +205,7 @@ THOUSANDS = [pytest.param(range(first, first + 1_000), marks=pytest.mark.long) f
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(40), *THOUSANDS], ids=str)
+@pytest.mark.parametrize("seeds", [range(100), *THOUSANDS], ids=str)
 def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()
     for seed in seeds:
