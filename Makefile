@@ -37,6 +37,8 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
   --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
+# These share a cluster with real timeouts, so they run in one process.
+CASSANDRA_TESTS := tests/real_databases/cassandra
 BENCHMARKS := browser checker engine first_click hall hints lab large_class large_rooms load search votes
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild dist/lightningcss
 
@@ -102,7 +104,8 @@ test-long: $(TEST_READY) $(NODE_READY) site
 	$(BIN)/python -m tests.deployment.sigkills --kills 100
 	$(BIN)/python -m tests.engine.properties.verdicts
 	$(BIN)/python -m tests.real_databases.cassandra --stories 500
-	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
+	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 --ignore $(CASSANDRA_TESTS) $(ARGS)
+	$(BIN)/python -m pytest -m long -o faulthandler_timeout=3600 $(CASSANDRA_TESTS) $(ARGS) $(MAY_SELECT_NONE)
 
 check: $(TEST_READY) $(NODE_READY)
 	$(BIN)/ruff check

@@ -17,6 +17,7 @@ from engine.model.commands import (
 )
 from engine.model.datacenters import lay_out
 from engine.model.scenario import Scenario, timed
+from engine.model.settings import far_timeout_us
 from engine.model.units import DAY, MS
 from engine.scenarios.presets import CASSANDRA
 
@@ -61,7 +62,7 @@ THREE_DATACENTERS = Scenario(
         read_level="LOCAL_QUORUM",
         latency="EVEN",
         far_us=40 * MS,
-        timeout_us=100 * MS,
+        timeout_us=far_timeout_us(40 * MS),
     ),
     script=timed(
         (0, Write("A", "x", "apple")),

@@ -6,7 +6,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.model.scenario import Scenario
-from engine.model.settings import far_timeout_us
 from engine.scenarios.databases import THREE_DATACENTERS
 from engine.scenarios.presets import PRESETS, for_watching
 from engine.scenarios.quorums import FIVE_NODES
@@ -80,7 +79,6 @@ STARTS = (
                 "Ada is in Virginia, and Ben is in Tokyo. Write as Ada, and read as Ben right after her OK. Unlike in"
                 " Cassandra, read repair is off."
             ),
-            settings=replace(THREE_DATACENTERS.settings, timeout_us=far_timeout_us(THREE_DATACENTERS.settings.far_us)),
             script=(),
             ends_us=0,
         )

@@ -37,7 +37,7 @@ test("the example from Garage is a new-old inversion", async () => {
 
 test("the example from Cassandra is a stale read", async () => {
   const page = await open();
-  await page.press("#choices button", "Real run: Cassandra");
+  await page.press("#choices button", "Real run: Cassandra, ONE");
   await page.shows("#answer", "Client Ben read x = 21, but client Ada had already replaced it with 22.");
 });
 

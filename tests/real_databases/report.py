@@ -21,14 +21,17 @@ client's answer, and the disk of every node that's up, unless a race decides it.
 {cassandra_results}
 
 **Random stories** mix levels, transactions, outages, lost messages, hints, repairs, old tombstones, and data centers.
-Some seed of the engine must give the whole result, and every seed must until a coordinator has a choice. `make test`
-has {recordings} recordings, which all agree, and find {cassandra_bugs} planted bugs.
+Where a story leaves no choice, every seed of the engine must agree. Once it matters which replica is asked, one must.
+`make test` compares {recordings} recordings. They notice all {cassandra_bugs} bugs that we plant in the engine.
 
 **With concurrent clients** and lost messages, our checker passes transactions with SERIAL reads, and finds a violation
-at ONE. **Each procedure** of *Check my cluster* runs as printed, with 200 rows.
+at ONE.
 
-The nodes are unchanged, but stories shift their clocks, and say when hints go out. A clean stop only cuts a node off
-and marks it as down, unless you pass `--really-stop`.
+**Each procedure** of *Check my cluster* runs as printed on seven nodes. It must keep every row, and then survive the
+promised failure.
+
+Cassandra's code is unchanged, but stories shift its clocks, and say when hints go out. Their clean stops only cut a
+node off and mark it as down, unless you pass `--really-stop`.
 
 ### Not tried
 
@@ -51,7 +54,7 @@ No real database has confirmed our leaders, sessions, siblings, random gossip, o
 After `make test`, on Linux:
 
     .venv/bin/python -m tests.real_databases.cassandra    # new random stories
-    .venv/bin/python -m pytest -m '' tests/real_databases
+    .venv/bin/python -m pytest -m '' -o faulthandler_timeout=0 tests/real_databases
 
 They install the databases into `.venv`. Cassandra needs a JDK 17, Maven, and 5 GB of memory. Garage needs micromamba,
 mamba, or conda.

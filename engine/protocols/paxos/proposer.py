@@ -289,7 +289,8 @@ class Proposer(OperationRole):
     def _commit(self, transaction: Transaction) -> None:
         """Send the chosen record to all replicas, if enough are up for the level (StorageProxy.commitPaxos).
 
-        Otherwise, it stays chosen, and the next transaction finishes it.
+        Otherwise, it stays chosen, and the next transaction finishes it. A real client can't tell whose record that
+        was, so the outcome is the same for an earlier transaction's. That one leaves no hints for down nodes.
         """
         level = transaction.commit_level
         if self._is_unavailable(transaction, level):

@@ -18,9 +18,9 @@ Ben:                 |-Rxapple-|  |-Rxplum-|
 # ${t("history.example.at_once")}
 Ada:  |--Wxapple--|      |--Rxapple--|
 Ben:     |--Wxplum--|       |--Rxplum--|
-# ${t("recorded.on", { database: "Cassandra" })}
-Ada:  |-Wx21-| |---Wx22---|
-Ben:                         |----Rx21----|
+# ${t("recorded.on", { database: "Cassandra, ONE" })}
+Ada:  |-Wx21-| |-Wx22-|
+Ben:                    |-Rx21-|
 # ${t("recorded.on", { database: "Garage" })}
 Ada:  |-Wx252-| |------Wx253------|
 Ben:              |-Rx253-| |--Rx252--|

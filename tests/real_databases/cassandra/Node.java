@@ -163,7 +163,8 @@ public class Node {
         trigger.setAccessible(true);
         hints.resumeDispatch();
         for (InetAddressAndPort peer : Gossiper.instance.getLiveMembers()) {
-            while (hasHintFile(hostIds.get(peer))) {
+            for (int attempt = 0; hasHintFile(hostIds.get(peer)); attempt++) {
+                if (attempt == 3000) throw new TimeoutException(peer + " doesn't take its hints");
                 ((Runnable) trigger.newInstance(parts.toArray())).run();
                 Thread.sleep(20);
             }

@@ -19,7 +19,7 @@ import pytest
 
 import quorumscope as qs
 from tests.real_databases.cassandra.histories import EXPECTED_VERDICTS, record_history
-from tests.real_databases.cassandra.random_stories import random_story
+from tests.real_databases.cassandra.random_stories import THEMES, random_story
 from tests.real_databases.cassandra.real import Cassandra
 from tests.real_databases.cassandra.recordings import RECORDINGS, as_text, disagreement, forced_steps, read_recordings
 from tests.real_databases.stories import Story
@@ -29,6 +29,7 @@ OUTPUT = ROOT / "dist" / "cassandra"
 SEEDS_MIN = 10
 # On a busy machine, a healthy node can miss a timeout.
 ATTEMPTS = 3
+REPEATED_SHARE_MAX = 0.05
 
 
 def main() -> bool:
@@ -59,7 +60,9 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=secrets.randbelow(10**9), help="of the first (default: random)")
     parser.add_argument("--really-stop", action="store_true", help="stop nodes with SIGTERM, not by cutting them off")
     modes = parser.add_mutually_exclusive_group()
-    modes.add_argument("--seconds", type=float, default=math.inf, help="begin no more stories after this time")
+    modes.add_argument(
+        "--seconds", type=float, default=math.inf, help="stop after this time, once each theme has had a story"
+    )
     modes.add_argument("--record", action="store_true", help="record the stories of the quick tests again")
     modes.add_argument(
         "--replay", type=Path, metavar="FILE", help="compare the engine with saved stories, without Java"
@@ -73,15 +76,24 @@ def _parse_arguments() -> argparse.Namespace:
 
 
 def _check_history(cluster: Cassandra, level: str) -> bool:
-    history = record_history(cluster, level, OUTPUT / f"history-{level}.edn")
-    answered = [operation for operation in history.operations if operation.end_us is not None]
-    reads = sum(operation.kind == "read" for operation in answered)
-    writes = len(answered) - reads
-    verdict = qs.check(history).word
-    counts = f"{reads} reads, {writes} writes, {len(history.operations) - len(answered)} of unknown outcome"
-    print(f"Linearizability at {level}: {verdict}, expected {EXPECTED_VERDICTS[level]} ({counts})", flush=True)
-    # Without both, a history would pass any check.
-    return verdict == EXPECTED_VERDICTS[level] and reads > 0 and writes > 0
+    """Return True if a history gets its expected verdict. A violation takes luck, but one is final."""
+    path = OUTPUT / f"history-{level}.edn"
+    expected = EXPECTED_VERDICTS[level]
+    for _ in range(ATTEMPTS):
+        history = record_history(cluster, level, path)
+        answered = [operation for operation in history.operations if operation.end_us is not None]
+        reads = sum(operation.kind == "read" for operation in answered)
+        writes = len(answered) - reads
+        verdict = qs.check(history).word
+        counts = f"{reads} reads, {writes} writes, {len(history.operations) - len(answered)} of unknown outcome"
+        print(f"Linearizability at {level}: {verdict}, expected {expected} ({counts})", flush=True)
+        # Without both reads and writes, a history would pass any check.
+        if verdict == expected and reads and writes:
+            return True
+        if verdict == "violated":
+            break
+    print(path.read_text())
+    return False
 
 
 def _play(
@@ -89,17 +101,15 @@ def _play(
 ) -> Iterator[tuple[Story, str | None, int]]:
     """Play and save stories. Yield each recording, how the engine differs from it, and the number of attempts."""
     with path.open("w", encoding="utf-8", buffering=1) as file:
-        for story in stories:
-            texts: list[str] = []
-            while len(texts) < ATTEMPTS:
+        for number, story in enumerate(stories, 1):
+            for attempt in range(1, ATTEMPTS + 1):
                 recording = cluster.play(story)
-                texts.append(as_text(recording))
-                if texts[-1] in texts[:-1] or not (difference := disagreement(recording, SEEDS_MIN)):
+                if not (difference := disagreement(recording, SEEDS_MIN)):
                     break
-                print(f"{story.title}. Attempt {len(texts)}: {difference}", flush=True)
-            file.write(texts[-1])
-            yield recording, difference, len(texts)
-            if time.monotonic() > deadline:
+                print(f"{as_text(recording)}Attempt {attempt}: {difference}", flush=True)
+            file.write(as_text(recording))
+            yield recording, difference, attempt
+            if time.monotonic() > deadline and number >= len(THEMES):
                 return
 
 
@@ -113,8 +123,10 @@ def _report(results: Iterable[tuple[Story, str | None, int]]) -> bool:
         total["forced"] += forced_steps(story)
     print(f"{total['forced']} of {total['steps']} steps left no choice, so {SEEDS_MIN} seeds had to give their result.")
     print(f"{total['repeated']} stories only agreed when Cassandra played them again.")
+    if total["failed"]:
+        print("To play one again: --stories 1 --seed SEED")
     print(f"Cassandra: {total['passed']} passed, {total['failed']} failed")
-    return not total["failed"]
+    return not total["failed"] and total["repeated"] <= 1 + REPEATED_SHARE_MAX * total["passed"]
 
 
 if __name__ == "__main__":

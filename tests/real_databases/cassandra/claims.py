@@ -17,7 +17,7 @@ TRIED = {
     "A read waits for its repair": ["Cassandra’s read repair is blocking by default"],
     "Speculative retries": ["hanging-replica"],
     "Local quorums miss far writes": ["each-quorum", "its majorities only overlap within one data center"],
-    "New copies are empty": ["setting.moves_data.means", "more-copies"],
+    "New copies are empty": ["setting.moves_data.means", "more-copies", "mycluster.note.new_replicas"],
     "A stop is announced, but a kill isn't": ["mycluster.cassandra.2"],
     "Only ANY counts a hint": ["faq.hinted-handoff.answer", "term.hinted-handoff.means"],
     "ANY loses a write": ["mycluster.any_how"],
@@ -32,7 +32,7 @@ TRIED = {
     ],
     "A wrong clock expires a value early": ["guarantees.caveat.early_expiry"],
     "A wrong clock loses a set's item": ["setting.merge.timestamps", "lost-items"],
-    "A repeated increment counts twice": ["counted-twice"],
+    "A repeated increment counts twice": ["counted-twice", "mycluster.note.counter", "mycluster.note.counter_at_any"],
     "One transaction wins, despite wrong clocks": ["faq.compare-and-set.answer"],
     "A transaction needs four rounds": ["term.paxos.means", "The database Cassandra uses Paxos"],
     "An Unavailable transaction still happens": ["term.unavailable.means"],
@@ -42,8 +42,16 @@ TRIED = {
     "A cached proposal doesn't expire": ["mycluster.cassandra.16"],
     "A kill loses new hints": ["mycluster.cassandra.11"],
     "An increment doesn't reach any replica": ["mycluster.cassandra.12"],
-    "More copies than nodes": ["mycluster.cassandra.14"],
+    "More copies than nodes": ["mycluster.cassandra.14", "mycluster.note.missing_copies"],
 }
+
+# test_procedures.py tries these.
+PROCEDURES = [
+    "mycluster.none.database",
+    "mycluster.procedure.how",
+    "mycluster.step.start",
+    "mycluster.step.start.nodes=",
+]
 
 # By the words that the generated page lists them with.
 NOT_TRIED = {
@@ -74,6 +82,10 @@ NOT_TRIED = {
     "Distance, single lost messages, and SimpleStrategy between data centers": [
         "mycluster.cassandra.9",
         "mycluster.note.one_datacenter",
+    ],
+    "Logins without `system_auth`, and transactions while two nodes join": [
+        "mycluster.note.auth",
+        "mycluster.note.two_pending",
     ],
     "ScyllaDB, including its purges after a repair": ["mycluster.scylladb.1"],
 }

@@ -97,6 +97,7 @@ class Cassandra(Ring):
         self._key = next(key for key in map(str, self._numbers) if Murmur3Token.hash_fn(key.encode()) < FIRST_TOKEN)
         for node in self.nodes:
             # An old hint would count toward this story's hint window.
+            node.ask("expire")
             node.ask("hints")
         if any(isinstance(step.command, commands.Repair) for step in story.steps):
             # A repair streams whole ranges, so other keys could take this one along.

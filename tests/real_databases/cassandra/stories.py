@@ -247,6 +247,16 @@ TIME = [
         ],
     ),
     story(
+        "A repair compares replicas in pairs",
+        [
+            *OLD_TOMBSTONES,
+            Step(Compact("n1"), "- ∅ ."),
+            Step(Restart("n3"), "- ∅ apple"),
+            # n3 may get the tombstone before it sends its value.
+            Step(Repair("n1"), "(apple|∅) ∅ ∅"),
+        ],
+    ),
+    story(
         "A deleted value comes back",
         [
             *OLD_TOMBSTONES,
@@ -393,7 +403,7 @@ DIFFERENCES = [
         "A cached proposal doesn't expire",
         [*OLD_PROPOSAL, Step(read("SERIAL"), "", cassandra=Differs("apple: apple apple apple -", "nothing: - - - -"))],
         nodes=4,
-        why="We have no cache.",
+        why="Cassandra can still finish it after the grace period. We never do.",
     ),
     story(
         "A kill loses new hints",

@@ -5,13 +5,13 @@ from itertools import chain
 
 from markupsafe import Markup
 
-from tests.real_databases.cassandra.claims import NO_CLAIMS, NOT_TRIED, TRIED
+from tests.real_databases.cassandra.claims import NO_CLAIMS, NOT_TRIED, PROCEDURES, TRIED
 from tests.real_databases.cassandra.stories import STORIES
 from tests.support import ROOT
 from webapp.i18n.catalog import ENGLISH
 
 CONTENT = ROOT / "webapp" / "content"
-LISTED = set(chain(*TRIED.values(), *NOT_TRIED.values(), NO_CLAIMS))
+LISTED = set(chain(*TRIED.values(), *NOT_TRIED.values(), PROCEDURES, NO_CLAIMS))
 
 
 def sentences() -> list[str]:

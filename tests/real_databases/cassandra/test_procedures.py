@@ -223,6 +223,7 @@ def test_each_procedure_keeps_every_row_and_its_promise(ring: Ring) -> None:
             if failure.kind in survivors and failure.reads == failure.writes == "yes":
                 survivors[failure.kind].append(application)
     assert len(survivors["node"]) == len(applications) - len(["only_copy"])
+    assert survivors["zone"]
 
     for number, (kind, nodes) in enumerate([("node", [n4]), ("node", [n5]), ("zone", [n1, n2])]):
         ring.stop(*nodes)
