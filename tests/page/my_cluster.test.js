@@ -58,7 +58,7 @@ test("a procedure has its effects and commands, and a cluster that fails now say
   const page = await open(`#${new URLSearchParams({ keyspace })}`);
   await page.shows(".procedure summary", "Procedure 1: Add copies");
   await page.shows("[data-points=better]", "Any one node down · Reads and writes: Fail → Work");
-  await page.shows("[data-points=worse]", "More copies take more disk space.");
+  await page.shows("[data-points=worse]", "which takes more disk space.");
   await page.shows(".procedure ol", /'us': 3\};.*10\.0\.0\.3.*nodetool repair --full -pr shop/);
 
   await page.fill("#keyspace", keyspace.replace("UN", "DN"));

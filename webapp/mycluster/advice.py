@@ -50,10 +50,11 @@ class _Trial(NamedTuple):
 
     @property
     def is_harmful(self) -> bool:
-        """Whether it stops requests that work now, or gives up correct reads. No gain is worth that."""
+        """Whether it stops requests that work now, or gives up correct reads or deletes. No gain is worth that."""
         stops_requests = any(cell.kind == "now" for cell in self.after.cells_below(self.before))
         lost = {row.guarantee for row in self.after.rows_below(self.before)}
-        return stops_requests or bool(lost & {"fresh_reads", "monotonic_reads"})
+        revives_deletes = self.after.has_short_grace and not self.before.has_short_grace
+        return stops_requests or revives_deletes or bool(lost & {"fresh_reads", "monotonic_reads"})
 
     def helps(self, row: CardRow) -> bool:
         new = self.after.rows.get(row.guarantee, row)
@@ -68,8 +69,7 @@ class _Trial(NamedTuple):
 
     def procedure(self) -> Procedure:
         migration = self.migration
-        costly_parts = [part for part in migration.change.parts if part in ("copies", "read_repair", "grace")]
-        costs = [Effect("costs", [phrase(f"price.{part}")]) for part in costly_parts]
+        costs = [Effect("costs", [price]) for price in migration.prices()]
         return Procedure(
             title=migration.title(),
             better=gains(self.before, self.after),
@@ -122,7 +122,7 @@ class Advisor:
         elif keyspace.features.get("view") and _more_copies(self.cluster, keyspace):
             code = "views"
         else:
-            code = "fits"
+            code = "untried"
         return [phrase(f"none.{code}")]
 
 
@@ -136,14 +136,19 @@ def _obstacle(cluster: MyCluster) -> str | None:
     if any(map(is_changing, cluster.nodes)):
         return "changing"
     if _INTERNAL.match(keyspace.name) or not all(map(_NAME.fullmatch, keyspace.spellings)):
-        return "fits"
+        return "untried"
     # The command line can add settings that the paste doesn't have.
     if cluster_of(cluster.choices, keyspace, cluster.status).scenario != cluster.scenario:
-        return "fits"
+        return "untried"
+    # With -pr, a repair would skip the ranges of the nodes that the status leaves out.
+    if keyspace.copies.keys() - {"", *cluster.status}:
+        return "partial_status"
     if cluster.has_down_nodes:
-        can_revive_deletes = sum(keyspace.copies.values()) > 1 and not keyspace.weakest.gc_grace_seconds
-        return "no_grace" if can_revive_deletes else None
-    return "fits" if cluster.lacks_nodes else None
+        can_revive_deletes = sum(keyspace.copies.values()) > 1 and keyspace.weakest.gc_grace_seconds < GRACE_MIN_S
+        return "short_grace" if can_revive_deletes else None
+    if "new_replicas" in keyspace.notes:
+        return "new_replicas"
+    return "untried" if cluster.lacks_nodes else None
 
 
 def _trials(cluster: MyCluster, keyspace: Keyspace) -> Iterator[_Trial]:

@@ -133,7 +133,8 @@ def _availability_causes(cluster: MyCluster, settings: ClusterState) -> Iterator
     if not cluster.status:
         return
     places = cluster.layouts[0].datacenters
-    racks = [(place, rack) for place in places for rack in place.racks]
+    with_copies = [place for place in places if not settings.datacenters or copies_in(settings).get(place.name)]
+    racks = [(place, rack) for place in with_copies for rack in place.racks]
     down = [f"{place.name}/{printable(rack.name)} ({rack.down})" for place, rack in racks if rack.down]
     if down:
         yield phrase("advice.down", names=listed(down))

@@ -57,12 +57,12 @@ _LOCAL_OPTIONS = {
 # The features that we don't model. In a link, these statements stand for them, so that it names no tables.
 FEATURES = {
     "view": "CREATE MATERIALIZED VIEW any_view WITH {options};",
-    "index": "CREATE INDEX any_index ON any_table (any_column);",
-    "trigger": "CREATE TRIGGER any_trigger ON any_table;",
-    "counter": "ALTER TABLE any_table ADD any_column counter;",
-    "ttl": "ALTER TABLE any_table WITH default_time_to_live = 1;",
-    "cdc": "ALTER TABLE any_table WITH cdc = true;",
-    "only_purge": "ALTER TABLE any_table WITH compaction = {{'only_purge_repaired_tombstones': true}};",
+    "index": "CREATE INDEX any_index ON {table} (any_column);",
+    "trigger": "CREATE TRIGGER any_trigger ON {table};",
+    "counter": "ALTER TABLE {table} ADD any_column counter;",
+    "ttl": "ALTER TABLE {table} WITH default_time_to_live = 1;",
+    "cdc": "ALTER TABLE {table} WITH cdc = true;",
+    "only_purge": "ALTER TABLE {table} WITH compaction = {{'only_purge_repaired_tombstones': true}};",
 }
 # The option of a table that turns on a feature, and a pattern for the values that do, without quotes and spaces.
 _FEATURE_OPTIONS = {
@@ -134,10 +134,6 @@ class Keyspace(Struct, kw_only=True):
         read_repair = min((table.read_repair for table in tables), key=_READ_REPAIRS.index)
         return structs.replace(purges_first, read_repair=read_repair)
 
-    @property
-    def has_only_counters(self) -> bool:
-        return bool(self.tables) and self.features.get("counter") == self.tables.keys()
-
     def set_feature(self, feature: str, name: str, *, is_on: bool = True) -> None:
         names = self.features.setdefault(feature, set())
         if is_on:
@@ -201,10 +197,8 @@ def _summarize_tables(keyspace: Keyspace) -> None:
     if weakest != CqlTable() or features or keyspace.unused:
         quoted = (name.replace('"', '""') for name in sorted(keyspace.unused))
         unused = "".join(f' AND "{name}" = 0' for name in quoted)
-        keyspace.statements.append(f"ALTER TABLE any_table WITH {weakest}{unused};")
-    keyspace.statements += [statement.format(options=weakest) for statement in features]
-    if keyspace.features.get("counter") and not keyspace.has_only_counters:
-        keyspace.statements.append(f"ALTER TABLE any_other_table WITH {weakest};")
+        keyspace.statements.append(f"ALTER TABLE {ANY_TABLE} WITH {weakest}{unused};")
+    keyspace.statements += [statement.format(table=ANY_TABLE, options=weakest) for statement in features]
     if any(table != weakest for table in keyspace.tables.values()):
         keyspace.notes.add("tables_differ")
 

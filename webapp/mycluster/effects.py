@@ -6,12 +6,11 @@ from typing import NamedTuple, get_args
 
 from msgspec import Struct
 
-from engine.checks.guarantees import CardRow
+from engine.checks.guarantees import CardRow, card_rows
 from engine.cluster import first_settings
-from engine.model.changes import ClusterState
 from engine.model.sentence import Sentence
 from engine.model.values import Level
-from engine.protocols.levels import block_for
+from engine.protocols.levels import block_for, is_local
 from webapp.mycluster.card import FAILS_NOW, SHORT_GRACE, SHORT_NAMES, claim_of, real_rows
 from webapp.mycluster.cluster import MyCluster, copies_in
 from webapp.mycluster.failures import Failure, FailureKind, Survival, cases_of
@@ -53,6 +52,7 @@ class Standing:
     """The card and the failures of a cluster that has only one possible layout."""
 
     def __init__(self, cluster: MyCluster) -> None:
+        self.cluster = cluster
         self.settings = first_settings(cluster.scenario)
         cases_by_home = cases_of(cluster, self.settings)
         self.rows = {row.guarantee: row for row in real_rows(cluster, self.settings, cases_by_home)}
@@ -63,6 +63,21 @@ class Standing:
             for failure in (Failure("now", "", "yes", "yes"), *(case.common for case in cases)):
                 self.cells[FailureCell(failure.kind, failure.datacenter, home, "reads")] = failure.reads
                 self.cells[FailureCell(failure.kind, failure.datacenter, home, "writes")] = failure.writes
+
+    @property
+    def has_short_grace(self) -> bool:
+        return any(row.reason == SHORT_GRACE for row in self.rows.values())
+
+    @property
+    def ignores_datacenters(self) -> bool:
+        return not self.settings.datacenters and len(self.homes) > 1
+
+    def local_copies(self, home: str) -> int:
+        """Return the fewest copies that a key has in a data center."""
+        if self.settings.datacenters:
+            return copies_in(self.settings).get(home, 0)
+        nodes_elsewhere = self.cluster.nodes_in("") - self.cluster.nodes_in(home)
+        return max(0, self.settings.n - nodes_elsewhere)
 
     def rows_below(self, other: "Standing") -> list[CardRow]:
         return [row for name, row in self.rows.items() if grade(row) < grade(other.rows.get(name, row))]
@@ -79,7 +94,16 @@ def gains(before: Standing, after: Standing) -> list[Effect]:
 
 def losses(before: Standing, after: Standing) -> list[Effect]:
     rows = [effect for name, new in after.rows.items() for effect in _row_losses(before.rows.get(name, new), new)]
+    rows += _fewer_spares(before, after)
     return [*rows, *_failure_effects(after.cells_below(before), before, after), *_longer_waits(before, after)]
+
+
+def _fewer_spares(before: Standing, after: Standing) -> Iterator[Effect]:
+    """Yield the loss that the card hides with SimpleStrategy in several data centers, where it only counts to 1."""
+    if before.ignores_datacenters and before.rows["availability"].holds == "yes":
+        old, new = (card_rows(standing.settings)["availability"].count for standing in (before, after))
+        if new < old:
+            yield Effect("available", [phrase("margin.available", old=old, new=new)])
 
 
 def _claims(old: CardRow, new: CardRow) -> Effect:
@@ -118,12 +142,13 @@ def _failure_effects(cells: list[FailureCell], before: Standing, after: Standing
 def _longer_waits(before: Standing, after: Standing) -> Iterator[Effect]:
     for operation, field in (("reads", "read_level"), ("writes", "write_level")):
         old_waits, new_waits = (
-            [_wait(settings, getattr(settings, field), home) for home in before.homes]
-            for settings in (before.settings, after.settings)
+            [_wait(standing, getattr(standing.settings, field), home) for home in before.homes]
+            for standing in (before, after)
         )
         longer = [(old, new) for old, new in zip(old_waits, new_waits, strict=True) if new > old]
         if longer:
-            becomes_far = any(new.is_far and not old.is_far for old, new in longer)
+            # With SimpleStrategy, even ONE is far for some keys, but a higher level is for more of them.
+            becomes_far = any(new.is_far and (before.ignores_datacenters or not old.is_far) for old, new in longer)
             yield Effect("costs", [phrase(f"price.{'far' if becomes_far else 'slow'}_{operation}")])
 
 
@@ -132,9 +157,10 @@ class _Wait(NamedTuple):
     replicas: int
 
 
-def _wait(settings: ClusterState, level: Level, home: str) -> _Wait:
+def _wait(standing: Standing, level: Level, home: str) -> _Wait:
     """Return how many replicas a level waits for, and whether some have to be in another data center."""
+    settings = standing.settings
     needs = block_for(level, settings.n, settings.datacenters, home)
-    local_copies = copies_in(settings).get(home, 0) if settings.datacenters else settings.n
     replicas = sum(needs.values())
-    return _Wait(replicas > local_copies or not needs.keys() <= {None, home}, replicas)
+    needs_others = replicas > standing.local_copies(home) or not needs.keys() <= {None, home}
+    return _Wait(needs_others and not is_local(level), replicas)

@@ -10,12 +10,13 @@ from msgspec import Struct, structs
 from engine.cluster import first_settings
 from engine.model.changes import ClusterState
 from engine.model.sentence import Sentence
+from engine.model.units import DAY, SECOND
 from engine.model.values import ReadLevel, WriteLevel
 from engine.protocols.levels import block_for, overlaps
 from webapp.mycluster.cluster import MyCluster, cluster_of, copies_in
 from webapp.mycluster.cql import CqlTable, Keyspace, replication_map
 from webapp.mycluster.status import StatusRow
-from webapp.mycluster.summary import listed, phrase
+from webapp.mycluster.summary import NAMES_MAX, listed, phrase
 
 _DEFAULTS = CqlTable()
 
@@ -84,12 +85,21 @@ class Migration:
         yield phrase("first.levels", write_level=self.old.write_level, read_level=self.old.read_level)
         yield phrase("first.disks" if self.change.starts_nodes else "first.all_up")
         if self.change.starts_nodes and self._needs_repair:
-            yield phrase("first.in_grace", seconds=self.keyspace.weakest.gc_grace_seconds)
+            yield _deadline(self.keyspace.weakest.gc_grace_seconds)
+            if not self.keyspace.tables:
+                yield phrase("first.default_grace")
         if self.change.starts_nodes:
             yield phrase("first.other_keyspaces")
         if self.change.copies:
             yield phrase("first.replication", replication=replication_map(self.keyspace.copies))
             yield phrase("first.no_transactions")
+            yield phrase("first.no_hidden_reads")
+
+    def prices(self) -> Iterator[Sentence]:
+        """Yield the costs that neither the card nor the table of failures shows."""
+        if self.change.copies:
+            yield phrase("price.copies", old=self.old.n, new=sum(self.change.copies.values()))
+        yield from (phrase(f"price.{part}") for part in self.change.parts if part in ("read_repair", "grace"))
 
     def steps(self) -> Iterator[ProcedureStep]:
         change = self.change
@@ -119,6 +129,8 @@ class Migration:
         interim_level = self._interim_read_level
         if self.change.copies:
             yield phrase("risk.empty_copies")
+            if self.change.write_level and _spares_no_replica(self.old, self.write_level):
+                yield phrase("risk.no_spare", level=self.write_level)
         if interim_level == "ALL":
             yield phrase("risk.all")
         if self._needs_repair:
@@ -196,5 +208,24 @@ def _fresh_in(settings: ClusterState, write_level: WriteLevel, read_level: ReadL
     return {scope for scope in scopes if overlaps(settings, write_level, read_level, scope)}
 
 
+def _spares_no_replica(settings: ClusterState, level: WriteLevel) -> bool:
+    """Return True if a level needs several replicas, including all that the cluster or a data center has."""
+    copies = copies_in(settings)
+    for home in copies:
+        needs = block_for(level, settings.n, settings.datacenters, home)
+        needs_all = any(needed == (copies[name] if name else settings.n) for name, needed in needs.items())
+        if needs_all and sum(needs.values()) > 1:
+            return True
+    return False
+
+
+def _deadline(grace_s: int) -> Sentence:
+    """Say how long nodes may be away, rounded down."""
+    days = grace_s * SECOND // DAY
+    return phrase("first.in_days", days=days) if days > 1 else phrase("first.in_hours", hours=grace_s // 3_600)
+
+
 def _addresses(nodes: Iterable[StatusRow]) -> str:
-    return listed(row.address for row in nodes if row.address)
+    """Return all addresses or none, because an operator might only visit the listed nodes."""
+    addresses = [row.address for row in nodes]
+    return listed(addresses) if all(addresses) and len(addresses) <= NAMES_MAX else ""

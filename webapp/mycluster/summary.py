@@ -11,7 +11,7 @@ from webapp.mycluster.layout import RealDatacenter, is_changing
 from webapp.mycluster.tokens import printable
 from webapp.rooms.remedies import ENOUGH_COPIES
 
-_NAMES_MAX = 20
+NAMES_MAX = 20
 
 
 def phrase(code: str, **facts: Fact) -> Sentence:
@@ -21,8 +21,8 @@ def phrase(code: str, **facts: Fact) -> Sentence:
 def listed(items: Iterable[str]) -> str:
     """Return a list as text. A long one ends with the number of the items that are left out."""
     items = list(items)
-    more = f", … (+{len(items) - _NAMES_MAX})" if len(items) > _NAMES_MAX else ""
-    return ", ".join(items[:_NAMES_MAX]) + more
+    more = f", … (+{len(items) - NAMES_MAX})" if len(items) > NAMES_MAX else ""
+    return ", ".join(items[:NAMES_MAX]) + more
 
 
 def summary(cluster: MyCluster, settings: ClusterState) -> list[Sentence]:

@@ -93,6 +93,9 @@ def test_the_steps_come_in_a_safe_order(name: str) -> None:
 
 
 UNADVISED = [
+    (keyspace(us=1) + keyspace(us=2).replace("CREATE", "ALTER") + THREE, "new copies may be empty"),
+    (keyspace(us=3, eu=1) + ONE_DOWN, "the status of every data center"),
+    (keyspace(us=3) + NO_GRACE.replace("0", "10799") + ONE_DOWN, "under 3 hours"),
     (keyspace(replication_factor=1) + status_of({"us": "a"}), "There are fewer than 3 nodes."),
     (keyspace(us=2) + status_of({"us": "ab"}), "There are fewer than 3 nodes in us."),
     (keyspace(us=2, typo=1) + THREE, "Some copies have no node"),
@@ -119,6 +122,34 @@ def test_if_no_procedure_fits_it_only_explains(text: str, explanation: str) -> N
     answer = assess(text)
     assert not answer.procedures
     assert explanation in str(answer)
+
+
+@pytest.mark.parametrize(("copies", "levels"), [(3, "ALL ONE"), (1, "ONE ONE")])
+def test_no_procedure_lets_deleted_rows_come_back(copies: int, levels: str) -> None:
+    assert not assess(keyspace(us=copies) + NO_GRACE + status_of({"us": "aaaa"}), levels).procedures
+
+
+WARNINGS = [
+    (keyspace(us=2) + THREE, QUORUMS, "list items, updates counters, or runs vector searches"),
+    (keyspace(us=2, eu=2) + SIX, LOCAL, "go from 4 to 6"),
+    (keyspace(us=2) + THREE, "ONE ONE", "a write at QUORUM has no replica to spare"),
+    (keyspace(replication_factor=3) + SIX, "ONE ONE", "Replicas that can be down: 2 → 1"),
+    (keyspace(replication_factor=3) + SIX, "ONE ONE", "Reads wait for another data center"),
+    (keyspace(replication_factor=3) + SIX, LOCAL, "Writes wait for another data center"),
+    (keyspace(eu=3) + SIX, LOCAL, "Reads wait for another data center"),
+    (keyspace(us=3) + NO_GRACE.replace("0", "10800") + ONE_DOWN, QUORUMS, "within 3 hours"),
+    (keyspace(us=3) + ONE_DOWN, QUORUMS, "so we assume the default"),
+    (keyspace(us=2) + status_of({"us": "abc" * 7}), QUORUMS, "On every node in us, one at a time"),
+]
+
+
+@pytest.mark.parametrize(("text", "levels", "expected"), WARNINGS, ids=range(len(WARNINGS)))
+def test_a_procedure_names_its_conditions_and_costs(text: str, levels: str, expected: str) -> None:
+    assert expected in PrintedProcedure(assess(text, levels, datacenter="us"), 1).text
+
+
+def test_nodes_without_copies_are_not_blamed() -> None:
+    assert "down in these racks" not in str(assess(keyspace(us=2) + status_of({"us": "abc", "eu": "aB"})))
 
 
 def test_nothing_advises_transactions() -> None:
@@ -203,13 +234,13 @@ def test_few_copies_of_system_auth_can_stop_logins(auth: str, status: str, warns
         assert ("one crash can stop their logins" in str(assess(pasted))) == warns
 
 
-@pytest.mark.parametrize(("other_table", "writes"), [("", "no"), (NO_GRACE, "yes")])
-def test_counters_cannot_be_written_at_any(other_table: str, writes: str) -> None:
+@pytest.mark.parametrize("other_table", ["", NO_GRACE])
+def test_counters_cannot_be_written_at_any(other_table: str) -> None:
     text = keyspace(us=3) + COUNTERS + other_table + THREE
     for pasted in (text, link_of(text)):
         answer = assess(pasted, "ANY ONE")
-        assert answer.failures[0].writes == answer.promises[0].holds == writes
-        assert (answer.writes is None) == (writes == "no")
+        assert answer.failures[0].writes == answer.promises[0].holds == "no"
+        assert answer.writes is None
         assert "Counters can’t be written at ANY, so every write fails in" in str(answer)
 
 
