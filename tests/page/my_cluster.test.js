@@ -63,6 +63,8 @@ test("a procedure has its effects and commands, and a cluster that fails now say
 
   await page.fill("#keyspace", keyspace.replace("UN", "DN"));
   await page.shows("[data-guarantee=availability]", "Requests can already fail");
+  await page.shows("#summary-first", /Requests can already fail.*Nodes that aren’t up: 1.*Procedure 1: Bring back/);
+  await page.shows("#advice .to-procedure", "See procedure 1.");
   await page.gone("[data-guarantee=availability] button");
   await page.shows(".procedure ol", "Start Cassandra on each node that’s down (10.0.0.1)");
 });

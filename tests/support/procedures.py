@@ -15,7 +15,7 @@ class PrintedStep(NamedTuple):
     @property
     def levels(self) -> dict[str, str]:
         """The level that it tells clients to use, as an argument of ``assess``."""
-        match = re.fullmatch(r"Make every client (read|write) .* at (\w+)\.", self.text)
+        match = re.fullmatch(r"In every client .* level of (read|write)s to (\w+)\.", self.text)
         return {f"{match[1]}_level": match[2]} if match else {}
 
 

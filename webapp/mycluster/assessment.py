@@ -14,7 +14,7 @@ from engine.model.sentence import Sentence
 from engine.model.units import MS, SECOND
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.mycluster.advice import Advisor, Procedure
-from webapp.mycluster.card import SHORT_NAMES, claim_of, real_rows, reason_of
+from webapp.mycluster.card import FAILS_NOW, SHORT_NAMES, claim_of, real_rows, reason_of
 from webapp.mycluster.cluster import MyCluster
 from webapp.mycluster.effects import Effect
 from webapp.mycluster.failures import Failure, FailureCases, cases_of
@@ -178,8 +178,10 @@ def assess(cluster: MyCluster) -> Assessment:
     failures = [failure for failure, _ in cases_by_home[cluster.home]]
     failure_rows = _failure_rows(cluster.home, cases_by_home)
     failure_notes = [*client_location, *_failure_notes(cluster, failure_rows)]
+    card = real_rows(cluster, settings, cases_by_home)
+    fails_now = any(row.reason == FAILS_NOW for row in card)
     report = {
-        "summary": Section(summary(cluster, settings)),
+        "summary": Section(summary(cluster, settings, fails_now=fails_now)),
         "failures": Section(failure_notes, _failure_table(failure_rows)),
         "costs": Section([*client_location, phrase("costs_how", count=samples, latency=settings.latency)], costs),
         "simplified": Section(_simplified(cluster.preset)),
@@ -187,7 +189,7 @@ def assess(cluster: MyCluster) -> Assessment:
     database = database_of(cluster.preset, settings)
     advisor = Advisor(cluster, settings)
     rows = []
-    for row in real_rows(cluster, settings, cases_by_home):
+    for row in card:
         advice, number = advisor.advise(row)
         rows.append(NamedRow(**structs.asdict(row), name=SHORT_NAMES[row.guarantee], advice=advice, procedure=number))
     return Assessment(scenario, settings, rows, failures, reads, writes, report, database, homes, advisor.procedures)

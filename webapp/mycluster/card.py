@@ -167,8 +167,6 @@ def _tables_behind(row: CardRow, cluster: MyCluster, settings: ClusterState) -> 
 
     at_best = row_with("blocking", "repair")
     applies_to_all = at_best is not None and at_best.holds != "yes"
-    if applies_to_all:
-        yield phrase("advice.all_tables")
     if options_of := _TABLE_OPTIONS.get(row.guarantee):
         culprits = [
             f"{printable(name)} ({options_of(table)})"

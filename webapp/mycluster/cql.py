@@ -337,7 +337,8 @@ class _SchemaParser:
                 starts.add(place)
         for start, end in pairwise([*sorted(starts), len(self.tokens)]):
             words = [token for token in self.tokens[start:end] if token.text[:1].isalnum()]
-            if words and start not in self.used_starts:
+            # A DESCRIBE is only the echo of the command whose output we have read.
+            if words and start not in self.used_starts and words[0].text.upper() not in ("DESCRIBE", "DESC"):
                 yield words
 
     def choose_keyspace(self, heads: list[_Head]) -> _Head:

@@ -25,11 +25,14 @@ def listed(items: Iterable[str]) -> str:
     return ", ".join(items[:_NAMES_MAX]) + more
 
 
-def summary(cluster: MyCluster, settings: ClusterState) -> list[Sentence]:
+def summary(cluster: MyCluster, settings: ClusterState, *, fails_now: bool = False) -> list[Sentence]:
+    lines = [*_urgent_notes(cluster, settings, fails_now=fails_now)]
     if has_levels(settings):
-        lines = [phrase("levels", write_level=settings.write_level, read_level=settings.read_level)]
+        lines += [phrase("levels", write_level=settings.write_level, read_level=settings.read_level)]
     else:
-        lines = [phrase("levels", write_level=f"w = {settings.w}", read_level=f"r = {settings.r}")]
+        lines += [phrase("levels", write_level=f"w = {settings.w}", read_level=f"r = {settings.r}")]
+    if cluster.status and cluster.keyspace and "" in cluster.keyspace.copies:
+        lines += [phrase("simple_copies", n=settings.n)]
     lines += [_place(cluster, settings, place) for place in cluster.layouts[0].datacenters]
     if cluster.keyspace:
         lines += _warnings(cluster, cluster.keyspace, settings)
@@ -39,6 +42,15 @@ def summary(cluster: MyCluster, settings: ClusterState) -> list[Sentence]:
     if cluster.keyspace:
         lines += _keyspace_notes(cluster.keyspace)
     return lines
+
+
+def _urgent_notes(cluster: MyCluster, settings: ClusterState, *, fails_now: bool) -> Iterator[Sentence]:
+    if fails_now:
+        yield phrase("note.fails_now")
+    if down := sum(not row.is_up for row in cluster.nodes if row.has_tokens):
+        yield phrase("note.down", nodes=down)
+    if cluster.keyspace and settings.n == 1:
+        yield phrase("note.one_copy")
 
 
 def _place(cluster: MyCluster, settings: ClusterState, place: RealDatacenter) -> Sentence:
@@ -94,7 +106,6 @@ def _status_notes(cluster: MyCluster, settings: ClusterState) -> Iterator[Senten
 
     rows = cluster.nodes
     counts = {
-        "down": sum(not row.is_up for row in rows if row.has_tokens),
         "changing": sum(map(is_changing, rows)),
         "no_tokens": sum(not row.has_tokens for row in rows),
     }

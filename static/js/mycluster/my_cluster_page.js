@@ -32,6 +32,8 @@ UN  10.1.0.3  80 GiB  16      ?     …        1b`;
 const SIGNS = { yes: "✓", failover: "→", maybe: "?", depends: "?", no: "✗" };
 /** How many characters to show on each side of a mistake. */
 const AROUND = 40;
+/** These lines of the summary stand above the links to the procedures. */
+const URGENT = ["mycluster.note.fails_now", "mycluster.note.down", "mycluster.note.one_copy"];
 
 const boot = startReadingPage();
 const form = byId("cluster-form", HTMLFormElement);
@@ -145,14 +147,19 @@ function showAnswer({ scenario, settings, promises, procedures, datacenters, rep
   );
   setText(byId("summary-title"), scenario.title);
   byId("open", HTMLAnchorElement).href = `${urlOf("run?start")}#${packed}`;
+  const urgent = report.summary?.lines.filter(({ code }) => URGENT.includes(code)) ?? [];
+  const warnings = urgent.map((line) => html`<p><strong>${textOf(line)}</strong></p>`);
+  const links = procedures.map(({ title }, index) => html`<p>${procedureLink(nameOf(title, index), index)}</p>`);
+  show(html`${warnings}${links}`, byId("summary-first"));
   for (const [name, { lines, table }] of Object.entries(report)) {
     const [heads, ...rows] = table;
+    const notes = lines.filter((line) => !urgent.includes(line));
     const cells = rows.map((row) => row.map(cell));
     show(
       heads
         ? html`<table aria-labelledby="${name}-title">${headsAndRows(heads.map(textOf), cells)}</table>
             <p class="soft">${lines.map(textOf).join(" ")}</p>`
-        : html`<ul class="points">${lines.map((line) => html`<li>${textOf(line)}</li>`)}</ul>`,
+        : html`<ul class="points">${notes.map((line) => html`<li>${textOf(line)}</li>`)}</ul>`,
       byId(`${name}-body`),
     );
   }
@@ -162,18 +169,36 @@ function showAnswer({ scenario, settings, promises, procedures, datacenters, rep
 function showAdvice(rows, procedures) {
   const items = rows.map(({ holds, guarantee, reason, advice }) => {
     const claim = withPeriod(t(`guarantees.${holds}.${guarantee}`, { reason }));
-    return html`<li><strong>${claim}</strong> ${joinSentences(advice.map(textOf))}</li>`;
+    const pointer = advice.find(({ code }) => code === "mycluster.advice.procedure");
+    const causes = advice.filter((line) => line !== pointer);
+    const link = pointer ? procedureLink(textOf(pointer), Number(pointer.facts?.number) - 1) : nothing;
+    return html`<li><strong>${claim}</strong> ${joinSentences(causes.map(textOf))} ${link}</li>`;
   });
   const how = procedures.length ? html`<p class="soft">${t("mycluster.procedure.how")}</p>` : nothing;
   show(html`<ul class="points">${items}</ul>${procedures.map(procedure)}${how}`, byId("advice-body"));
   byId("advice").hidden = !rows.length;
 }
 
+/** @param {Procedure["title"]} title @param {number} index */
+function nameOf(title, index) {
+  return t("mycluster.procedure", { number: index + 1, title: title.map(textOf).join(" · ") });
+}
+
+/** It's a button, because the address's fragment holds the inputs. @param {string} text @param {number} index */
+function procedureLink(text, index) {
+  const goThere = () => {
+    const details = byId(`procedure-${index}`);
+    details.setAttribute("open", "");
+    details.querySelector("summary")?.focus({ preventScroll: true });
+    details.scrollIntoView();
+  };
+  return html`<button class="button link-button to-procedure" type="button" @click=${goThere}>${text}</button>`;
+}
+
 /** The price and the risks come before the steps. @param {Procedure} procedure @param {number} index */
 function procedure({ title, better, worse, first, meanwhile, steps }, index) {
-  const name = t("mycluster.procedure", { number: index + 1, title: title.map(textOf).join(" · ") });
-  return html`<details class="procedure" ?open=${index === 0}>
-    <summary>${name}</summary>
+  return html`<details class="procedure" id="procedure-${index}" ?open=${index === 0}>
+    <summary>${nameOf(title, index)}</summary>
     <div class="effects">${points("better", better.map(effect))}${points("worse", worse.map(effect))}</div>
     ${points("first", first.map(textOf))}
     ${points("meanwhile", meanwhile.map(textOf))}

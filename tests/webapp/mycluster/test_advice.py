@@ -83,7 +83,7 @@ def test_the_tables_behind_a_cross_are_named() -> None:
     found = advice_for(KEYSPACE + tables)
     assert found["monotonic_reads"].startswith("Because of these tables: carts (read_repair = 'NONE'). ")
     assert found["stays_deleted"].startswith("Because of these tables: orders (gc_grace_seconds = 5). A tombstone")
-    assert "every table" in found["no_lost_writes"]
+    assert found["no_lost_writes"].startswith("The highest timestamp wins")
 
 
 @pytest.mark.parametrize(
@@ -113,7 +113,7 @@ def test_a_single_copy_is_not_told_to_wait_for_repairs() -> None:
 def test_a_table_is_not_blamed_for_what_applies_to_all() -> None:
     tables = "CREATE TABLE carts (id int) WITH read_repair = 'NONE'; CREATE TABLE orders (id int);"
     found = advice_for(TWO + tables, **LOCAL)["monotonic_reads"]
-    assert "applies to every table. These tables have a second cause: carts (read_repair = 'NONE')." in found
+    assert "in every table, but these have a second cause: carts (read_repair = 'NONE')." in found
     assert "Because of" not in found
 
 

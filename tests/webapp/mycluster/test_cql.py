@@ -198,6 +198,11 @@ def test_features_that_we_do_not_model_are_named_and_stay_in_a_link(rest: str, f
     assert "orders" not in link
 
 
+@pytest.mark.parametrize("echo", ["cqlsh> DESCRIBE KEYSPACE shop;", "ada@cqlsh:shop> desc shop"])
+def test_the_command_that_printed_the_schema_is_not_called_unused(echo: str) -> None:
+    assert read_keyspace(f"{echo}\n\n{SIMPLE};").skipped == []
+
+
 def test_other_statements_are_named_without_their_data() -> None:
     others = "CREATE ROLE ada\n  WITH PASSWORD = 'secret';\nCONSISTENCY ONE\nINSERT INTO t (a) VALUES (1);"
     keyspace = read_keyspace(f"{SIMPLE};\nUSE shop;\n{others}\nCREATE TABLE other.t (id int);")

@@ -46,5 +46,12 @@ def test_a_report(name: str) -> None:
     assert_recorded(__file__, name, {"scenario": assessment.scenario, **assessment.report, "advice": advice})
 
 
+def test_the_summary_begins_with_what_is_urgent() -> None:
+    text = keyspace("SimpleStrategy", replication_factor=1) + status_of({"us": "aaA"})
+    lines = assess(set_up(Choices(), text)).report["summary"].lines
+    codes = [line.code.removeprefix("mycluster.") for line in lines]
+    assert codes[:5] == ["note.fails_now", "note.down", "note.one_copy", "levels", "simple_copies"]
+
+
 def test_a_report_as_text() -> None:
     assert_recorded(__file__, "text", str(assess(set_up(Choices(), SIMPLE + TABLES))))
