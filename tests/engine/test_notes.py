@@ -1,15 +1,24 @@
 """The notes of the built-in protocols, and their sentences."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine import SCENARIOS, Simulation
 from engine.checks.guarantees import RULES
 from engine.model.changes import NoteState
-from engine.model.commands import Configure, Crash, Link, Read, Wipe
+from engine.model.commands import Configure, Crash, Delete, Link, Read, SkipTime, Wipe
+from engine.model.scenario import timed
+from engine.model.units import DAY, MS
 from tests.support.observed_run import NOTES
 from tests.support.random_runs import Run
 
 FAULTS = (None, "broken_rules", "promotions", "lost_disks")
+OLD_TOMBSTONE = replace(
+    SCENARIOS["cassandra"],
+    settings=replace(SCENARIOS["cassandra"].settings, auto_compaction=False),
+    script=timed((0, Delete("A", "x")), (20, SkipTime(11 * DAY)), (21, Read("A", "x"))),
+    ends_us=40 * MS,
+)
 
 
 @pytest.mark.slow
@@ -17,7 +26,7 @@ def test_every_note_occurs_and_has_the_facts_for_its_sentences() -> None:
     """A run checks the facts of each note that it sees."""
     unseen = NOTES.keys() - {"protocol_failed"}
     # Random runs keep a guarantee, so some things only happen in the scenarios.
-    for scenario in SCENARIOS.values():
+    for scenario in (*SCENARIOS.values(), OLD_TOMBSTONE):
         sim = Simulation(scenario, 1)
         sim.run_until(scenario.ends_us)
         for note in (change.fields for change in sim.take_changes() if isinstance(change.fields, NoteState)):
