@@ -109,8 +109,8 @@ class MyCluster(Struct, frozen=True):
         return not all(row.is_up for row in self.nodes)
 
     def refuses_writes(self, settings: ClusterState) -> bool:
-        """Return True if some table can't be written at this level (``validateCounterForWrite``)."""
-        return settings.write_level == "ANY" and bool(self.keyspace and self.keyspace.features.get("counter"))
+        """Return True if no table can be written at this level (``validateCounterForWrite``)."""
+        return settings.write_level == "ANY" and self.keyspace is not None and self.keyspace.has_only_counters
 
     @property
     def lacks_nodes(self) -> bool:

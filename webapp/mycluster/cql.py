@@ -134,6 +134,10 @@ class Keyspace(Struct, kw_only=True):
         read_repair = min((table.read_repair for table in tables), key=_READ_REPAIRS.index)
         return structs.replace(purges_first, read_repair=read_repair)
 
+    @property
+    def has_only_counters(self) -> bool:
+        return bool(self.tables) and self.features.get("counter") == self.tables.keys()
+
     def set_feature(self, feature: str, name: str, *, is_on: bool = True) -> None:
         names = self.features.setdefault(feature, set())
         if is_on:
@@ -199,6 +203,8 @@ def _summarize_tables(keyspace: Keyspace) -> None:
         unused = "".join(f' AND "{name}" = 0' for name in quoted)
         keyspace.statements.append(f"ALTER TABLE {ANY_TABLE} WITH {weakest}{unused};")
     keyspace.statements += [statement.format(table=ANY_TABLE, options=weakest) for statement in features]
+    if keyspace.features.get("counter") and not keyspace.has_only_counters:
+        keyspace.statements.append(f"ALTER TABLE any_other_table WITH {weakest};")
     if any(table != weakest for table in keyspace.tables.values()):
         keyspace.notes.add("tables_differ")
 

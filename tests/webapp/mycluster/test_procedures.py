@@ -234,13 +234,13 @@ def test_few_copies_of_system_auth_can_stop_logins(auth: str, status: str, warns
         assert ("one crash can stop their logins" in str(assess(pasted))) == warns
 
 
-@pytest.mark.parametrize("other_table", ["", NO_GRACE])
-def test_counters_cannot_be_written_at_any(other_table: str) -> None:
+@pytest.mark.parametrize(("other_table", "writes"), [("", "no"), (NO_GRACE, "yes")])
+def test_counters_cannot_be_written_at_any(other_table: str, writes: str) -> None:
     text = keyspace(us=3) + COUNTERS + other_table + THREE
     for pasted in (text, link_of(text)):
         answer = assess(pasted, "ANY ONE")
-        assert answer.failures[0].writes == answer.promises[0].holds == "no"
-        assert answer.writes is None
+        assert answer.failures[0].writes == answer.promises[0].holds == writes
+        assert (answer.writes is None) == (writes == "no")
         assert "Counters can’t be written at ANY, so every write fails in" in str(answer)
 
 
