@@ -47,6 +47,7 @@ nav:
           - guides/engine-protocol.md
           - guides/histories.md
           - guides/my-cluster.md
+          - guides/real-cluster.md
       - Operate:
           - guides/operation.md
           - guides/static-site.md

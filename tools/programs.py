@@ -124,10 +124,19 @@ def provide_open_edx() -> None:
 
 def swift_python(version: str) -> str:
     """Return the Python that has OpenStack Swift. Install it if it's missing, or fail the test."""
-    home = Path(sys.prefix) / f"swift-{version}"
-    if not _provide_python(home, f"swift=={version}"):
-        pytest.fail(f"{MISSING}Swift {version}, and installing it failed. The output says why.", pytrace=False)
-    return str(home / "bin" / "python")
+    return str(_own_environment("swift", version) / "bin" / "python")
+
+
+def cqlsh(version: str) -> str:
+    """Return the path of Cassandra's shell. Install it if it's missing, or fail the test."""
+    return str(_own_environment("cqlsh", version) / "bin" / "cqlsh")
+
+
+def _own_environment(package: str, version: str) -> Path:
+    home = Path(sys.prefix) / f"{package}-{version}"
+    if not _provide_python(home, f"{package}=={version}"):
+        pytest.fail(f"{MISSING}{package} {version}, and installing it failed. The output says why.", pytrace=False)
+    return home
 
 
 def garage(version: str) -> str:
