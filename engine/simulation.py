@@ -12,8 +12,8 @@ from engine.kernel.journal import Journal
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import SCRIPT, Schedule
-from engine.model.changes import Change, State
-from engine.model.commands import COMMANDS, Command
+from engine.model.changes import Change, LineState, State
+from engine.model.commands import COMMANDS, Command, EnterLine
 from engine.model.inspection import Inspection, RingWalk
 from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario, Scripted
@@ -54,6 +54,11 @@ class Simulation:
         self._streams = Streams(seed)
         self._journal = Journal(OWN_DEFAULTS, has_details=has_details)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
+        self._console = None
+        if scenario.has_console:
+            from engine.console import Console  # Other runs don't have to load it.
+
+            self._console = Console(self._cluster, self._schedule, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)
 
@@ -136,7 +141,7 @@ class Simulation:
         return True
 
     def _dispatch(self, event: object) -> None:
-        """Run one event: a message, a timer, a command of the script, or a workload's next operation."""
+        """Run one event: a message, a timer, a command of the script, a workload's operation, or the console's."""
         cluster = self._cluster
         if type(event) is Envelope:
             cluster.deliver(event)
@@ -148,13 +153,15 @@ class Simulation:
             self._attempt(event.command)
         elif isinstance(event, ArrivalDue) and cluster.is_expected(event):
             cluster.arrive()
+        elif self._console and event is self._console:
+            self._console.wake()
         if cluster.is_changing or cluster.network.loopback:
             cluster.settle()
 
     def _attempt(self, command: Command) -> None:
         """Run a command of the scenario's script, unless it's refused."""
         try:
-            check(command, self._cluster)
+            self._check_possible(command)
         except Refused:
             return
         self._execute(command)
@@ -166,7 +173,15 @@ class Simulation:
         if not isinstance(command, COMMANDS):
             raise Refused("invalid", reason=f"Expected a command, got `{type(command).__name__}`")
         _check_form(command, type(command))
-        check(command, self._cluster)
+        self._check_possible(command)
+
+    def _check_possible(self, command: Command) -> None:
+        if not isinstance(command, EnterLine):
+            check(command, self._cluster)
+        elif self._console:
+            self._console.check()
+        else:
+            raise Refused("unsupported", strategy=self._cluster.settings.strategy)
 
     def apply(self, command: Command) -> None:
         """Run a command now, without advancing the clock. So an operation only starts.
@@ -178,7 +193,18 @@ class Simulation:
         self.check(command)
         self._execute(command)
 
+    def enter(self, text: str) -> LineState:
+        """Enter a line in the console, run until it's finished, and return it. Raises Refused like ``apply``."""
+        self.apply(EnterLine(text))
+        assert self._console
+        while self._console.is_busy:
+            self.step()
+        return self._console.line
+
     def _execute(self, command: Command) -> None:
+        if self._console and isinstance(command, EnterLine):
+            self._console.enter(command.text)
+            return
         cluster = self._cluster
         cluster.do(command)
         cluster.settle()

@@ -24,6 +24,7 @@ class Node(Actor[S]):
         unreachable: Since when it hasn't been able to reach each of these nodes. See ``downtime_us``.
         stopped_peers: Those of them that announced their stop, so that it takes no time to detect.
         last_outages: For each peer, the end and the beginning of its last outage that this node knew of.
+        stores_hints: Whether it keeps hints for the writes that it coordinates.
     """
 
     def __init__(self, node: str, place: int, placements: tuple[Placement, ...], settings: Settings) -> None:
@@ -34,6 +35,7 @@ class Node(Actor[S]):
         self.frozen = False
         self.leaving = False
         self.slow = 1
+        self.stores_hints = True
         self.unreachable: dict[str, Us] = {}
         self.stopped_peers: list[str] = []
         self.last_outages: dict[str, tuple[Us, Us]] = {}
@@ -59,6 +61,11 @@ class Node(Actor[S]):
         delay_us = 0 if peer in self.stopped_peers else self.settings.detect_after_us
         downtime_us = self.out.now_us - self.unreachable[peer] - delay_us
         return downtime_us if downtime_us >= 0 else None
+
+    @property
+    def believed_down(self) -> tuple[str, ...]:
+        """The peers that this node believes to be down. See ``downtime_us``."""
+        return tuple(peer for peer in self.unreachable if self.downtime_us(peer) is not None)
 
     def detect(self, unreachable: Iterable[str], recovery_us: Us) -> None:
         """Set which peers this node can't reach. An outage only ends if its peer is back for ``recovery_us``."""
@@ -104,6 +111,8 @@ class Node(Actor[S]):
         if not self.leaving:
             self._location = self._find_location()
         fields |= self._location
+        if not self.stores_hints:
+            fields["stores_hints"] = False
         state = NodeState(place=self.place, status=self._status(), slow=self.slow, skew_us=self.skew_us, **fields)
         self.out.show(self.id, state)
 
@@ -149,6 +158,11 @@ class Node(Actor[S]):
         else:
             super().wake(wake)
 
+    def switch_hints(self, *, is_on: bool) -> None:
+        """Turn new hints on or off until the process ends. It still delivers those that it has."""
+        self.stores_hints = is_on
+        self.show()
+
     def gossip(self) -> None:
         for role in self.roles:
             role.gossip()
@@ -164,6 +178,7 @@ class Node(Actor[S]):
         self.up = False
         self.frozen = False
         self.listens = False
+        self.stores_hints = True
         self.cancel_timers()
         for role in self.roles:
             role.stop()

@@ -17,7 +17,7 @@ from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
 from engine.model.settings import OwnSettings, Settings, named
 from engine.model.units import Us
-from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
+from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version, WriteLevel
 from engine.model.vectors import Vectors, vectors_of
 
 Fact: TypeAlias = str | int
@@ -93,6 +93,7 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     ``leader`` is the node that a follower follows.
 
     If there are data centers, ``datacenter`` names the one that the node is in. ``rack`` counts from 0.
+    ``stores_hints`` is false while its hints are turned off.
     """
 
     kind: ClassVar[str] = "node"
@@ -105,6 +106,7 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     leader: str | UnsetType = UNSET
     datacenter: str | UnsetType = UNSET
     rack: int | UnsetType = UNSET
+    stores_hints: bool | UnsetType = UNSET
 
 
 class ClientState(Struct, frozen=True, tag_field="kind", tag="client"):
@@ -396,6 +398,72 @@ class WorkloadState(Struct, frozen=True, tag_field="kind", tag="workload"):
     keys: int
 
 
+class ConsoleState(Struct, frozen=True, tag_field="kind", tag="console"):
+    """The console, whose cqlsh talks to ``host``. While it ``is_busy``, new lines wait. The id is ``console``."""
+
+    kind: ClassVar[str] = "console"
+    host: str
+    level: WriteLevel
+    prompt: str
+    is_busy: bool
+
+
+LineShape: TypeAlias = Literal[
+    "select",
+    "write",
+    "consistency",
+    "use",
+    "describe",
+    "alter",
+    "status",
+    "repair",
+    "endpoints",
+    "enablehandoff",
+    "disablehandoff",
+    "statushandoff",
+    "window",
+    "connect",
+    "stop",
+    "start",
+    "pause",
+    "unpause",
+    "sleep",
+    "incomplete",
+    "not_run",
+]
+"""What a line of the console did. An ``incomplete`` statement waits for its semicolon."""
+
+
+class LineState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="line"):
+    """One of the console's last 50 lines. Until it ``is_finished``, the fields after that one are empty.
+
+    ``reply`` is what the real program prints. Our own ``note`` is the text ``console.note.<note>`` with ``facts``, and
+    ``offer`` is a line to try instead. ``value`` is the cake that it read or wrote, or the level or number of copies
+    that it set. ``node`` got the line, or is the last one that Docker's line names.
+
+    After the line, cqlsh has this ``level``, ``up`` nodes are running, and ``disks`` has each node's cake for ada.
+    """
+
+    kind: ClassVar[str] = "line"
+    prompt: str
+    text: str
+    began_us: Us
+    is_finished: bool = False
+    shape: LineShape | None = None
+    outcome: Literal["ok", "unavailable", "timeout", "error"] | None = None
+    reply: str = ""
+    note: str | None = None
+    facts: dict[str, Fact] = {}
+    offer: str | None = None
+    key: str | None = None
+    value: str | None = None
+    node: str | None = None
+    slept_s: int = 0
+    level: WriteLevel | None = None
+    up: int | None = None
+    disks: dict[str, str | None] = {}
+
+
 class VerdictState(Struct, frozen=True, tag_field="kind", tag="verdict"):
     """Whether everything that the clients have seen so far is linearizable. The id is always ``verdict``.
 
@@ -604,6 +672,8 @@ State: TypeAlias = (
     | CoordinationState
     | AnswerState
     | WorkloadState
+    | ConsoleState
+    | LineState
     | VerdictState
     | StaleReadState
     | ReadReportState

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import Meta, Struct, defstruct
+from msgspec import Meta, Struct, defstruct, structs
 
 from engine.model.datacenters import DatacenterName
 from engine.model.datatypes import Draft
@@ -39,6 +39,8 @@ Item: TypeAlias = Annotated[
     str, Meta(max_length=16, pattern=rf"^[^{{}},{TOMBSTONE}]+\Z", description="An item of a set.")
 ]
 Misbehavior: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
+
+LINE_LENGTH_MAX = 300
 
 
 class _Command(
@@ -531,6 +533,22 @@ class RemoveNode(_Command, frozen=True, tag="remove_node"):
     node: NodeId
 
 
+class EnterLine(_Command, frozen=True, tag="line"):
+    """Enter a line of cqlsh, nodetool, or Docker, if the scenario ``has_console``. A ``line`` entity shows the reply.
+
+    It waits until the earlier lines are finished. An unknown line isn't refused: it gets the shape ``not_run``.
+
+    Refusals: ``too_many_pending``, ``unsupported``.
+    """
+
+    text: str
+
+    def __post_init__(self) -> None:
+        # A log only needs enough of a huge line to tell that it's too long.
+        if isinstance(self.text, str):
+            structs.force_setattr(self, "text", self.text[: LINE_LENGTH_MAX + 1])
+
+
 _OPTIONAL = {name: kind | None for name, kind in (SETTINGS | {"own": OwnSettings}).items()}
 if TYPE_CHECKING:
     _OptionalSettings = _Command
@@ -587,7 +605,7 @@ def reconfigured(settings: Configure, changes: Mapping[str, Any]) -> Configure:
 FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
 MessageCommand: TypeAlias = Hold | Release | Drop | Duplicate | Deliver | Mishandle
 AdminCommand: TypeAlias = Gossip | Repair | Compact | SkipTime | Promote | AddNode | RemoveNode | Configure
-Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand
+Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand | EnterLine
 
 ProtocolCommand: TypeAlias = Repair | Compact | Mishandle
 """The commands that the cluster hands to its protocol: see ``Protocol.commands``."""

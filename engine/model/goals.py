@@ -20,13 +20,14 @@ _TEXT_TYPES = (shapes.StrType, shapes.LiteralType)
 GOALS_MAX = 100
 
 # These entities happen one after another. For others, such as nodes, the last one is the one that changed last.
-EventKind: TypeAlias = Literal["coordination", "message", "note", "operation"]
+EventKind: TypeAlias = Literal["coordination", "line", "message", "note", "operation"]
 Kind: TypeAlias = Literal[
     EventKind,
     "acceptor",
     "broken_guarantee",
     "client",
     "cluster",
+    "console",
     "hint",
     "link",
     "node",

@@ -32,7 +32,7 @@ class Scenario(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, om
     ``settings`` has the settings that differ from the defaults. By default, every node stores every key, and w and r
     are a majority of n. ``claim`` is the one thing that the scenario shows, and ``text`` is a paragraph about it. On
     the command line, a run stops at ``ends_us`` by default. ``goals`` and ``measures`` only observe a run and don't
-    affect it.
+    affect it. If it ``has_console``, it accepts ``EnterLine``, and needs the cluster of the scenario ``console``.
     """
 
     name: str
@@ -46,6 +46,7 @@ class Scenario(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, om
     ends_us: _Time = 0
     goals: Annotated[tuple[Goal, ...], Meta(max_length=GOALS_MAX)] = ()
     measures: Annotated[tuple[Measure, ...], Meta(max_length=GOALS_MAX)] = ()
+    has_console: bool = False
 
     def __repr__(self) -> str:
         return f"<Scenario {self.name}: {self.title}, nodes={self.nodes}, script of {len(self.script)}>"

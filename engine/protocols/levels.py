@@ -193,8 +193,7 @@ def surroundings(node: Node) -> tuple[str | None, tuple[str, ...]]:
     """Return the name of a node's data center, and the nodes that it believes to be down."""
     home = node.datacenter
     local = home.name if home else None
-    down = tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
-    return local, down
+    return local, node.believed_down
 
 
 def nearest(coordinator: Node, nodes: Sequence[str], count: int) -> list[str]:

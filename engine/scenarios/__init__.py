@@ -2,7 +2,7 @@
 
 from engine.model.scenario import Scenario
 from engine.model.spelling import suggestion
-from engine.scenarios import databases, faults, leader, placement, quorums, repair, versions
+from engine.scenarios import console, databases, faults, leader, placement, quorums, repair, versions
 from engine.scenarios.starts import STARTS
 
 
@@ -14,7 +14,7 @@ class _Scenarios(dict[str, Scenario]):
 SCENARIOS: dict[str, Scenario] = _Scenarios({start.scenario.name: start.scenario for start in STARTS})
 SCENARIOS |= {
     scenario.name: scenario
-    for module in (quorums, faults, repair, versions, leader, placement, databases)
+    for module in (quorums, faults, repair, versions, leader, placement, databases, console)
     for scenario in vars(module).values()
     if isinstance(scenario, Scenario)
 }

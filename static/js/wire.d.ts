@@ -495,6 +495,8 @@ export type Change =
   { readonly at_us: number; readonly kind: "coordination"; readonly id: string; readonly fields: CoordinationState | null } |
   { readonly at_us: number; readonly kind: "answer"; readonly id: string; readonly fields: AnswerState | null } |
   { readonly at_us: number; readonly kind: "workload"; readonly id: string; readonly fields: WorkloadState | null } |
+  { readonly at_us: number; readonly kind: "console"; readonly id: string; readonly fields: ConsoleState | null } |
+  { readonly at_us: number; readonly kind: "line"; readonly id: string; readonly fields: LineState | null } |
   { readonly at_us: number; readonly kind: "verdict"; readonly id: string; readonly fields: VerdictState | null } |
   { readonly at_us: number; readonly kind: "stale_read"; readonly id: string; readonly fields: StaleReadState | null } |
   { readonly at_us: number; readonly kind: "read_report"; readonly id: string; readonly fields: ReadReportState | null } |
@@ -812,7 +814,7 @@ export interface ComparedWrite {
  * A state of the cluster: from `at_least` to `at_most` entities of one kind pass the tests in `where`.
  */
 export interface Condition {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "coordination" | "hint" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
+  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
   readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
   readonly at_least?: number;
   readonly at_most?: number | null;
@@ -888,6 +890,17 @@ export interface ConfigureCommand {
 export interface ConfirmClaims {
   readonly type: "confirm_claims";
   readonly members: readonly string[];
+}
+
+/**
+ * The console, whose cqlsh talks to `host`. While it `is_busy`, new lines wait. The id is `console`.
+ */
+export interface ConsoleState {
+  readonly kind: "console";
+  readonly host: string;
+  readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO";
+  readonly prompt: string;
+  readonly is_busy: boolean;
 }
 
 /**
@@ -1182,6 +1195,18 @@ export interface EndLive {
 }
 
 /**
+ * Enter a line of cqlsh, nodetool, or Docker, if the scenario `has_console`. A `line` entity shows the reply.
+ *
+ * It waits until the earlier lines are finished. An unknown line isn't refused: it gets the shape `not_run`.
+ *
+ * Refusals: `too_many_pending`, `unsupported`.
+ */
+export interface EnterLineCommand {
+  readonly type: "line";
+  readonly text: string;
+}
+
+/**
  * Event `enter`: enter a class with an access token.
  */
 export interface EnterRequest {
@@ -1337,7 +1362,7 @@ export interface GoToStep {
  * A goal that is met when `at_least` entities count, and then stays met.
  */
 export interface Goal {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "coordination" | "hint" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
+  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
   readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
   readonly after?: string | null;
   readonly until?: string | null;
@@ -1716,6 +1741,36 @@ export interface Lie {
 }
 
 /**
+ * One of the console's last 50 lines. Until it `is_finished`, the fields after that one are empty.
+ *
+ * `reply` is what the real program prints. Our own `note` is the text `console.note.<note>` with `facts`, and
+ * `offer` is a line to try instead. `value` is the cake that it read or wrote, or the level or number of copies
+ * that it set. `node` got the line, or is the last one that Docker's line names.
+ *
+ * After the line, cqlsh has this `level`, `up` nodes are running, and `disks` has each node's cake for ada.
+ */
+export interface LineState {
+  readonly kind: "line";
+  readonly prompt: string;
+  readonly text: string;
+  readonly began_us: number;
+  readonly is_finished: boolean;
+  readonly shape: "alter" | "connect" | "consistency" | "describe" | "disablehandoff" | "enablehandoff" | "endpoints" | "incomplete" | "not_run" | "pause" | "repair" | "select" | "sleep" | "start" | "status" | "statushandoff" | "stop" | "unpause" | "use" | "window" | "write" | null;
+  readonly outcome: "error" | "ok" | "timeout" | "unavailable" | null;
+  readonly reply: string;
+  readonly note: string | null;
+  readonly facts: Record<string, string | number>;
+  readonly offer: string | null;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly node: string | null;
+  readonly slept_s: number;
+  readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly up: number | null;
+  readonly disks: Record<string, string | null>;
+}
+
+/**
  * Set the faults of a link in one direction.
  *
  * `cut` stops all messages. `loss`, `duplicate`, and `reorder` are the probabilities that a message is lost,
@@ -1808,7 +1863,7 @@ export interface MapCells {
  * `among`, from 0 to 1.
  */
 export interface Measure {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "coordination" | "hint" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
+  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
   readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
   readonly after?: string | null;
   readonly until?: string | null;
@@ -1942,6 +1997,7 @@ export interface NamedRow {
  * `leader` is the node that a follower follows.
  *
  * If there are data centers, `datacenter` names the one that the node is in. `rack` counts from 0.
+ * `stores_hints` is false while its hints are turned off.
  */
 export interface NodeState {
   readonly kind: "node";
@@ -1954,6 +2010,7 @@ export interface NodeState {
   readonly leader: string;
   readonly datacenter: string;
   readonly rack: number;
+  readonly stores_hints: boolean;
 }
 
 /**
@@ -2763,7 +2820,7 @@ export interface Saved {
  * `settings` has the settings that differ from the defaults. By default, every node stores every key, and w and r
  * are a majority of n. `claim` is the one thing that the scenario shows, and `text` is a paragraph about it. On
  * the command line, a run stops at `ends_us` by default. `goals` and `measures` only observe a run and don't
- * affect it.
+ * affect it. If it `has_console`, it accepts `EnterLine`, and needs the cluster of the scenario `console`.
  */
 export interface Scenario {
   readonly name: string;
@@ -2777,6 +2834,7 @@ export interface Scenario {
   readonly ends_us?: number;
   readonly goals?: readonly Goal[];
   readonly measures?: readonly Measure[];
+  readonly has_console?: boolean;
 }
 
 /**
@@ -2784,7 +2842,7 @@ export interface Scenario {
  */
 export interface Scripted {
   readonly at_us: number;
-  readonly command: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | WorkloadCommand | AddClientCommand | CrashCommand | RestartCommand | RestartAllCommand | WipeCommand | FreezeCommand | ThawCommand | SlowCommand | SkewCommand | PartitionCommand | LinkCommand | HealCommand | HoldCommand | ReleaseCommand | DropCommand | DuplicateCommand | DeliverCommand | MishandleCommand | GossipCommand | RepairCommand | CompactCommand | SkipTimeCommand | PromoteCommand | AddNodeCommand | RemoveNodeCommand | ConfigureCommand;
+  readonly command: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | WorkloadCommand | AddClientCommand | CrashCommand | RestartCommand | RestartAllCommand | WipeCommand | FreezeCommand | ThawCommand | SlowCommand | SkewCommand | PartitionCommand | LinkCommand | HealCommand | HoldCommand | ReleaseCommand | DropCommand | DuplicateCommand | DeliverCommand | MishandleCommand | GossipCommand | RepairCommand | CompactCommand | SkipTimeCommand | PromoteCommand | AddNodeCommand | RemoveNodeCommand | ConfigureCommand | EnterLineCommand;
 }
 
 /**
@@ -3482,6 +3540,8 @@ export interface States {
   readonly coordination: CoordinationState;
   readonly answer: AnswerState;
   readonly workload: WorkloadState;
+  readonly console: ConsoleState;
+  readonly line: LineState;
   readonly verdict: VerdictState;
   readonly stale_read: StaleReadState;
   readonly read_report: ReadReportState;
@@ -3578,6 +3638,7 @@ export type RoomCommand =
   AddNodeCommand |
   RemoveNodeCommand |
   ConfigureCommand |
+  EnterLineCommand |
   RunClockCommand |
   PauseCommand |
   StepCommand |

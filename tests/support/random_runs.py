@@ -777,5 +777,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
 
 _DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
 _DRAWN |= {"datatype", "merge"}  # tests/engine/test_datatypes.py fixes them.
-if uncovered := {*COMMANDS} - {*MOVES} | {*Settings.__struct_fields__} - _DRAWN:
+# A line only stands for other commands. tests/engine/console has its random runs.
+CLUSTER_COMMANDS = [command for command in COMMANDS if command is not commands.EnterLine]
+if uncovered := {*CLUSTER_COMMANDS} - {*MOVES} | {*Settings.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

@@ -10,11 +10,12 @@ from itertools import pairwise, takewhile
 
 from msgspec import Struct, structs
 
+from engine.model.cql import Token
 from engine.model.datacenters import DATACENTERS_MAX
 from engine.model.outcomes import Refused
 from engine.model.settings import NODES_MAX
 from webapp.mycluster.status import DATACENTER_NAME_MAX
-from webapp.mycluster.tokens import Token, mistake, printable, scan
+from webapp.mycluster.tokens import mistake, printable, scan
 
 # DESCRIBE prints about 1,000 characters for a table, and FULL SCHEMA adds 70,000 for the system's.
 TEXT_MAX = 300_000

@@ -8,8 +8,9 @@ import re
 
 from msgspec import Struct
 
+from engine.model.cql import Token
 from engine.model.outcomes import Refused
-from webapp.mycluster.tokens import Token, mistake, printable
+from webapp.mycluster.tokens import mistake, printable
 
 REAL_NODES_MAX = 5_000
 DATACENTER_NAME_MAX = 32

@@ -7,8 +7,7 @@ rules apply, and everywhere else a shell's.
 import re
 from collections.abc import Iterator, Sequence
 
-from msgspec import Struct
-
+from engine.model.cql import CQL_TOKEN, Token
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, sentence
 
@@ -24,16 +23,6 @@ _BEGINNING = re.compile(
       | UPDATE\s+\S{1,100}\s+(?:SET|USING) | USE\s+"?\w+"?\s*;""",
     _FLAGS,
 )
-_CQL = re.compile(
-    r"""(?P<skip> [\s\ufeff]+ | (?:--|//)[^\n]* | /\*.*?\*/ | \\[n\r\n]
-                | (?:\w{1,64}@)?cqlsh(?::\w{1,64})?> | \.\.\.(?=\s) )  # the prompts of a copied session
-      | (?P<string> '(?:[^']|'')*+' | \$\$.*?\$\$ )
-      | (?P<quoted> "(?:[^"]|"")*+" )
-      | (?P<unclosed> ['"] | /\* | \$\$ )
-      | (?P<word> -?\w+(?:[./]\d+)? )
-      | (?P<sign> . )""",
-    _FLAGS,
-)
 _SHELL = re.compile(
     r"""(?P<skip> \s | \\\r?\n | (?<!\S)\#[^\n]* )
       | (?P<argument> (?=['"]) (?: '[^']*' | "(?:[^"\\]|\\.)*" | \\. | [^\s'"\\;|&<>(),\]] )+ )
@@ -44,23 +33,6 @@ _SHELL = re.compile(
 )
 # shlex does the same, but it takes seconds for a long argument.
 _QUOTING = re.compile(r"""'(?P<single>[^']*)' | "(?P<double>(?:[^"\\]|\\.)*)" | \\(?P<escaped>.)""", _FLAGS)
-
-
-class Token(Struct, frozen=True):
-    """A token, where it starts in the pasted text, and the space and comments before it."""
-
-    kind: str
-    text: str
-    start: int
-    space: str = ""
-
-    @property
-    def value(self) -> str:
-        """The text without its quotes. A word is in lowercase, because its case doesn't matter."""
-        if self.kind not in ("string", "quoted"):
-            return self.text.lower()
-        quote = self.text[0]
-        return self.text[2:-2] if quote == "$" else self.text[1:-1].replace(quote * 2, quote)
 
 
 def printable(text: str) -> str:
@@ -89,12 +61,12 @@ def scan(text: str, places: Sequence[int]) -> Iterator[Token]:
     language = None  # Between two commands, it's not known yet.
     start = 0
     previous_end = 0
-    while match := (language or _CQL).match(text, start):
+    while match := (language or CQL_TOKEN).match(text, start):
         if language is None and match.lastgroup != "skip" and match[0] != "/*":
-            language = _CQL if _BEGINNING.match(text, start) else _SHELL
+            language = CQL_TOKEN if _BEGINNING.match(text, start) else _SHELL
             continue
         if language is _SHELL and _HEAD.match(text, start):
-            language = _CQL
+            language = CQL_TOKEN
             continue
         kind = match.lastgroup or ""
         if kind == "argument" and _STATEMENT.search(match[0]):
