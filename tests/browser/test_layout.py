@@ -206,7 +206,7 @@ def test_long_texts_of_a_sites_lesson_stay_in_their_places(browser: Browser, tmp
         assert page.evaluate("scrollY") == 0
 
 
-@each([chapter.name for chapter in OUTLINE.chapters], sample="quorums")
+@each([chapter.name for chapter in OUTLINE.chapters if chapter.questions], sample="quorums")
 def test_questions(visitor: Visitor, name: str) -> None:
     # Each learner gets other numbers, but a test needs the same ones each time.
     visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")

@@ -229,7 +229,8 @@ class Term:
         if chapter == OWN:
             return {*self.ledger.versions[-1]}
         [found] = (known for known in self.course if known.name == chapter)
-        return {f"lesson-{entry.slug}" for entry in found.lessons} | {f"question-{name}" for name in found.questions}
+        check = {f"question-{name}" for name in found.questions} or {"tickets-on-call"}
+        return {f"lesson-{entry.slug}" for entry in found.lessons} | check
 
     def extras(self, chapter: str) -> set[str]:
         """Return the assigned items that the teacher may leave out."""

@@ -5,6 +5,7 @@ from msgspec import Struct
 from engine.checks.history import Note
 from webapp.assignments.results import ItemResult, Lateness
 from webapp.classroom.model.chapters import QuestionPicture
+from webapp.course.on_call import TicketView
 from webapp.lessons.question import QuestionCard, RightAnswer
 
 
@@ -72,6 +73,15 @@ class AssignedQuestion(Struct, frozen=True):
     answer: RightAnswer | None
     notes: list[Note]
     why_no_point: Lateness | None
+
+
+class AssignedTicket(Struct, frozen=True):
+    """A student's ticket with this ``number``, how many they've closed in a row, and how many they have ``left``."""
+
+    view: TicketView
+    number: int
+    streak: int
+    left: int
 
 
 class HandInReceipt(Struct, frozen=True):

@@ -9,12 +9,13 @@ import secrets
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import chain
-from typing import Annotated, TypeAlias
+from itertools import chain, takewhile
+from typing import Annotated, TypeAlias, cast
 
-from msgspec import Meta, Struct, json
+from msgspec import Meta, Struct, json, structs
 
 from engine.model.outcomes import Refused
+from webapp.assignments.answers import AssignedTicket
 from webapp.classroom.jobs import CHALLENGES, JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
 from webapp.classroom.model import chapters, events
 from webapp.classroom.model.chapters import Item
@@ -25,6 +26,7 @@ from webapp.classroom.own_chapters.own_lessons import class_of
 from webapp.classroom.people.access import Access
 from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.classroom.registry import Classes
+from webapp.course.on_call import STREAK, Lines, TicketView, WorkTicket
 from webapp.lessons.puzzle import puzzle_of
 from webapp.server.jobs import Answer, Job
 
@@ -36,6 +38,9 @@ CODE_MAX = 20_000
 CODE_BYTES_MAX = 120_000
 
 RECEIPT_LENGTH = 8
+
+# How many tickets a student gets in an assignment. With no limit, guessing would pass in the end.
+TICKETS_MAX = 15
 
 
 class _Proof(Struct, frozen=True, forbid_unknown_fields=True, tag_field="type"):
@@ -68,13 +73,21 @@ class CodeProof(_Proof, frozen=True, tag="code"):
 Proof: TypeAlias = LogProof | SolutionProof | ChoiceProof | CodeProof
 
 
+class TicketWork(Struct, frozen=True, forbid_unknown_fields=True):
+    """A student's lines in a ticket. Without a ``number``, it's their open one."""
+
+    number: Annotated[int, Meta(ge=1)] | None = None
+    lines: Lines = ()
+    runs_drill: bool = False
+
+
 @dataclass
 class HandIns:
     """The hand-ins of all classes. Call its methods without the lock, because they wait for jobs.
 
     Attributes:
         run: Runs a job in a child process.
-        secret: Keeps students from computing the seeds of their questions.
+        secret: Keeps students from computing the seeds of their questions and tickets.
     """
 
     classes: Classes
@@ -106,9 +119,52 @@ class HandIns:
             # After a merge, the answer may be from the student's other name.
             seed = earlier[0].seed
         else:
-            digest = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
-            seed = int.from_bytes(digest[:4])
+            seed = self._seed(access, chapter, key, length=4)
         return self.run(PoseQuestion(item, seed)), seed
+
+    def _seed(self, access: Access, chapter: str, key: str, length: int) -> int:
+        """Return a student's secret seed for an item. Its ``length`` is in bytes."""
+        digest = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
+        return int.from_bytes(digest[:length])
+
+    def ticket(self, access: Access, chapter: str, key: str, work: TicketWork) -> AssignedTicket:
+        """Replay a student's lines in a ticket. Only its first drill counts, because that reveals the cause.
+
+        Raises:
+            Refused: not_assigned, wrong_proof if the item has no tickets, or not_now for a later ticket.
+        """
+        at_ms = self.classes.wall_ms()
+        item = self.item(access, chapter, key)
+        if not isinstance(item, chapters.TicketsItem):
+            raise Refused("wrong_proof", "type")
+        open_number = len(self.earlier(access, chapter, item.drills_key)) + 1
+        number = work.number or open_number
+        if number > open_number:
+            raise Refused("not_now")
+
+        # Each verdict says something about the seed, so there must be too many to try them all.
+        seed = self._seed(access, chapter, key, length=7)
+        view = self.run(WorkTicket(seed, number, work.lines, work.runs_drill))
+        self.classes.preload(access.class_id)
+        if work.runs_drill:
+            outcome = "solved" if view["verdict"] == "closed" else "wrong"
+            drill = HandedIn(access.author, chapter, item.drills_key, at_ms, _new_receipt(), outcome)
+            self._store_drill(access, item, number, drill)
+        drills = self.earlier(access, chapter, item.drills_key)
+        return AssignedTicket(cast(TicketView, view), number, _streak(drills), max(0, TICKETS_MAX - len(drills)))
+
+    def _store_drill(self, access: Access, item: Item, number: int, drill: HandedIn) -> None:
+        """Record the outcome of a ticket that's still open, and the item's hand-in if that completes a streak."""
+        with self.classes.storage():
+            self.classes.allow(access, "hand_in")
+            drills = [*self.earlier(access, drill.chapter, drill.key), drill]
+            is_open = number == len(drills) <= TICKETS_MAX
+            if not is_open or self.earlier(access, drill.chapter, item.key):
+                return
+            new: list[events.Event] = [drill]
+            if _streak(drills) >= STREAK:
+                new.append(structs.replace(drill, key=item.key, receipt=_new_receipt()))
+            self.classes.record(access.class_id, access.actor, new)
 
     def hand_in(self, access: Access, chapter: str, key: str, proof: Proof) -> HandedIn | None:
         """Judge a proof, store it, and return it with its receipt. Return None for a solution that doesn't win.
@@ -145,7 +201,7 @@ class HandIns:
         # Only a teacher's own items have content.
         counts_anywhere = isinstance(item, chapters.LessonItem | chapters.ChallengeItem) and not item.content
         stored_under = ANY_CHAPTER if counts_anywhere else chapter
-        receipt = "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
+        receipt = _new_receipt()
 
         # The class may have been evicted while the job was running.
         self.classes.preload(access.class_id)
@@ -246,6 +302,14 @@ class HandIns:
             case chapters.ChallengeItem(), SolutionProof(solution):
                 return self.run(JudgeChallenge(item, solution))
         raise Refused("wrong_proof", "type")
+
+
+def _new_receipt() -> str:
+    return "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
+
+
+def _streak(drills: list[HandedIn]) -> int:
+    return len(list(takewhile(lambda drill: drill.outcome == "solved", reversed(drills))))
 
 
 def _repeats(new: HandedIn, earlier: HandedIn) -> bool:

@@ -8,7 +8,7 @@ from msgspec import Struct
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
 from webapp.assignments import answers, results
-from webapp.assignments.hand_ins import HandIns, Proof
+from webapp.assignments.hand_ins import HandIns, Proof, TicketWork
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.model.state import ReadState
@@ -168,6 +168,13 @@ def hand_in(class_id: str, chapter: str, key: str) -> JsonResponse[answers.HandI
     member = state.people.members[access.actor]
     item_results = results.results(state, member, chapter, state.coursework.assigned(chapter), classes.wall_ms())
     return JsonResponse(answers.HandInReceipt(stored.receipt if stored else None, item_results.get(key)))
+
+
+@feature.post("/classes/<class_id>/tickets/<chapter>/<key>")
+def own_ticket(class_id: str, chapter: str, key: str) -> JsonResponse[answers.AssignedTicket]:
+    """Replay a student's lines in one of their tickets. Its drill is a hand-in."""
+    access = allowed(class_id, "hand_in")
+    return JsonResponse(site()[HandIns].ticket(access, chapter, key, body(TicketWork)))
 
 
 @feature.post("/classes/<class_id>/solutions/<key>")

@@ -325,6 +325,8 @@ def item_title(item: Item) -> str:
             return language.words[f"challenge.{name}.title"]
         case chapters.QuestionItem(name=name) if name in KINDS:
             return language.words[f"question.kind.{name}"]
+        case chapters.TicketsItem():
+            return language.words["ticket.title"]
     return language.words[f"item.{item.kind}"]
 
 

@@ -1,4 +1,4 @@
-"""The endpoints of the chapters' questions. The right choice comes only in a second request."""
+"""The endpoints of the chapters' checks. A question's right choice comes only in a second request."""
 
 from typing import Annotated
 
@@ -6,11 +6,14 @@ from msgspec import Meta
 
 from engine.model.outcomes import Refused
 from webapp.course.decisions import Decision
+from webapp.course.on_call import WorkTicket
 from webapp.course.predictions import Prediction
 from webapp.course.question_kinds import KINDS, draw
 from webapp.lessons.question import QuestionCard, RightAnswer
 from webapp.rooms.registry import Rooms
-from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
+from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, JobStream, costs, parse_json
+
+TICKET_BYTES_MAX = 100_000
 
 endpoints = Endpoints()
 
@@ -40,3 +43,11 @@ def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
 def answer(call: ApiCall, query: QuestionArguments) -> RightAnswer:
     """Return a question's answer, and the run that shows it."""
     return _requested_question(call, query).answer
+
+
+@endpoints.route("POST", "/ticket")
+def ticket(call: ApiCall, _query: Arguments) -> JobStream[WorkTicket]:
+    """Replay a learner's lines in a ticket."""
+    too_long = Refused("invalid", reason=f"Expected at most {TICKET_BYTES_MAX} bytes")
+    job = parse_json(call.body(TICKET_BYTES_MAX, too_long), WorkTicket)
+    return JobStream(lambda: job, is_short=True)

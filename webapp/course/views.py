@@ -7,6 +7,7 @@ from flask import abort, url_for
 
 from webapp.challenges.catalog import BREAK
 from webapp.course.endpoints import endpoints
+from webapp.course.on_call import LINES_MAX, STREAK
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
 from webapp.incidents.catalog import INCIDENTS, RUNS
@@ -52,12 +53,26 @@ def chapter_summary(chapter: CourseChapter) -> dict[str, Any]:
         "url": url_for("course.chapter", name=name),
         "minutes": sum(lesson["minutes"] for lesson in lessons),
         "lessons": lessons,
-        "questions": {
-            "id": f"questions-{name}",
-            "url": url_for("course.questions", name=name),
-            "count": len(chapter.questions),
-        },
+        "questions": {"id": f"questions-{name}", "count": len(chapter.questions)} | _check_link(chapter),
         "reading": chapter.reading,
+    }
+
+
+def _check_link(chapter: CourseChapter) -> dict[str, str]:
+    """Return the address of a chapter's check, and the texts of links to it."""
+    language = current_language()
+    words = language.words
+    texts = ("title", "about", "passing")
+    if chapter.is_on_call:
+        return {text: words[f"ticket.{text}"] for text in texts} | {
+            "url": url_for("course.on_call"),
+            "name": words["ticket.title"],
+            "test_out": words["ticket.test_out"],
+        }
+    return {text: words[f"question.{text}"] for text in texts} | {
+        "url": url_for("course.questions", name=chapter.name),
+        "name": sentence("course.questions_of", {"number": OUTLINE.chapters.index(chapter) + 1}, language),
+        "test_out": words["course.test_out"],
     }
 
 
@@ -166,9 +181,19 @@ def chapter(name: str) -> str:
 @feature.get("/course/<name>/questions")
 def questions(name: str) -> str:
     chapter = _chapter_or_404(name)
+    if chapter.is_on_call:
+        abort(404)
     summary = chapter_summary(chapter)
     boot = {"questions": {"id": summary["questions"]["id"], "kinds": list(chapter.questions)}, "reviews": reviews()}
     return page("course/questions", boot, chapter=summary, following=_next_chapter(chapter))
+
+
+@feature.get("/course/on-call")
+def on_call() -> str:
+    chapter = next(chapter for chapter in OUTLINE.chapters if chapter.is_on_call)
+    summary = chapter_summary(chapter)
+    boot = {"on_call": {"id": summary["questions"]["id"], "needed": STREAK, "lines_max": LINES_MAX}}
+    return page("course/on_call", boot, chapter=summary, following=_next_chapter(chapter))
 
 
 @feature.app_template_global()

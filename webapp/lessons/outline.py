@@ -33,6 +33,11 @@ class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
     sandbox: str
     be_the_node: bool = False
 
+    @property
+    def is_on_call(self) -> bool:
+        """Whether its check is the tickets of "You're on call", instead of questions."""
+        return not self.questions
+
 
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):
     """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash."""

@@ -252,7 +252,7 @@ export class ClassDialogs {
     this.dialog.open(
       t("assignment.of", { title }),
       () => html`<form class="form" @submit=${onFields(save)}>
-        <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}</p>
+        <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}${count("tickets") ? ` ${t("assignment.has_tickets")}` : ""}</p>
         <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${localDeadline}>
           <small>${t("assignment.deadline_about")} ${number || !count("question") ? "" : t("assignment.own_questions")}</small></label>
         ${this.lateWork(id)}

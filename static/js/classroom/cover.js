@@ -21,8 +21,11 @@ export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapte
 export function hasNoCluster({ item, poll, run }) {
   if (item?.kind === "question") return !item.name && poll?.card === null;
   if (item?.kind === "be_the_node") return run === null;
-  return item?.kind === "exercise";
+  return hasOwnPage(item);
 }
+
+/** Return true if students work on an item outside of the live class. @param {ClassView["item"]} item */
+export const hasOwnPage = (item) => item?.kind === "exercise" || item?.kind === "tickets";
 
 /** How many students have solved the puzzle or the challenge. @param {ClassView} view */
 export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum + count, 0);

@@ -349,4 +349,4 @@ function noteOn(item) {
 
 /** @param {ItemSummary} item */
 const titleOf = ({ kind, title }) =>
-  kind === "lesson" || kind === "be_the_node" ? title : t(`item.titled.${kind}`, { title });
+  ["lesson", "tickets", "be_the_node"].includes(kind) ? title : t(`item.titled.${kind}`, { title });

@@ -21,7 +21,7 @@ import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { nodeScreen, replayTitle } from "./be_the_node.js";
-import { challengeBrief, hasNoCluster, isBeforeStart, questionCover, scoreBars } from "./cover.js";
+import { challengeBrief, hasNoCluster, hasOwnPage, isBeforeStart, questionCover, scoreBars } from "./cover.js";
 import { button } from "./forms.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { Following } from "./shared_view.js";
@@ -166,7 +166,7 @@ export class StudentScreen {
       const note = t(`poll.note.${this.voteStatus(poll, own)}`);
       return html`<p class="poll-note" ${announced}>${note}</p>${this.unsureButton(poll, own)}`;
     }
-    if (item?.kind === "exercise" && this.classroom.item)
+    if (hasOwnPage(item) && this.classroom.item)
       return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${t("student.open_lab")}</a>`;
     return nothing;
   }

@@ -42,7 +42,7 @@ export function statesOf(milestones, progress, handedIn) {
  */
 export function dueOf(id, questionCount, items) {
   const assigned = items.filter(({ kind, key, chapter, is_graded }) =>
-    kind === "question" ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
+    ["question", "tickets"].includes(kind) ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
   );
   const unfinished = assigned.filter(({ result }) => !result).sort((a, b) => a.due_ms - b.due_ms);
   const upcoming = unfinished.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));

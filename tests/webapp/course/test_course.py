@@ -33,7 +33,7 @@ def test_everything_has_exactly_one_place() -> None:
     assert sorted(name for entry in ENTRIES for name in entry.exercises) == sorted(exercises())
     assert sorted(kind for chapter in OUTLINE.chapters for kind in chapter.questions) == sorted(KINDS)
     for chapter in OUTLINE.chapters:
-        assert len(chapter.questions.keys() & DECISIONS.keys()) == 1
+        assert len(chapter.questions.keys() & DECISIONS.keys()) == (0 if chapter.is_on_call else 1)
         assert {*chapter.questions.values()} <= {lesson.slug for lesson in chapter.lessons}
     assert max(len(entry.challenges + entry.incidents + entry.exercises[:1]) for entry in ENTRIES) == 3
 
@@ -47,7 +47,7 @@ def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
         is_chapter = re.fullmatch(r"/course/(?!rules)\w+", onward)
         visited.append(links(server, onward, "//a[@class='button primary']")[0] if is_chapter else onward)
     parts = [
-        [*(f"/lessons/{entry.slug}" for entry in chapter.lessons), f"/course/{chapter.name}/questions"]
+        [*(f"/lessons/{entry.slug}" for entry in chapter.lessons), "/course/on-call" if chapter.is_on_call else f"/course/{chapter.name}/questions"]
         for chapter in OUTLINE.chapters
     ]
     assert visited == [*(path for part in parts for path in part), "/course/rules"]

@@ -186,11 +186,28 @@ class ExerciseItem(_Item, frozen=True, tag="exercise", dict=True):
         return quote(b64encode(compressed), safe="")
 
 
+class TicketsItem(_Item, frozen=True, tag="tickets"):
+    """The tickets of "You're on call"."""
+
+    @property
+    def path(self) -> str:
+        return "course/on-call"
+
+    @property
+    def is_graded(self) -> bool:
+        return True
+
+    @property
+    def drills_key(self) -> str:
+        """What each ticket's outcome is stored under. The item itself only gets a hand-in once it's passed."""
+        return f"drills-{self.key}"
+
+
 class BeTheNodeItem(_Item, frozen=True, tag="be_the_node"):
     pass
 
 
-Item: TypeAlias = LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | BeTheNodeItem
+Item: TypeAlias = LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | TicketsItem | BeTheNodeItem
 
 
 class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
@@ -220,6 +237,8 @@ def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
     if chapter.be_the_node:
         items.append(BeTheNodeItem())
     items += [QuestionItem(name=name) for name in chapter.questions]
+    if chapter.is_on_call:
+        items.append(TicketsItem(name="on-call"))
     items += [ExerciseItem(name=name) for lesson in chapter.lessons for name in lesson.exercises]
     return ClassChapter(quorumscope_chapter=1, title="", items=tuple(items))
 

@@ -107,7 +107,7 @@ def confirm_claims(state: ClassState, member_ids: set[str]) -> list[Event]:
 
 def _has_rival_answers(state: ClassState, member: Member, earlier: Member) -> bool:
     """Return True if a third device has answered the same question. A student could confirm only the lucky one."""
-    questions = {(chapter, key) for chapter, key in member.hand_ins if key.startswith("question-")}
+    questions = {(chapter, key) for chapter, key in member.hand_ins if key.startswith(("question-", "drills-"))}
     devices = (other for other in state.people.members.values() if other.claim_root == member.claim_root)
     rivals = (other for other in devices if state.people.merged(other.id) not in (member.id, earlier.id))
     return any(not questions.isdisjoint(rival.hand_ins) for rival in rivals)

@@ -202,10 +202,10 @@ PUBLIC = routes("GET", """
     /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password
-    /account/oidc /account/oidc/callback /network /hints/<slug>.json
+    /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call
 """) | routes("POST", """
     /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
-    /lti/login
+    /lti/login /ticket
 """) | {"GET /account/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_form>"}  # fmt: skip
 
 # Anyone can open these, and their scripts then need a token.

@@ -1,0 +1,244 @@
+/**
+ * You're on call, the check of the chapter on Cassandra. After a short introduction, the learner only has the console.
+ * The stage returns with each ticket's verdict.
+ *
+ * @import { Ticket, Work } from "./shifts.js"
+ */
+import { html, nothing } from "lit";
+import { Terminal } from "../console/terminal.js";
+import { AssignmentLink } from "../learner/assignment_link.js";
+import { assignedItems, joinedClasses, openAssignment } from "../learner/hand_in.js";
+import { markMilestones } from "../learner/milestones.js";
+import { Progress } from "../learner/progress.js";
+import { focusText } from "../lib/announcer.js";
+import { byId, createElement, onClick, setLabel, setText } from "../lib/dom.js";
+import { announced, show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { Timeline } from "../model/timeline.js";
+import { FramedPlayback } from "../rooms/framed_playback.js";
+import { assignedShift, beginShift, introduction, ownShift } from "./shifts.js";
+
+const STEPS = ["writetime", "alter", "rules", "tickets"];
+/** The line that a step introduces. @type {Record<string, string | undefined>} */
+const NEW_LINES = {
+  writetime: "SELECT cake, WRITETIME(cake) FROM shop.orders WHERE name = 'ada';",
+  alter: "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 2};",
+};
+/** The longest times for watching a line, and a drill. */
+const LINE_MS = 2500;
+const DRILL_MS = 12_000;
+
+/** @type {{ on_call: { id: string, needed: number, lines_max: number } }} */
+const { on_call } = startReadingPage();
+const { id, needed, lines_max } = on_call;
+const progress = Progress.load();
+const root = byId("main");
+const playback = new FramedPlayback(root);
+const section = createElement("section");
+root.querySelector(".world")?.append(section);
+const terminal = new Terminal(section, enter);
+
+await openAssignment(new AssignmentLink());
+const practice = ownShift(progress, id);
+let assigned = await dueShift();
+let shift = assigned ?? practice;
+
+let step = STEPS.find((name) => name === progress.lesson(id).step) ?? "writetime";
+/** @type {Ticket | undefined} */
+let ticket;
+/** What the learner has entered in this step or ticket. @type {string[]} */
+let lines = [];
+let problem = "";
+/** Whether the last reply waits for the stage. */
+let isPlaying = false;
+let queue = Promise.resolve();
+let waiting = 0;
+
+/** Return the shift of an assignment that isn't passed yet, preferably the one that the student came from. */
+async function dueShift() {
+  const due = assignedItems(await joinedClasses()).filter(({ kind, result }) => kind === "tickets" && !result);
+  const named = new URLSearchParams(location.search).get("assignment");
+  const item = due.find(({ joined, chapter, key }) => named === `${joined.id}/${chapter}/${key}`) ?? due[0];
+  return item ? assignedShift(item) : undefined;
+}
+
+/** Act after all earlier requests, because a learner can type ahead. @param {() => unknown} act */
+function inTurn(act) {
+  waiting += 1;
+  root.setAttribute("aria-busy", "true");
+  queue = queue.then(async () => {
+    await act();
+    waiting -= 1;
+    root.setAttribute("aria-busy", String(waiting > 0));
+  });
+}
+
+/** Replay lines, and show the result. After a failure, everything stays as it was. @param {Work} work */
+async function replay(work) {
+  const response = await (step === "tickets" ? shift : introduction)({ number: ticket?.number, ...work });
+  problem = typeof response === "string" ? response : "";
+  if (typeof response !== "string") {
+    ticket = response;
+    lines = work.lines;
+    if (isPassed()) progress.change(id, () => ({ finished: true }));
+    watch(ticket);
+  }
+  draw();
+}
+
+function isPassed() {
+  return (ticket?.streak ?? 0) >= needed;
+}
+
+/** @param {Ticket} shown */
+function watch({ view }) {
+  const { run, verdict } = view;
+  isPlaying = Boolean(run && !verdict && run.from_us < run.until_us);
+  if (!run) return playback.stop();
+  playback.app.key = view.lines.findLast(({ key }) => key)?.key ?? "ada";
+  playback.show({ timeline: Timeline.of(run.changes) }, { from_us: 0, to_us: run.until_us }, run.from_us);
+  const onEnd = () => {
+    isPlaying = false;
+    draw();
+  };
+  playback.play({ within_ms: verdict ? DRILL_MS : LINE_MS, onEnd });
+}
+
+/** @param {string} text */
+function enter(text) {
+  inTurn(async () => {
+    if (!ticket || ticket.view.verdict) return;
+    if (lines.length < lines_max) return replay({ lines: [...lines, text] });
+    problem = t("ticket.full");
+    draw();
+  });
+}
+
+/** Open a step. The last one has the open ticket, or else the ending. @param {string} name */
+async function open(name) {
+  step = name;
+  ticket = undefined;
+  lines = [];
+  progress.change(id, ({ reached }) => ({ step, reached: Math.max(reached, STEPS.indexOf(step)) }));
+  await replay({ lines });
+}
+
+function isOver() {
+  return isPassed() && !ticket?.view.verdict;
+}
+
+/** Make a move that replaces the text, and let screen readers start there. @param {() => unknown} move */
+function turnPage(move) {
+  inTurn(async () => {
+    await move();
+    playback.frame.part("story").scrollTop = 0;
+    if (isOver()) byId("score").focus();
+    else focusText(byId("ticket"));
+  });
+}
+
+/** Return the label of the main button, and what it does. @returns {[string, () => unknown]} */
+function wayForward() {
+  if (!ticket) return [t("question.again"), () => open(step)];
+  if (step !== "tickets") return [t("lesson.next"), () => open(STEPS[STEPS.indexOf(step) + 1] ?? step)];
+  if (!ticket.view.verdict) return [t("ticket.drill"), () => replay({ lines, runs_drill: true })];
+  return [t(isPassed() ? "lesson.next" : "ticket.next"), nextTicket];
+}
+
+async function nextTicket() {
+  // The link back to the assignments shows the new result.
+  if (shift === assigned && isPassed()) await openAssignment(new AssignmentLink());
+  if (ticket?.left === 0 && !isPassed()) shift = practice;
+  await open("tickets");
+}
+
+function draw() {
+  markMilestones(progress);
+  byId("ending").hidden = !isOver();
+  root.hidden = isOver();
+  // A frame would hide the site's header.
+  root.classList.toggle("frame", !isOver());
+  if (ticket && isOver()) return setText(byId("score"), t("ticket.passed", { tickets: ticket.number - 1 }));
+
+  const view = ticket?.view;
+  const isTicket = step === "tickets";
+  const takesInput = Boolean(isTicket && view && !view.verdict);
+  const entries = view?.lines ?? [];
+  const shown = entries.map((line) =>
+    isPlaying && line === entries.at(-1) ? { ...line, is_finished: false, reply: "", note: null } : line,
+  );
+  root.toggleAttribute("data-blind", !view?.run || step === "rules");
+  root.dataset.step = step;
+  terminal.show({ lines: shown, session: { prompt: view?.prompt ?? "" }, takesInput });
+
+  const go = (/** @type {number} */ place) => turnPage(() => open(STEPS[place] ?? step));
+  playback.frame.showSteps({ place: STEPS.indexOf(step), count: STEPS.length, go });
+  show(isTicket ? ticketText() : introductionText(), byId("ticket"));
+  byId("undo").setAttribute("aria-disabled", String(!canUndo()));
+  setLabel(byId("go"), wayForward()[0]);
+}
+
+function canUndo() {
+  return lines.length > 0 && !ticket?.view.verdict;
+}
+
+function trouble() {
+  return html`<div ${announced}>${problem ? html`<p class="problem">${problem}</p>` : nothing}</div>`;
+}
+
+function introductionText() {
+  const line = NEW_LINES[step];
+  const hasRun = lines.length > 0 && !isPlaying;
+  const run = () => line && inTurn(() => replay({ lines: [line] }));
+  return html`<h2>${t(`ticket.${step}.title`)}</h2>
+    <div class="frame-story">
+      ${trouble()}
+      ${hasRun ? nothing : html`<p>${t(`ticket.${step}.text`)}</p>`}
+      <div ${announced}>${hasRun ? html`<p class="feedback">${t(`ticket.${step}.after`)}</p>` : nothing}</div>
+      ${line ? nothing : html`<p>${t("ticket.rules.level")}</p><p>${t("ticket.rules.drill")} ${t("ticket.passing")}</p>`}
+    </div>
+    ${line ? html`<button class="button console-line" id="new-line" type="button" translate="no" @click=${run}>${line}</button>` : nothing}`;
+}
+
+function ticketText() {
+  if (!ticket) return html`<div class="frame-story">${trouble()}</div>`;
+  const { symptom, verdict, cause } = ticket.view;
+  return html`<h2>${t("ticket.number", { number: ticket.number })}</h2>
+    <div class="frame-story">
+      ${trouble()}
+      <p>${t(verdict ? `ticket.cause.${cause}` : `ticket.symptom.${symptom}`)}</p>
+      ${assigned && !verdict ? assignmentNote(ticket) : nothing}
+    </div>
+    <p class="card small accent goal ${verdict === "closed" ? "met" : ""}"><em>${ticket.streak}/${needed}</em>
+      ${t(verdict ? `ticket.verdict.${verdict}` : "ticket.goal")}</p>`;
+}
+
+/** Say whether a student's ticket counts, and let them switch. @param {Ticket} shown */
+function assignmentNote({ left }) {
+  const counts = shift === assigned;
+  const toggle = () => {
+    shift = counts ? practice : (assigned ?? practice);
+    return open("tickets");
+  };
+  return html`<p class="soft">${counts ? t("ticket.left", { left }) : t("ticket.no_point")}</p>
+    <button class="button link-button" id="switch" type="button"
+      @click=${() => turnPage(toggle)}>${t(counts ? "ticket.practice" : "ticket.to_assignment")}</button>`;
+}
+
+onClick("undo", () => inTurn(() => canUndo() && replay({ lines: lines.slice(0, -1) })));
+onClick("go", (event) => {
+  // A second press must not skip a verdict, or run the next ticket's drill.
+  const [label] = wayForward();
+  if (event.detail <= 1) turnPage(() => wayForward()[0] === label && wayForward()[1]());
+});
+byId("go").addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
+onClick("again", () =>
+  turnPage(async () => {
+    beginShift(progress, id);
+    assigned = await dueShift();
+    shift = assigned ?? practice;
+    await open("tickets");
+  }),
+);
+inTurn(() => open(step));

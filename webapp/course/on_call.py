@@ -1,0 +1,160 @@
+"""Replay a learner's lines on a ticket's cluster, and judge them with a drill.
+
+As in a challenge, each request has all moves. A live room would send its frames, which show the cause.
+"""
+
+import re
+from random import Random
+from typing import Annotated, Literal, TypeAlias
+
+from msgspec import Meta, Struct, structs
+
+from engine import SCENARIOS
+from engine.checks.monitored import MonitoredCluster
+from engine.model.changes import Change, ClusterState, ConsoleState, LineState, NodeState
+from engine.model.units import Us
+from engine.simulation import Simulation
+from webapp.course.tickets import GUEST, Cause, Symptom, Ticket, drill, tickets
+from webapp.server.jobs import Emit, Job
+
+STREAK = 3
+"""How many tickets in a row pass the check."""
+
+LINES_MAX = 60
+
+Lines: TypeAlias = Annotated[tuple[Annotated[str, Meta(max_length=1_000)], ...], Meta(max_length=LINES_MAX)]
+TicketNumber: TypeAlias = Annotated[int, Meta(ge=0, le=999)]
+TicketVerdict: TypeAlias = Literal["closed", "too_much", Symptom]
+
+_DOCKER = re.compile(r"\s*docker\s+(start|stop)\s")
+_NODE = re.compile(r"n[123]")
+
+
+class TicketRun(Struct, frozen=True):
+    """A run for the stage. The part from ``from_us`` is worth playing."""
+
+    changes: list[Change]
+    from_us: Us
+    until_us: Us
+
+
+class TicketView(Struct, frozen=True):
+    """What a learner may know of a ticket. Until the drill, that's only its symptom, and their own lines."""
+
+    lines: list[LineState]
+    prompt: str
+    symptom: Symptom | None = None
+    verdict: TicketVerdict | None = None
+    cause: Cause | None = None
+    run: TicketRun | None = None
+
+
+class WorkTicket(Job, frozen=True, forbid_unknown_fields=True):
+    """Enter lines in one of a seed's tickets, and maybe run the drill. Number 0 is a healthy cluster, in plain view."""
+
+    seed: Annotated[int, Meta(ge=0, lt=2**63)]
+    number: TicketNumber
+    lines: Lines = ()
+    runs_drill: bool = False
+
+    def run(self, emit: Emit) -> TicketView:
+        if self.number == 0:
+            shift = _Shift()
+            lines = [shift.enter(text) for text in self.lines]
+            return TicketView(lines, shift.prompt, run=shift.run_from(lines[-1] if lines else None))
+        ticket, guest = draw_ticket(self.seed, self.number)
+        return judge(ticket, self.lines, guest) if self.runs_drill else look(ticket, self.lines)
+
+
+def draw_ticket(seed: int, number: int) -> tuple[Ticket, str]:
+    """Return a seed's ticket, counted from 1, and its guest's name. It needs another fix than the one before it."""
+    guest = f"{GUEST}{Random(f'{seed}/{number}').randrange(10_000)}"
+    candidates = tickets(guest)
+    random = Random(str(seed))
+    ticket = random.choice(candidates)
+    for _ in range(1, number):
+        others = [other for other in candidates if other.fix != ticket.fix and other.cause != ticket.cause]
+        ticket = random.choice(others)
+    return ticket, guest
+
+
+def look(ticket: Ticket, texts: Lines) -> TicketView:
+    """Return the replies to a learner's lines, without the fields that show more than a real console does."""
+    shift = _Shift(*ticket.setup)
+    lines = [structs.replace(shift.enter(text), began_us=0, level=None, up=None, disks={}) for text in texts]
+    return TicketView(lines, shift.prompt, ticket.symptom)
+
+
+def judge(ticket: Ticket, texts: Lines, guest: str = GUEST) -> TicketView:
+    """Run the drill after a learner's lines. Any fix closes the ticket, if it passes and is only one change."""
+    shift = _Shift(*ticket.setup)
+    before = shift.settings
+    lines = [shift.enter(text) for text in texts]
+    changes = _changes(lines, before, shift.settings)
+
+    verdict: TicketVerdict = "closed" if len(changes) <= 1 else "too_much"
+    shown_from = len(lines)
+    for text, cake in drill(ticket, shift.level, guest):
+        line = shift.enter(text)
+        lines.append(line)
+        if cake and (line.outcome, line.value) != ("ok", cake):
+            verdict = "stale" if line.outcome == "ok" else "errors"
+            shown_from = -1
+            break
+    return TicketView(lines, shift.prompt, ticket.symptom, verdict, ticket.cause, shift.run_from(lines[shown_from]))
+
+
+def _changes(lines: list[LineState], before: dict[str, object], after: dict[str, object]) -> set[str]:
+    """Return what a learner has changed, or tried to. A level or a node that they've put back was only for looking."""
+    changes = {name for name in before if before[name] != after[name]}
+    has_new_copies = "copies" in changes
+    for line in lines:
+        if line.shape == "alter":
+            changes.add("copies")
+        elif line.shape == "write":
+            changes.add("rows")
+        elif line.shape == "repair" and not has_new_copies:
+            changes.add("repair")
+        elif line.shape == "not_run" and (docker := _DOCKER.match(line.text)):
+            # Otherwise, starting or restarting every node would be a free guess.
+            changes.update(_NODE.findall(line.text) if docker[1] == "start" else ["stop"])
+    return changes
+
+
+class _Shift:
+    """A cluster with a console. The app's ``level`` is the last that a line has set, even in an earlier cqlsh."""
+
+    def __init__(self, *setup: str) -> None:
+        self._simulation = Simulation(SCENARIOS["console"], 1)
+        self._monitored = MonitoredCluster(self._simulation)
+        self.level = "ONE"
+        # A line waits for Ada's first order.
+        for text in ("CONSISTENCY;", *setup):
+            self.enter(text)
+
+    def enter(self, text: str) -> LineState:
+        line = self._simulation.enter(text)
+        if line.shape == "consistency" and line.value:
+            self.level = line.value
+        return line
+
+    @property
+    def prompt(self) -> str:
+        console = self._simulation.get("console", "console")
+        assert isinstance(console, ConsoleState)
+        return console.prompt
+
+    @property
+    def settings(self) -> dict[str, object]:
+        """What a learner can change and put back: the level, the number of copies, and each node's status."""
+        settings: dict[str, object] = {"level": self.level}
+        for entity in self._simulation.snapshot():
+            if isinstance(entity.fields, NodeState):
+                settings[entity.id] = entity.fields.status
+            elif isinstance(entity.fields, ClusterState):
+                settings["copies"] = entity.fields.n
+        return settings
+
+    def run_from(self, line: LineState | None) -> TicketRun:
+        now_us = self._simulation.now_us
+        return TicketRun(self._monitored.drain(), line.began_us if line else now_us, now_us)
