@@ -164,7 +164,7 @@ SCRIPT_LAYERS = (
     {"connection.js", "draw", "static_site"},
     {"actions.js", "draw/spacetime", "histories"},
     {"app.js", "draw/export"},
-    {"rooms/settings"},
+    {"console", "rooms/settings"},
     {"rooms/analysis"},
     {"essay", "rooms/inspector", "rooms/time"},
     {"rooms"},

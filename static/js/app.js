@@ -72,7 +72,7 @@
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
  * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean,
- *   hasCutter: (nodes: string[]) => boolean }} LessonControls
+ *   hasCutter: (nodes: string[]) => boolean, takesLines: boolean }} LessonControls
  *
  * @typedef {object} TimeRules what a lesson changes about the time control (lessons/clock.js)
  * @property {number} from_us

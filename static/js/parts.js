@@ -1,12 +1,8 @@
 /**
  * The parts of every page with a room. Rarely used ones are loaded when they're first needed.
  *
- * @import { App, Part, View } from "./app.js"
- *
- * @typedef {object} OnDemand a part that's loaded when the page first shows something that needs it
- * @property {(view: View, app: App) => boolean} isNeeded
- * @property {() => Promise<new (app: App) => Part>} load
- * @property {string} [styles] the name of its style sheet
+ * @import { App, Part } from "./app.js"
+ * @import { OnDemand } from "./rooms/on_demand.js"
  */
 
 import { SettingsControls } from "./guarantees/settings.js";
@@ -14,13 +10,13 @@ import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { hasLevels, purges } from "./lib/protocols.js";
 import { startRows } from "./lib/rows.js";
-import { loadStyles } from "./lib/styles.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
+import { CONSOLE, onFirstView } from "./rooms/on_demand.js";
 import { Presentation } from "./rooms/presentation.js";
 import { NodeCount } from "./rooms/settings/node_count.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
@@ -33,6 +29,7 @@ const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
 
 /** @type {OnDemand[]} */
 const ON_DEMAND = [
+  CONSOLE,
   {
     isNeeded: () => isOpen("history"),
     load: async () => (await import("./rooms/analysis/operations.js")).OperationCards,
@@ -104,22 +101,6 @@ export function parts(app) {
     new ActiveFaults(app),
     ...ON_DEMAND.map((part) => onFirstView(app, part)),
   ];
-}
-
-/**
- * Return a placeholder that loads a part once a view needs it.
- *  @param {App} app  @param {OnDemand} part  @returns {Part}
- */
-function onFirstView(app, { isNeeded, load, styles }) {
-  let isLoading = false;
-  return {
-    everyMs: 0,
-    draw(view) {
-      if (isLoading || !isNeeded(view, app)) return;
-      isLoading = true;
-      void Promise.all([load(), styles && loadStyles(styles)]).then(([Loaded]) => app.add(new Loaded(app)));
-    },
-  };
 }
 
 /**

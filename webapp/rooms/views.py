@@ -76,7 +76,7 @@ def _set_up(site: Site) -> None:
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
     site.picked_texts["walkthrough."] = ["check.", "guarantees.", "note.", "walkthrough."]
     scenarios = [f"{page}/{name}" for page in ("scenario", "embed/scenario") for name in SCENARIOS]
-    site.public_pages += ["sandbox", "examples"]
+    site.public_pages += ["sandbox", "console", "examples"]
     site.unlinked_pages += ["run", "embed", *scenarios]
 
 
@@ -132,6 +132,12 @@ def room(room_id: str) -> str | AnyResponse:
 def scenario(name: str) -> str:
     """Show a new room with this scenario."""
     return _sandbox(scenario=built_in(name).name, seed=arguments(NewRoom).seed)
+
+
+@feature.get("/console")
+def console() -> str:
+    """Show a new room whose cluster takes lines of cqlsh and nodetool."""
+    return page("rooms/console", sandbox_boot(scenario="console"), script="sandbox/sandbox")
 
 
 @feature.get("/run")

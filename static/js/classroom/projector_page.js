@@ -4,6 +4,7 @@ import { readBoot } from "../lib/boot.js";
 import { startPops } from "../lib/dialogs.js";
 import { startHeader } from "../lib/theme.js";
 import { t } from "../lib/words.js";
+import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { Stages } from "../rooms/views.js";
 import { openClass } from "./classroom.js";
 import { ProjectorStage, showOut, startScreen } from "./projector.js";
@@ -16,6 +17,8 @@ const opened = await openClass(boot, "viewer");
 if (opened) {
   const { app, classroom } = opened;
   app.start([new Stages(app), new ProjectorStage(app, classroom), new ProjectorText(app, classroom)]);
+  app.permissions = new Set();
+  app.add(onFirstView(app, CONSOLE));
   startScreen();
 } else {
   startHeader();

@@ -7,18 +7,12 @@
  * @typedef {{ command: LessonCommand, actor: string, seq: number, at_us: number }} LoggedAction
  */
 import { assignment } from "../lib/assignment.js";
-import { fetchFrom } from "../lib/http.js";
+import { entriesOf, logOf } from "../lib/room_log.js";
 import { t } from "../lib/words.js";
 import { isMet } from "./facts.js";
 import { matches } from "./moves.js";
 
 const RETRY_MS = 3000;
-
-/** Return a room's log; null: it can't be loaded. @param {string} room */
-const logOf = (room) =>
-  fetchFrom(`r/${room}/log.jsonl`)
-    .then((answer) => (answer.ok ? answer.text() : null))
-    .catch(() => null);
 
 export class Puzzle {
   /** @param {App} app @param {Course} course */
@@ -40,9 +34,7 @@ export class Puzzle {
     const allowed = this.course.step.allowed.flat();
     const log = await logOf(room);
     if (log === null) return null;
-    const [_header, ...lines] = log.trim().split("\n");
-    return lines.flatMap((line) => {
-      const { command, actor, seq, at_us } = JSON.parse(line);
+    return entriesOf(log).flatMap(({ command, actor, seq, at_us }) => {
       // The sliders send n, w, and r together, so the log has more settings than the action.
       const action =
         allowed.find((option) => matches(option, command)) ?? allowed.find((option) => matches(command, option));

@@ -103,8 +103,14 @@ export class StepControls {
       }));
   }
 
+  /** Whether the console shows its input. */
+  get takesLines() {
+    return this.offer.mayAct && this.commands.some(({ type }) => type === "line");
+  }
+
   /** Whether a node has a switch. @param {string} node */
   hasSwitch(node) {
+    if (this.app.view?.scene.session) return this.takesLines;
     const isAllowed = (/** @type {LessonCommand} */ command) => command.node === node && stageControl(command) !== "";
     const { step, steps } = this.course;
     // A switch that only goes one way would be refused afterward.

@@ -1,7 +1,7 @@
 /**
  * Everything to draw at one moment, assembled from the timeline. Pure.
  *
- * @import { ClientState, ClusterState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
+ * @import { ClientState, ClusterState, ConsoleState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
  * @import { OperationState, RecordState, VerdictState, Version, WorkloadState } from "../wire.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
@@ -35,6 +35,7 @@
  * @property {LinkState[]} links only links with faults. Those that cross the partition are cut
  * @property {VerdictState | null} verdict
  * @property {WorkloadState | null} workload
+ * @property {ConsoleState | null} session the console's; null: the run has none
  * @property {Map<string, number>} copies how many nodes store the record of each write
  *
  * @typedef {object} Between two nodes or clients, and both directions of their link
@@ -62,7 +63,10 @@ export function sceneAt(timeline, at_us, chosenKey) {
   const hasFirstKey = (/** @type {{ key: string }} */ { key }) => key === FIRST_KEY;
   const isUnused =
     chosenKey === FIRST_KEY && !records.some(hasFirstKey) && !operations.some(([, state]) => hasFirstKey(state));
-  const key = (isUnused && records[0]?.key) || chosenKey;
+  const session = timeline.at("console", "console", at_us);
+  // A console shows the row that was named last.
+  const usedKey = session ? operations[0]?.[1].key : records[0]?.key;
+  const key = (isUnused && usedKey) || chosenKey;
 
   const nodes = nodesAt(timeline, at_us, key, cluster, records, hints, operations);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
@@ -88,6 +92,7 @@ export function sceneAt(timeline, at_us, chosenKey) {
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
+    session,
     copies: countBy(records, writesIn),
   };
 }

@@ -79,6 +79,17 @@ export function paletteOf(timeline) {
   return palette;
 }
 
+/** The year 2001, in microseconds since 1970. No virtual clock gets this far. */
+const REAL_TIMESTAMP_MIN = 1e15;
+/** The day on which the console's clock starts. */
+const CONSOLE_DAY = "2027-01-01";
+
+/** Name a real timestamp by its time of day, or by its date if that's another day. @param {number} timestamp_us */
+function timestampLabel(timestamp_us) {
+  const [day, time] = new Date(timestamp_us / 1000).toJSON().split(/[T.]/);
+  return day === CONSOLE_DAY ? time : day;
+}
+
 /**
  * Name a version: "v2", or the time on its writer's clock if the last write wins. Version vectors have no order, so
  * they have no name: "".
@@ -86,6 +97,7 @@ export function paletteOf(timeline) {
  */
 export function versionLabel({ counter }, cluster) {
   if (hasSiblings(cluster)) return "";
+  if (counter >= REAL_TIMESTAMP_MIN) return timestampLabel(counter);
   return cluster?.versions === "clock" && uses(cluster, "versions")
     ? t("value.time", { ms: Number((counter / 1000).toFixed(counter < 100_000 ? 2 : 1)) })
     : t("value.version", { counter });

@@ -77,6 +77,7 @@ export class ClientControls {
   /** Return true if the user may read and write as this client. @param {string} client */
   mayUse(client) {
     const { app } = this;
+    if (app.view?.scene.session) return false;
     return app.can("operate") && (app.own ?? client) === client && app.introduced?.has("clients") !== false;
   }
 

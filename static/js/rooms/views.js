@@ -89,7 +89,8 @@ export class Views {
 /** Crash a node, or restart it. @param {App} app @param {string} node */
 export function togglePower({ actions, view }, node) {
   const isDown = view?.scene.nodes.some(({ id, state }) => id === node && state.status === "down");
-  void actions.send({ type: isDown ? "restart" : "crash", node });
+  if (view?.scene.session) void actions.send({ type: "line", text: `docker ${isDown ? "start" : "stop"} ${node}` });
+  else void actions.send({ type: isDown ? "restart" : "crash", node });
 }
 
 /** Cut off a data center, or reconnect it. @param {App} app @param {string} name */
