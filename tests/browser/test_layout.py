@@ -110,6 +110,18 @@ def measure_steps(visitor: Visitor, page: Page) -> None:
         visitor.measure(page, f"step {place + 1}")
 
 
+@each(["console"], sample="console")
+def test_the_console(visitor: Visitor, name: str) -> None:
+    page = visitor.open(name)
+    lines = ["docker stop n3", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';", "nodetool status", "SELCT 1;"]
+    for count, line in enumerate(lines, start=1):
+        page.fill(".console textarea", line)
+        page.click(".console-run")
+        expect(page.locator(".console-entry[aria-busy=false]")).to_have_count(count, timeout=30_000)
+        visitor.measure(page, line)
+    visitor.check()
+
+
 LESSONS = [lesson.slug for lesson in built_in()]
 
 

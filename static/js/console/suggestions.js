@@ -6,14 +6,16 @@
  */
 
 const NODES = ["n1", "n2", "n3"];
-const WHERE = "WHERE name = 'ada';";
 
 /** @param {string[]} labels @param {(label: string) => Branch} branchOf */
 const each = (labels, branchOf) => Object.fromEntries(labels.map((label) => [label, branchOf(label)]));
 
+/** @param {string} columns */
+const selects = (columns) => each(["ada", "ben"], (name) => `SELECT ${columns} FROM shop.orders WHERE name = '${name}';`);
+
 /** @param {string} [using] */
 const updates = (using = "") =>
-  each(["apple", "plum", "mango"], (cake) => `UPDATE shop.orders ${using}SET cake = '${cake}' ${WHERE}`);
+  each(["apple", "plum", "mango"], (cake) => `UPDATE shop.orders ${using}SET cake = '${cake}' WHERE name = 'ada';`);
 
 /** @param {string} writetime */
 function updatesAround(writetime) {
@@ -23,7 +25,7 @@ function updatesAround(writetime) {
 
 /** @param {string} [writetime] @returns {Branch} */
 const menuOf = (writetime) => ({
-  SELECT: each(["cake", "cake, WRITETIME(cake)"], (columns) => `SELECT ${columns} FROM shop.orders ${WHERE}`),
+  SELECT: each(["cake", "cake, WRITETIME(cake)"], selects),
   UPDATE: { ...updates(), ...(writetime && { "USING TIMESTAMP": updatesAround(writetime) }) },
   CONSISTENCY: {
     "CONSISTENCY;": "CONSISTENCY;",

@@ -22,6 +22,8 @@ import { entryOf, spokenAnswer } from "./transcript.js";
 
 /** This fits into a request. It's longer than any line that runs, so the start of a huge one is never run. */
 const SENT_MAX = 400;
+/** More answers at once come from a script, and only its last one is announced. */
+const SPOKEN_MAX = 4;
 const OF_THE_SHELL = /^\s*(nodetool|docker|sleep)/;
 /** cqlsh's prompt while it waits for a semicolon. */
 const CONTINUED = "...";
@@ -63,7 +65,8 @@ export class Terminal {
     if (String(keys) !== String(shown)) this.scrollToAnswer();
     if (!shown || screen.isQuiet) return;
     const answered = screen.lines.filter((line, i) => line.is_finished && !shown.includes(keys[i]));
-    for (const line of answered) announce(spokenAnswer(line));
+    const spoken = answered.length > SPOKEN_MAX ? answered.slice(-1) : answered;
+    for (const line of spoken) announce(spokenAnswer(line));
   }
 
   /** Put a line into the input. @param {string} text */

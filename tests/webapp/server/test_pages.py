@@ -249,6 +249,7 @@ def test_a_page_starts_without_the_words_of_its_lazy_parts(server: Server) -> No
     words = first_words_in(server, "/sandbox")
     assert {code for code in ENGLISH.words if code.startswith(("note.", "check."))} <= words.keys()
     assert "staleness.stopped" not in words
+    assert not [code for code in words if code.startswith(("terminal.", "console."))]
     assert first_words_in(server, "/") == words_in(server, "/")
 
 
