@@ -22,6 +22,7 @@ from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from tools.essay.figures import figures
+from tests.support.browser.on_call import IDLE
 from tools.programs import needs_chinese_font
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.i18n.catalog import Language
@@ -108,6 +109,18 @@ def measure_steps(visitor: Visitor, page: Page) -> None:
         if place:
             page.click(".step-next")
         visitor.measure(page, f"step {place + 1}")
+
+
+@each(["console"], sample="console")
+def test_the_console(visitor: Visitor, name: str) -> None:
+    page = visitor.open(name)
+    lines = ["docker stop n3", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';", "nodetool status", "SELCT 1;"]
+    for count, line in enumerate(lines, start=1):
+        page.fill(".console textarea", line)
+        page.click(".console-run")
+        expect(page.locator(".console-entry[aria-busy=false]")).to_have_count(count, timeout=30_000)
+        visitor.measure(page, line)
+    visitor.check()
 
 
 LESSONS = [lesson.slug for lesson in built_in()]
@@ -220,6 +233,34 @@ def test_questions(visitor: Visitor, name: str) -> None:
         go_to_end(page)
         visitor.measure(page, f"answer {number}")
         page.click("#go")
+    visitor.check()
+
+
+@each(["on-call"], sample="on-call")
+def test_the_tickets(visitor: Visitor, name: str) -> None:
+    visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
+    page = visitor.open(f"course/{name}")
+
+    def press(button: str) -> None:
+        page.click(button)
+        page.wait_for_selector(IDLE)
+
+    page.wait_for_selector(IDLE)
+    for step in ("writetime", "alter"):
+        visitor.survey.measure(page, step)
+        press("#new-line")
+        page.wait_for_selector("#ticket .feedback")
+        visitor.survey.measure(page, f"after {step}")
+        press("#go")
+    visitor.survey.measure(page, "rules")
+    for number in (1, 2):
+        press("#go")
+        page.fill(".console textarea", "nodetool status shop")
+        press(".console-run")
+        visitor.survey.measure(page, f"ticket {number}")
+        press("#go")
+        go_to_end(page)
+        visitor.survey.measure(page, f"verdict {number}")
     visitor.check()
 
 

@@ -20,6 +20,8 @@ from webapp.store.log_store import Entry
 
 SLUG = "sleeping-node"
 CHAPTER = "c1"
+TICKETS = "tickets-on-call"
+TICKETS_ITEM = {"kind": "tickets", "name": "on-call"}
 ITEMS: list[dict[str, Any]] = [
     {"kind": "lesson", "name": SLUG, "notes": "Secret"},
     {"kind": "challenge", "name": BREAK[0].slug},

@@ -13,6 +13,7 @@ import requests
 from msgspec import structs
 
 from tests.support.accounts import PASSWORD
+from tests.support.assignments import TICKETS, TICKETS_ITEM
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, ITEMS, OWN_LESSON, QUESTION, now_ms
 from tests.support.classroom import Class, chapter_of
 from tests.support.oidc_provider import rsa_key
@@ -49,6 +50,7 @@ _FIELDS: dict[str, Any] = {
 FOR_STUDENTS = {
     "GET /classes/<class_id>/assignments", "GET /classes/<class_id>/assignments/<chapter>/<key>",
     "POST /classes/<class_id>/assignments/<chapter>/<key>", "POST /classes/<class_id>/solutions/<key>",
+    "POST /classes/<class_id>/tickets/<chapter>/<key>",
     "set_student_id", "request_place", "vote", "raise_hand", "answer_message",
 }  # fmt: skip
 
@@ -154,7 +156,7 @@ class FullClass:
         self.session = session
         created = site.send("POST", "/classes", json={"title": "Quorums"}, cookies=session).json()
         self.known = known = Class(server, created["class_id"], created["code"], created["token"])
-        known.add_chapter(*ITEMS, OWN_LESSON)
+        known.add_chapter(*ITEMS, TICKETS_ITEM, OWN_LESSON)
         known.do("assign", chapter=CHAPTER, due_ms=now_ms() + 86_400_000)
         known.go_live()
         self.student = known.join("Annabel")
@@ -173,12 +175,13 @@ class FullClass:
 
     def path(self, route: str, member: str = "m1") -> str:
         method, rule = route.split(" ", 1)
+        key = QUESTION if method == "GET" else ATTACK
         values = {
             "class_id": self.known.id,
             "code": self.known.code,
             "member": member,
             "slug": self.slug,
-            "key": QUESTION if method == "GET" else ATTACK,
+            "key": TICKETS if "/tickets/" in rule else key,
             **dict.fromkeys(("chapter", "chapter_id"), CHAPTER),
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),
         }
@@ -186,6 +189,8 @@ class FullClass:
         return re.sub("<(.*?)>", lambda name: values.get(name[1], "other"), rule + _ARGUMENTS.get(ending, ""))
 
     def body(self, route: str, token: str) -> object:
+        if "/tickets/" in route:
+            return {"lines": ["CONSISTENCY;"]}
         bodies = {
             "classes": {"title": "Next term", "copy_of": token},
             "mine": {"tokens": [token] * 100},

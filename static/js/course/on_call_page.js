@@ -169,7 +169,6 @@ function draw() {
     isPlaying && line === entries.at(-1) ? { ...line, is_finished: false, reply: "", note: null } : line,
   );
   root.toggleAttribute("data-blind", !view?.run || step === "rules");
-  root.dataset.step = step;
   terminal.show({ lines: shown, session: { prompt: view?.prompt ?? "" }, takesInput });
 
   const go = (/** @type {number} */ place) => turnPage(() => open(STEPS[place] ?? step));
@@ -198,7 +197,7 @@ function introductionText() {
       <div ${announced}>${hasRun ? html`<p class="feedback">${t(`ticket.${step}.after`)}</p>` : nothing}</div>
       ${line ? nothing : html`<p>${t("ticket.rules.level")}</p><p>${t("ticket.rules.drill")} ${t("ticket.passing")}</p>`}
     </div>
-    ${line ? html`<button class="button console-line" id="new-line" type="button" translate="no" @click=${run}>${line}</button>` : nothing}`;
+    ${line ? html`<button class="button console-line" id="new-line" type="button" translate="no" data-line=${line} @click=${run}>${line}</button>` : nothing}`;
 }
 
 function ticketText() {
