@@ -103,6 +103,15 @@ chapters:
       "Consistent Hashing and Random Trees": Karger et al., 1997
       "Epidemic Algorithms for Replicated Database Maintenance": Demers et al., 1987
 
+  - name: cassandra
+    sandbox: console
+    lessons:
+      - {slug: say-it-in-cassandra}
+      - {slug: down-for-six-hours}
+    questions: {}
+    reading:
+      "Cassandra: A Decentralized Structured Storage System": Lakshman and Malik, 2010
+
 # Addresses of version 1.0, and where they lead now.
 moved:
   lessons: course

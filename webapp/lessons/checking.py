@@ -366,7 +366,10 @@ def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None)
 
 def _rule_problems(step: LessonStep) -> YamlProblems:
     """Check a step's allowed commands. The solution of a goal must use only those."""
-    if step.kind == "puzzle" and len(step.script) != step.actions:
+    has_limit = step.kind == "puzzle" and not step.takes_any_line
+    if step.takes_any_line and step.actions:
+        yield ".actions", "a puzzle that allows any line has no limit"
+    if has_limit and len(step.script) != step.actions:
         yield ".actions", f"the script has {len(step.script)} commands"
     for rule in step.allowed:
         lists = [value for value in rule.values() if isinstance(value, tuple)]
@@ -383,7 +386,7 @@ def _rule_problems(step: LessonStep) -> YamlProblems:
     examples = {f".near[{number}].example": near.example for number, near in enumerate(step.near)}
     for path, script in {".script": step.script, **examples}.items():
         for number, cue in enumerate(script):
-            if cue.command not in allowed or (step.kind == "puzzle" and number >= step.actions):
+            if cue.command not in allowed or (has_limit and number >= step.actions):
                 yield f"{path}[{number}]", f"this command isn't allowed in the {step.kind}"
 
 
@@ -702,7 +705,8 @@ def _section_warnings(section: Element, step_kind: str | None) -> Iterator[str]:
     if words > STEP_WORDS_MAX:
         yield f"this step has {words} words. Aim for {STEP_WORDS_MAX} at most"
 
-    sentences = sum(len(_sentences(block)) for block in blocks if block.tag == "p")
+    explanation = [block for block in blocks if block.tag == "p" and block.get("class") != "real-name"]
+    sentences = sum(len(_sentences(block)) for block in explanation)
     if step_kind == "why" and sentences != WHY_SENTENCES:
         yield f"the explanation should have {WHY_SENTENCES} sentences, not {sentences}"
 

@@ -7,12 +7,12 @@ from pathlib import Path
 from typing import Annotated, Any, Literal, TypeAlias, TypeVar
 
 import msgspec
-from msgspec import Meta, Struct, field, structs
+from msgspec import UNSET, Meta, Struct, UnsetType, field, structs
 from yaml.cyaml import CBaseLoader
 from yaml.error import MarkedYAMLError
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 
-from engine.model.commands import Command, Configure
+from engine.model.commands import Command, Configure, EnterLine
 from engine.model.goals import Goal, Measure, Pattern, Scalar
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX, Count
@@ -218,6 +218,9 @@ CONTROLS = (
 
 STEPS_MAX = 20
 
+# In ``allowed``, this lets learners enter whatever they like at the console.
+ANY_LINE = {"type": "line"}
+
 # “I don't know”, a choice that the page adds to each prediction.
 UNSURE = "unsure"
 
@@ -230,6 +233,7 @@ class LessonCluster(_Part, frozen=True, kw_only=True):
     """The lesson's cluster at the start.
 
     The commands in ``prepared`` have run before, one after another. ``comparison`` has a comparison cluster's settings.
+    With ``has_console``, the nodes, the client, and the settings are the console's.
     """
 
     nodes: Count = 5
@@ -237,6 +241,8 @@ class LessonCluster(_Part, frozen=True, kw_only=True):
     settings: Configure = Configure()
     prepared: Annotated[tuple[Command, ...], Meta(max_length=50)] = ()
     comparison: Configure | None = None
+    # Unlike False, UNSET isn't in the fingerprint, so the hints that sites have saved stay valid.
+    has_console: bool | UnsetType = UNSET
 
 
 class Cue(_Part, frozen=True, kw_only=True):
@@ -283,7 +289,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
             they can take the place of the script's commands of the same type.
         impossible: For a goal: what the text asks for, and no moves can meet. Its tasks are then the closest try.
         situation: Measures that tell situations apart, if the state of the cluster doesn't (see situations.py).
-        actions: For a puzzle: how many of these commands they may use.
+        actions: For a puzzle: how many of these commands they may use. One that allows any line has no limit.
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
         cluster: With a comparison: the only cluster to show. Without it, both are shown.
@@ -333,6 +339,17 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         return self.kind in ("goal", "puzzle")
 
     @property
+    def takes_any_line(self) -> bool:
+        """Whether learners may enter any line. A guided step never forbids a move."""
+        return ANY_LINE in self.allowed if self.is_goal else bool(self.lines)
+
+    @property
+    def lines(self) -> list[EnterLine]:
+        """The lines of the script and of the typical mistakes. No map can have all lines, so it has these."""
+        cues = [*self.script, *(cue for near in self.near for cue in near.example)]
+        return list(dict.fromkeys(cue.command for cue in cues if isinstance(cue.command, EnterLine)))
+
+    @property
     def goals(self) -> tuple[Goal, ...]:
         return (*self.tasks, *self.proofs, *self.impossible)
 
@@ -356,6 +373,9 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         """The commands that each entry of ``allowed`` stands for. Raises msgspec.ValidationError."""
         rows = []
         for rule in self.allowed:
+            if rule == ANY_LINE:
+                rows.append(msgspec.to_builtins(self.lines))
+                continue
             values_by_field: list[tuple[object, ...]] = []
             for name, value in rule.items():
                 # The groups of a partition are a list, too, but they're one value.

@@ -22,6 +22,7 @@ from engine.kernel.rng import Streams
 from engine.model.changes import (
     Change,
     ClusterState,
+    ConsoleState,
     GoalState,
     MeasureState,
     MessageState,
@@ -29,9 +30,10 @@ from engine.model.changes import (
     State,
     WorkloadState,
 )
-from engine.model.commands import Command, Gossip, OperationCommand, Promote
+from engine.model.commands import Command, EnterLine, Gossip, OperationCommand, Promote
 from engine.model.outcomes import Refused
 from engine.model.units import MS, SECOND, Us
+from engine.scenarios.console import CONSOLE
 from webapp.i18n.catalog import explain, rounded
 from webapp.lessons.experiment import (
     BrokenLesson,
@@ -129,9 +131,10 @@ def preparation(setup: LessonCluster) -> tuple[tuple[Scripted, ...], Us]:
     """Return the script that prepares a cluster, and the time when it's ready."""
     round_trip_us = 2 * (setup.settings.far_us or 0)
     script = []
-    ready_us = 0
+    # The console begins by writing its table's first row.
+    ready_us = PREPARED_US if setup.has_console is True else 0
     for command in setup.prepared:
-        sends_messages = isinstance(command, OperationCommand | Gossip | Promote)
+        sends_messages = isinstance(command, OperationCommand | Gossip | Promote | EnterLine)
         if sends_messages:
             script.append(Scripted(ready_us, command))
             ready_us += PREPARED_US + round_trip_us
@@ -365,6 +368,8 @@ def has_settled(states: Sequence[State], next_event_s: float | None) -> bool:
         return True
     if any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states):
         return False
+    if any(isinstance(state, ConsoleState) and state.is_busy for state in states):
+        return False
     is_soon = next_event_s is not None and next_event_s < PATIENCE_S
     is_pending = any(isinstance(state, OperationState) and state.outcome == "pending" for state in states)
     return not (is_pending and is_soon)
@@ -418,13 +423,16 @@ class Lesson:
 
     def _scenario(self, experiment: Experiment) -> Scenario:
         setup = experiment.scenario
+        has_console = setup.has_console is True
+        cluster = CONSOLE if has_console else setup
         return Scenario(
             name=f"lesson-{self.slug}",
             title=self.title,
             claim=self.prose.claim,
-            nodes=setup.nodes,
-            clients=setup.clients,
-            settings=setup.settings,
+            nodes=cluster.nodes,
+            clients=cluster.clients,
+            settings=cluster.settings,
+            has_console=has_console,
             script=preparation(setup)[0],
             ends_us=begins_us(experiment, len(experiment.steps)),
             goals=experiment.goals,

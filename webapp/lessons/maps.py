@@ -189,7 +189,7 @@ class _Graph:
 
         # The learner can go on after the closest try.
         is_over = situation in self.done and not self._step.impossible
-        has_actions_left = self._step.kind != "puzzle" or depth < self._step.actions
+        has_actions_left = not self._step.actions or depth < self._step.actions
         is_expanded = has_actions_left and not is_over
         if is_expanded or not self._step.is_goal:
             self._copies[situation] = forks(run.player)
@@ -284,6 +284,9 @@ class Explorer:
                 runs = self._follow_order(step, task.id, runs)
         for run in runs:
             run.player.leave_step(step, THINK_S)
+            if step.takes_any_line and not step.is_goal:
+                # A learner who gets here with other lines can keep their cluster.
+                self._note(step, description_of(run.player, features_of(self._part, step)), [0])
             self.endings += bool(step.tasks)
             for path, reason in self._ending_problems(step, run.player):
                 self._report(step, path, reason, run.moves)
@@ -318,7 +321,9 @@ class Explorer:
         for situation in graph.moves:
             best = list(graph.best_moves(situation, distances))[:1]
             entry = [distances[situation], *self._indexes(step, best)] if situation in distances else []
-            self._note(step, situation, entry)
+            # A line that wasn't explored may lead out of what looks like a dead end.
+            if entry or not step.takes_any_line:
+                self._note(step, situation, entry)
         self._note_passing(step, graph)
 
     def _follow_order(self, step: LessonStep, task: str, runs: Iterable[LearnerRun]) -> Iterator[LearnerRun]:

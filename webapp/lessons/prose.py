@@ -120,8 +120,8 @@ class Prose:
         yield from _nesting_errors(element)
         if tag == "section":
             yield from self._section_errors(element)
-        if element.get("class") not in ("claim", "topics", None):
-            yield "class must be claim or topics"
+        if element.get("class") not in ("claim", "topics", "real-name", None):
+            yield "class must be claim, topics, or real-name"
         if tag == "img":
             yield from _image_errors(element)
         if tag == "figure" and element.get("data-figure") not in (*FIGURES, None):

@@ -6,7 +6,7 @@ from msgspec import Struct, ValidationError
 
 from engine import Scenario
 from engine.model.changes import ClusterState, GoalState
-from engine.model.commands import COMMANDS, Command, Configure, combined
+from engine.model.commands import COMMANDS, Command, Configure, EnterLine, combined
 from engine.model.outcomes import Refused
 from engine.model.settings import named
 from engine.model.units import SECOND, Us
@@ -32,6 +32,7 @@ class Puzzle(Struct, frozen=True):
         start: Its room, at the moment when the learner can begin.
         solution: The scenario of the room that plays our solution. Watching it solves nothing.
         patience_us: How long the run continues after the last action.
+        takes_any_line: Whether all lines of the console are allowed. Then actions are unlimited.
     """
 
     start: RoomRow
@@ -40,6 +41,7 @@ class Puzzle(Struct, frozen=True):
     actions: int
     tasks: list[str]
     patience_us: Us
+    takes_any_line: bool
 
     def judge(self, row: RoomRow, entries: list[Entry]) -> PuzzleResult:
         """Play a log's moves on the puzzle as it is today. This can take seconds, so call it in a job.
@@ -81,7 +83,8 @@ class Puzzle(Struct, frozen=True):
             if change == Configure():
                 continue
             is_too_early = at_us < self.start.clock_us
-            if is_too_early or actions_used == self.actions or not self._allows(change):
+            is_over_limit = actions_used == self.actions and not self.takes_any_line
+            if is_too_early or is_over_limit or not self._allows(change):
                 raise Refused("forbidden_action", "log", max=self.actions)
             run.apply(NOBODY, command)
             actions_used += 1
@@ -91,6 +94,8 @@ class Puzzle(Struct, frozen=True):
 
     def _allows(self, command: object) -> bool:
         """Return True if the puzzle offers a command. A change of settings can be a part of one that it offers."""
+        if isinstance(command, EnterLine) and self.takes_any_line:
+            return True
         if not isinstance(command, Configure):
             return command in self.allowed
         options = (named(option) for option in self.allowed if isinstance(option, Configure))
@@ -151,4 +156,5 @@ def puzzle_of(lesson: Lesson) -> Puzzle:
         actions=step.actions,
         tasks=[task.id for task in step.tasks],
         patience_us=round(PATIENCE_S * start.speed * SECOND),
+        takes_any_line=step.takes_any_line,
     )

@@ -6,6 +6,7 @@ from functools import partial
 
 from lxml import etree
 
+from engine.model.commands import EnterLine
 from webapp.i18n.catalog import ENGLISH, Language, listed
 from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Lesson
@@ -95,7 +96,9 @@ def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
     translated = etree.fromstring(f"<x>{language.text(lesson.context, source(block))}</x>")
     for value in translated.iter("q-value"):
         value.set("data-value", plain(value))
-        value.text = sample_text(value.text or "", language)
+        # At the console, learners type the value.
+        if lesson.experiment.scenario.has_console is not True:
+            value.text = sample_text(value.text or "", language)
     return translated
 
 
@@ -231,6 +234,10 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
     """Add what only static/css/lesson_article.css shows: the scripted run's results, and labels for feedback."""
     if step.impossible:
         section.set("data-outcome", language.words["lesson.no_way"])
+    for task in section.iterfind(".//*[@data-task]"):
+        for cue in step.script:
+            if cue.task == task.get("data-task") and isinstance(cue.command, EnterLine):
+                etree.SubElement(task, "span", {"data-scripted": f" {cue.command.text}"})
     for number in section.findall(".//*[@data-number]"):
         result = lesson.result(number.get("data-number"), in_comparison="data-side" in number.attrib)
         text = listed(result.split(), language) if number.get("class") == "nodes" else sample_text(result, language)

@@ -34,6 +34,11 @@ _DATA = {
     "hint": ("id", "value"),
     "operation": ("client", "type", "value", "have"),
 }
+_CONSOLE = {
+    "console": ("host", "level"),
+    "cluster": ("n",),
+    "node": ("id", "status", "stores_hints"),
+}
 
 
 class Features(Struct, frozen=True):
@@ -57,6 +62,8 @@ def features_of(part: Experiment, step: LessonStep) -> Features:
     # A workload's data is never the same twice.
     if not any(isinstance(command, Workload) for command in (*part.scenario.prepared, *commands)):
         fields |= _DATA
+    if part.scenario.has_console is True:
+        fields |= _CONSOLE
     return Features(fields, tuple(measure.id for measure in step.situation))
 
 

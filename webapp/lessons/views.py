@@ -145,6 +145,7 @@ def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str
         "compares_vectors": step.compares_vectors,
         "excerpt": step.excerpt,
         "is_goal": step.is_goal,
+        "takes_any_line": step.takes_any_line,
         "impossible": [goal.id for goal in step.impossible],
         "numbers": [number.id for number in step.numbers],
         "proofs": [goal.id for goal in step.proofs] if tasks else [],

@@ -49,7 +49,10 @@ export class Board {
     const hasButtons = moves.mayAct && !(moves.isDone && step.kind === "puzzle");
     // A menu shows its setting's value, so it has to wait for the cluster.
     const hasCluster = this.app.run.timeline.at("cluster", "cluster", Infinity) !== null;
-    const offStage = hasButtons && hasCluster ? step.allowed.filter((row) => !row.every(stageControl)) : [];
+    // Buttons for the lines that the lesson knows would give the solution away. Only a hint may do that.
+    const hintedRows = moves.hinted ? [[moves.hinted]] : [];
+    const allowed = step.takes_any_line ? hintedRows : step.allowed;
+    const offStage = hasButtons && hasCluster ? allowed.filter((row) => !row.every(stageControl)) : [];
     if (offStage.length === 0) return nothing;
     // Without the stage, there are too many for one row.
     const isOneMenu = isStageHidden() && offStage.length > ROW_MAX;
@@ -76,7 +79,8 @@ export class Board {
         closePops();
         void app.actions.send(command);
       };
-      return html`<button class="button tinted wraps" type="button" aria-disabled=${isUseless}
+      return html`<button class="button tinted wraps" type="button" ?data-is-line=${command.type === "line"}
+        aria-disabled=${isUseless}
         ?data-next-move=${isHinted(command)} @click=${send}>${labelOf([command])}</button>`;
     };
     if (commands.length === 1) return commands.map(option);

@@ -44,7 +44,8 @@
  * @property {number} lastId
  *
  * @typedef {{ type: "changed" }
- *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean, isOffMap?: boolean }
+ *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean, isOffMap?: boolean,
+ *       isAtEnding?: boolean }
  *   | { type: "restarted", show: boolean }
  *   | { type: "acted", command: LessonCommand, isExpected: boolean, isUnchecked?: boolean, continuesMove: boolean }
  *   | { type: "undone" }
@@ -52,6 +53,7 @@
  *   | { type: "paused" | "ran" | "played" }
  *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
  *   step's start; isOffMap: the learner leaves a goal in a situation that isn't on its map;
+ *   isAtEnding: their lines have led to a situation for which the later steps were checked;
  *   returned: the learner is about to move in the past; paused, ran: the time control has sent that to
  *   the room; played: a replay has reached the present; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean, start?: RewindRequest }
@@ -204,10 +206,12 @@ function play(next, facts) {
  * or if they go back to before something that the run already has.
  * @param {Transition} next @param {CoachFacts} facts @param {CoachEvent & { type: "entered" }} event
  */
-function enter(next, facts, { isForward, isFromPuzzle, isAhead, isOffMap }) {
+function enter(next, facts, { isForward, isFromPuzzle, isAhead, isOffMap, isAtEnding }) {
   const { state } = next;
   // Any run counts for a goal. But the later texts were only checked for what moves at rest can lead to.
   if (isOffMap && state.sent.some(({ isMidway }) => isMidway)) state.hasStrayed = true;
+  // Many lines only look, or spell the script's in another way.
+  if (isForward && isAtEnding) state.hasStrayed = false;
   const mustRewind = !isForward && (isAhead || state.hasStrayed || state.sent.length > 0);
   dropSent(next);
   const isBeginning = isChangingRoom(state);

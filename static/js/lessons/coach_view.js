@@ -177,7 +177,7 @@ export class CoachView {
     if (!this.canUndo || !facts.task) return false;
     if (this.help.advice?.type === "undo") return true;
     // With unlimited tries, a miss is no reason to go back.
-    if (facts.step.kind === "goal") return facts.nearMiss !== undefined && this.advice.type === "undo";
+    if (facts.step.is_goal && !facts.step.actions) return facts.nearMiss !== undefined && this.advice.type === "undo";
     if (facts.nearMiss) return true;
     if (facts.step.kind !== "puzzle") return needsUndo(detourOf(state, facts));
     return state.sent.length >= facts.step.actions && !this.isPuzzleBusy(facts);
@@ -306,6 +306,7 @@ export class CoachView {
       isFromPuzzle,
       isAhead: hasMetTask || hasRunToResult || hasLaterResult,
       isOffMap: steps[from]?.kind === "goal" && this.maps.wayFrom(steps[from]) === null,
+      isAtEnding: steps[from]?.takes_any_line && this.maps.wayFrom(steps[from])?.distance === 0,
     });
   }
 
@@ -384,7 +385,7 @@ export class CoachView {
     const { step, movesLeft, best, unchecked } = this.facts;
     const expected = step.kind === "goal" ? step.allowed.flat() : [...movesLeft.flat(), ...best];
     const isExpected = expected.some((other) => matches(command, other));
-    const isUnchecked = !isExpected && unchecked.some((other) => matches(command, other));
+    const isUnchecked = !isExpected && (step.takes_any_line || unchecked.some((other) => matches(command, other)));
     const answer = this.dispatch({ type: "acted", command, isExpected, isUnchecked, continuesMove }, send);
     this.answered = Promise.all([this.answered, answer]).then(() => {});
     return answer;
@@ -413,6 +414,7 @@ export class CoachView {
     const { step } = this.course;
     if (this.isReached) return t("lesson.reached");
     if (this.course.isDone && step.kind === "puzzle") return "";
+    if (step.takes_any_line && command.type === "line") return "";
     if (!step.allowed.flat().some((allowed) => matches(command, allowed))) return t("puzzle.not_allowed");
     return step.kind === "puzzle" && used >= step.actions ? t("puzzle.none_left") : "";
   }
@@ -557,6 +559,7 @@ export class CoachView {
     }
     const isOnStage = Array.isArray(offer) && offer.every(stageControl);
     button.classList.toggle("primary", offer !== "wait" && !isOnStage && !this.hasMissed);
+    button.toggleAttribute("data-is-line", Array.isArray(offer) && offer[0]?.type === "line");
     const isBrief = isHelp && offer !== "again";
     button.title = isBrief ? this.label : "";
     setText(button, isBrief ? t("lesson.show") : this.label);

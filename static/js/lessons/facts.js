@@ -52,9 +52,10 @@ function remainingMoves(moves, sentCommands, timeline, at_us) {
  * @param {LessonStep} step @param {Timeline} timeline @param {SentCommand[]} sent @param {boolean} isDeadEnd
  */
 function latestNearMiss(step, timeline, sent, isDeadEnd) {
-  if (step.kind === "goal" && sent.length === 0) return undefined;
+  const isUnlimited = step.kind === "goal" || (step.is_goal && step.takes_any_line);
+  if (isUnlimited && sent.length === 0) return undefined;
   // With unlimited tries, a mistake only matters while it lasts, or until the next move. In a dead end, it lasts.
-  const since_us = step.kind === "goal" ? (sent.at(isDeadEnd ? 0 : -1)?.at_us ?? Infinity) : -Infinity;
+  const since_us = isUnlimited ? (sent.at(isDeadEnd ? 0 : -1)?.at_us ?? Infinity) : -Infinity;
   const mistakes = [];
   for (const { id, at_least, until, together } of step.near) {
     const measure = timeline.versions("measure", id).at(-1);

@@ -29,6 +29,7 @@ export function labelOf(move) {
 
 /** @param {Record<string, any>} command */
 function label({ type, ...fields }) {
+  if (type === "line") return fields.text;
   if (type === "configure") {
     const values = [...new Set(Object.values(fields))];
     const namesWith = (/** @type {unknown} */ value) => Object.keys(fields).filter((name) => fields[name] === value);

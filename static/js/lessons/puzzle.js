@@ -43,6 +43,7 @@ export class Puzzle {
     const [_header, ...lines] = log.trim().split("\n");
     return lines.flatMap((line) => {
       const { command, actor, seq, at_us } = JSON.parse(line);
+      if (command.type === "line") return [{ command, actor, seq, at_us }];
       // The sliders send n, w, and r together, so the log has more settings than the action.
       const action =
         allowed.find((option) => matches(option, command)) ?? allowed.find((option) => matches(command, option));
@@ -95,6 +96,7 @@ export class Puzzle {
     // Students who watch don't know how many actions were used.
     const hasStatus = (mayAct || isSolved) && !this.isSolvedByLearner;
     if (!hasStatus) return "";
+    if (!isSolved && this.course.step.takes_any_line) return "";
     const left = Math.max(0, this.course.step.actions - used);
     if (!isSolved) return isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left);
     const isLearnersTurn = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;

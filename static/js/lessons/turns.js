@@ -21,6 +21,7 @@ export function hasSettled(timeline, nextEvent_s) {
   if (timeline.at("workload", "workload", Infinity)) return true;
   // A held message may wait for the very move that's next.
   if (timeline.inFlight(timeline.until_us).some(([, { fate }]) => fate === "in_flight")) return false;
+  if (timeline.at("console", "console", Infinity)?.is_busy) return false;
   // Some operations are meant to hang, such as a write that reaches too few nodes.
   const isPending = timeline.all("operation", Infinity).some(([, { outcome }]) => outcome === "pending");
   return !(isPending && nextEvent_s < PATIENCE_S);
