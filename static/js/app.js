@@ -43,6 +43,7 @@
  * @property {"claim" | "predict" | "do" | "goal" | "number" | "change" | "why" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
+ * @property {boolean} takes_any_line whether any line of the console is allowed, not only those of its moves
  * @property {boolean} is_goal whether the learner finds their own way. Otherwise, the page points at each move
  * @property {string[]} impossible the goals that the text asks for in vain. The tasks are then the closest try
  * @property {string[]} numbers IDs of measures

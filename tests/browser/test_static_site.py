@@ -14,6 +14,7 @@ from playwright.sync_api import Browser, Page, expect
 from engine import ENGINE_VERSION, SCENARIOS
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.console_lessons import each_way, finish
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
@@ -754,3 +755,8 @@ def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, pa
         tab.open(f"{host.address}lab/one-node/", DESKTOP)
         Victim(tab.evaluate).suffer_everything(host.address, part)
         assert not [file for file in host.sent if "leak" in file.name]
+
+
+@each_way
+def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
+    finish(browser, host, slug, device)

@@ -13,6 +13,7 @@ from engine.model.commands import (
     Configure,
     Crash,
     Delete,
+    EnterLine,
     Freeze,
     Gossip,
     Heal,
@@ -70,6 +71,11 @@ class InputDevice(ABC):
     def check(self, radio: Locator) -> None:
         """Choose one radio button of a group."""
 
+    def enter(self, line: str) -> None:
+        """Run a line in the console."""
+        self.type(self.page.locator(".console textarea"), line)
+        self.page.keyboard.press("Enter")
+
 
 class Mouse(InputDevice):
     def press(self, button: Locator) -> None:
@@ -107,6 +113,27 @@ class Mouse(InputDevice):
 
     def check(self, radio: Locator) -> None:
         radio.click()
+
+
+class Finger(Mouse):
+    """Taps, without a keyboard. It needs a touch screen."""
+
+    def press(self, button: Locator) -> None:
+        button.tap()
+
+    def check(self, radio: Locator) -> None:
+        radio.tap()
+
+    def enter(self, line: str) -> None:
+        field = self.page.locator(".console textarea")
+        suggestions = self.page.locator(".console-suggestions button")
+        while field.input_value() != line:
+            texts = suggestions.evaluate_all("buttons => buttons.map(({ dataset }) => dataset.line)")
+            fitting = [place for place, text in enumerate(texts) if line.startswith(text)]
+            assert fitting, f"no suggestion leads to {line}"
+            suggestions.nth(fitting[0]).tap()
+            expect(field).not_to_be_focused()
+        self.page.locator(".console-run").tap()
 
 
 # The key that takes the focus toward an element; "": it's there.
@@ -212,6 +239,8 @@ class Gestures:
         match command:
             case _ if button is not None:
                 self.device.press(button)
+            case EnterLine(text):
+                self.device.enter(text)
             case Write() | Read() | CompareAndSet() | AddItem() | RemoveItem():
                 self._ask(command)
             case Delete(client):

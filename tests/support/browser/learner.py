@@ -8,7 +8,7 @@ from typing import Any
 from msgspec.structs import replace
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.model.commands import Crash, OperationCommand, Partition, Restart
+from engine.model.commands import Crash, EnterLine, OperationCommand, Partition, Restart
 from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, reveal, watch
@@ -305,7 +305,9 @@ class Learner:
         return not isinstance(cue.command, Crash | Restart)
 
     def _option(self, cue: Cue) -> Locator | None:
-        """Return the button for a goal's move, or None if it has a switch. If it's in a menu, open that."""
+        """Return the button for a goal's move, or None if it has another control. If it's in a menu, open that."""
+        if isinstance(cue.command, EnterLine):
+            return None
         if isinstance(cue.command, OperationCommand) and not self._is_off_stage(cue):
             kind = cue.command.kind
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] [data-do^={kind}]")

@@ -27,12 +27,13 @@ steps:
     kind: goal
     allowed: [{type: line}]
     tasks:
-      - {id: refused, kind: line, where: {shape: write, outcome: unavailable, up: 2}, after: first-read}
+      - {id: refused, kind: line, where: {shape: write, outcome: unavailable, up: 2}, after: first-read,
+         while: [{kind: node, where: {id: n3, status: down}}]}
     near:
       - {id: written, kind: line, where: {shape: write, outcome: ok}, after: first-read,
          example: [{command: &plum {type: line, text: UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';}}]}
-      - {id: too-many, kind: node, where: {status: down}, together: true, at_least: 2,
-         example: [{command: {type: line, text: docker stop n2 n3}}]}
+      - {id: other-node, kind: node, where: {id: [n1, n2], status: down}, together: true,
+         example: [{command: &stop-n2 {type: line, text: docker stop n2}}]}
     script:
       - {at_ms: 0, command: {type: line, text: CONSISTENCY ALL;}}
       - {at_ms: 2, command: &stop {type: line, text: docker stop n3}}
@@ -111,8 +112,9 @@ steps:
       - {id: caught-up, kind: record, where: {node: n3, key: ada, value: {not: pear}}, together: true, after: returned,
          example: [{command: *mango}]}
     script:
-      - {at_ms: 0, command: &stop-others {type: line, text: docker stop n1 n2}}
-      - {at_ms: 3, command: *connect}
+      - {at_ms: 0, command: *stop-n2}
+      - {at_ms: 2, command: &stop-n1 {type: line, text: docker stop n1}}
+      - {at_ms: 4, command: *connect}
       - {at_ms: 5, command: *read}
     lasts_ms: 12
 
@@ -123,7 +125,7 @@ steps:
     kind: puzzle
     scenario:
       has_console: true
-      prepared: [*no-hints, *stop, *plum, *start, *stop-others, *connect]
+      prepared: [*no-hints, *stop, *plum, *start, *stop-n2, *stop-n1, *connect]
     allowed: [{type: line}]
     tasks:
       # The one write is the prepared one.

@@ -1,0 +1,42 @@
+"""Take the lessons that have a console, on any kind of site."""
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from tests.support.browser.gestures import Finger, Keys
+from tests.support.browser.learner import Learner
+from tests.support.browser.pages import DESKTOP
+from tests.support.server import Server
+from webapp.lessons.lesson import built_in
+
+each_way = pytest.mark.parametrize(
+    ("slug", "device"),
+    [
+        ("say-it-in-cassandra", Finger),
+        ("down-for-six-hours", Keys),
+        pytest.param("say-it-in-cassandra", Keys, marks=pytest.mark.long),
+        pytest.param("down-for-six-hours", Finger, marks=pytest.mark.long),
+    ],
+)
+
+
+def finish(browser: Browser, server: Server, slug: str, device: type[Finger] | type[Keys]) -> None:
+    """Finish a lesson with one device alone, at the pace of its replies."""
+    is_phone = device is Finger
+    viewport = {"width": 375, "height": 628} if is_phone else DESKTOP
+    with browser.new_context(viewport=viewport, has_touch=is_phone, reduced_motion="reduce") as context:
+        learner = Learner(context, server, built_in().get(slug), device)
+        for step in learner.steps:
+            learner.check_place()
+            expect(learner.page.locator("#lesson-detour")).to_be_hidden()
+            if step.kind == "predict":
+                learner.choose(step.right)
+            elif step.is_goal:
+                for cue in step.script:
+                    learner.gestures.give(cue.command)
+                learner.check_done()
+            elif step.tasks:
+                learner.do()
+            if step.kind != "puzzle":
+                learner.next_step()
+        assert learner.known["finished"]
