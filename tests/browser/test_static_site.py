@@ -16,6 +16,7 @@ from playwright.sync_api import Browser, BrowserContext
 from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.console_lessons import each_way, finish
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
@@ -763,3 +764,8 @@ def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, pa
         tab.open(f"{host.address}lab/one-node/", DESKTOP)
         Victim(tab.evaluate).suffer_everything(host.address, part)
         assert not [file for file in host.sent if "leak" in file.name]
+
+
+@each_way
+def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
+    finish(browser, host, slug, device)
