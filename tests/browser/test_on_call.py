@@ -1,9 +1,12 @@
 """The tickets by touch and by keyboard. tests/page/on_call.test.js has the rest."""
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext
+from playwright.sync_api import Browser, BrowserContext, expect
 
-from tests.support.browser.on_call import OnCall, Tapper, Typist
+from tests.support.browser.on_call import IDLE, OnCall, Tapper, Typist
+from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.lecture_hall import join_as
+from tests.support.classroom import new_class
 from tests.support.server import UNLIMITED, Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -16,3 +19,21 @@ def test_one_kind_of_input_is_enough(
     server: Server, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
 ) -> None:
     learner(browser, contexts).finish(f"{server.address}course/on-call")
+
+
+def test_a_student_gets_the_tickets_of_their_assignment(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.do("assign", chapter="cassandra", due_ms=2**41)
+    page = open_page(f"{server.address}join/{known.code}", PHONE, ready=lambda page: join_as(page, "Ada"))
+    page.click("a[href*='/course/on-call']")
+    for _ in range(3):
+        page.wait_for_selector(IDLE)
+        page.click("#go")
+    text = page.locator("#ticket")
+    expect(text).to_contain_text("Tickets left in your assignment: 15.")
+    page.click("#go")
+    expect(page.locator("#go")).to_have_text("Next ticket")
+    page.reload()
+    expect(text).to_contain_text("Tickets left in your assignment: 14.")
+    page.click("#switch")
+    expect(text).to_contain_text("gives no point")
