@@ -65,7 +65,8 @@ def tickets(guest: str = GUEST) -> list[Ticket]:
     """Return all tickets. In each, an import has set three orders to plum, without an error."""
     names = ("ada", "ben", guest)
     orders = [write(name, "plum") for name in names]
-    orders_on_n3 = [connect("n3"), NO_HINTS, "docker stop n1 n2", *orders, "docker start n1 n2", HINTS]
+    # Our n1 doesn't ask n2 for Ada's row, so a first read at QUORUM doesn't repair the evidence.
+    orders_on_n2 = [connect("n2"), NO_HINTS, "docker stop n1 n3", *orders, "docker start n1 n3", HINTS]
 
     def down(node: str, restarts: tuple[str, ...]) -> Ticket:
         return Ticket(
@@ -110,10 +111,11 @@ def tickets(guest: str = GUEST) -> list[Ticket]:
         Ticket(
             "unrepaired",
             "stale",
-            setup=[*orders_on_n3, connect("n1"), QUORUM],
-            evidence=["docker stop n3", read("ada"), "docker start n3", ALL, read("ada"), QUORUM],
+            setup=[*orders_on_n2, connect("n1"), QUORUM],
+            evidence=["docker stop n2", read("ada"), "docker start n2", ALL, read("ada"), QUORUM],
             clues=["apple", "plum"],
             fix=[REPAIR],
+            restarts=("n2", "n3", "n1"),
         ),
         Ticket(
             "milliseconds",

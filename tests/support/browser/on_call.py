@@ -11,7 +11,7 @@ from webapp.course.on_call import STREAK, draw_ticket
 IDLE = "#main[aria-busy=false]"
 
 # Its first tickets need the longest lines.
-SEED = 0
+SEED = 23
 
 # Jobs only get idle CPU time, and a static site has to start Python first.
 _WITHIN_MS = 120_000

@@ -19,7 +19,7 @@ each_ticket = pytest.mark.parametrize("ticket", TICKETS, ids=lambda ticket: tick
 
 
 def shows_clues(ticket: Ticket, suspected: Ticket) -> bool:
-    replies = "\n".join(line.reply or "" for line in look(ticket, tuple(suspected.evidence)).lines)
+    replies = "\n".join(line.reply for line in look(ticket, tuple(suspected.evidence)).lines)
     return bool(re.search(".*".join(map(re.escape, suspected.clues)), replies, re.DOTALL))
 
 
@@ -29,7 +29,7 @@ def test_the_drill_shows_the_symptom_until_it_is_fixed(ticket: Ticket) -> None:
     assert judge(ticket, tuple(ticket.evidence)).verdict == ticket.symptom
     assert judge(ticket, tuple(ticket.fix)).verdict == "closed"
     assert judge(ticket, (*ticket.evidence, *ticket.fix)).verdict == "closed"
-    assert ticket.level in str(look(ticket, ("CONSISTENCY;",)).lines[0].reply)
+    assert ticket.level in look(ticket, ("CONSISTENCY;",)).lines[0].reply
 
 
 @each_ticket
