@@ -10,6 +10,8 @@ from msgspec import Struct
 
 from webapp import __version__
 from webapp.app import FEATURES
+from webapp.course.on_call import WorkTicket
+from webapp.assignments.hand_ins import TicketWork
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
 from webapp.classroom.model.chapters import ClassChapter
@@ -55,7 +57,8 @@ def _described(route: Route) -> Endpoint:
     """Describe a feature's endpoint by its route, and by what its handler returns."""
     returned = get_type_hints(route.handler)["return"]
     is_lines = (get_origin(returned) or returned) in (JobStream, Attachment)
-    body = {"/search": ShortSearch, "/embed-history": EmbedRequest}.get(route.path, route.json or "text")
+    bodies = {"/search": ShortSearch, "/embed-history": EmbedRequest, "/ticket": WorkTicket}
+    body = bodies.get(route.path, route.json or "text")
     answer = NDJSON if is_lines else _JSON
     return Endpoint(route.method.lower(), route.path, answer, route.arguments, body if route.method == "POST" else None)
 
@@ -84,6 +87,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("get", "/assignments/<chapter>/<key>"),
     _in_class("post", "/assignments/<chapter>/<key>", HandIn),
     _in_class("post", "/solutions/<key>", HandIn),
+    _in_class("post", "/tickets/<chapter>/<key>", TicketWork),
     _in_class("get", "/me"),
     Endpoint("post", "/classes/cookies", _JSON, body=WantedCookies),
     _in_class("get", "/results"),

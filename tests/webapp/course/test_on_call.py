@@ -1,0 +1,106 @@
+"""Each ticket can be found and fixed with the console, and rarely by guessing."""
+
+import re
+from functools import cache
+from itertools import product
+from random import Random
+
+import pytest
+from msgspec import json
+
+from webapp.course.on_call import STREAK, draw_ticket, judge, look
+from webapp.course.tickets import ALL, QUORUM, REPAIR, Ticket, alter, connect, read, tickets, write
+
+TICKETS = tickets()
+BY_CAUSE: dict[str, Ticket] = {ticket.cause: ticket for ticket in TICKETS}
+FIXES = sorted({tuple(ticket.fix) for ticket in TICKETS})
+
+each_ticket = pytest.mark.parametrize("ticket", TICKETS, ids=lambda ticket: ticket.cause)
+
+
+def shows_clues(ticket: Ticket, suspected: Ticket) -> bool:
+    replies = "\n".join(line.reply for line in look(ticket, tuple(suspected.evidence)).lines)
+    return bool(re.search(".*".join(map(re.escape, suspected.clues)), replies, re.DOTALL))
+
+
+@each_ticket
+def test_the_drill_shows_the_symptom_until_it_is_fixed(ticket: Ticket) -> None:
+    assert judge(ticket, ()).verdict == ticket.symptom
+    assert judge(ticket, tuple(ticket.evidence)).verdict == ticket.symptom
+    assert judge(ticket, tuple(ticket.fix)).verdict == "closed"
+    assert judge(ticket, (*ticket.evidence, *ticket.fix)).verdict == "closed"
+    assert ticket.level in look(ticket, ("CONSISTENCY;",)).lines[0].reply
+
+
+@each_ticket
+def test_the_evidence_points_to_one_cause(ticket: Ticket) -> None:
+    assert {other.cause for other in TICKETS if shows_clues(ticket, other)} == {ticket.cause}
+
+
+@pytest.mark.parametrize("cause", ["unrepaired", "milliseconds"])
+def test_a_first_read_shows_the_complaint(cause: str) -> None:
+    assert look(BY_CAUSE[cause], (read("ada"),)).lines[0].value == "apple"
+
+
+def test_before_the_drill_only_the_symptom_and_the_replies_differ() -> None:
+    views = {json.encode(look(ticket, ("USE shop;", "help"))) for ticket in TICKETS}
+    assert len(views) == len({ticket.symptom for ticket in TICKETS})
+
+
+@pytest.mark.parametrize(
+    ("cause", "lines", "verdict"),
+    [
+        ("all", ["CONSISTENCY TWO;"], "closed"),
+        ("one", ["consistency local_quorum", connect("n2")], "closed"),
+        ("one", [QUORUM, "SELECT cake"], "closed"),
+        ("two", [alter(3)], "closed"),
+        ("down", ["docker start n3", "docker start n3"], "closed"),
+        ("milliseconds", ["INSERT INTO shop.orders (name, cake) VALUES ('ada', 'plum');"], "closed"),
+        # Ada's next order would lose.
+        ("milliseconds", [write("ada", "plum", timestamp=4_102_444_800_000_000)], "stale"),
+        ("all", ["CONSISTENCY ONE;"], "stale"),
+        ("all", ["CONSISTENCY ANY;"], "errors"),
+        ("one", [ALL], "errors"),
+        ("one", [QUORUM, "docker pause n1"], "errors"),
+        ("unrepaired", [write("ada", "plum"), write("ben", "plum")], "stale"),
+        ("one", [QUORUM, REPAIR], "too_much"),
+        ("unrepaired", [alter(3), REPAIR], "too_much"),
+        ("down", ["docker start n2", "docker start n3"], "too_much"),
+    ],
+)
+def test_any_one_change_counts_if_it_lasts(cause: str, lines: list[str], verdict: str) -> None:
+    assert judge(BY_CAUSE[cause], tuple(lines)).verdict == verdict
+
+
+@cache
+def closes(place: int, lines: tuple[str, ...]) -> bool:
+    return judge(TICKETS[place], lines).verdict == "closed"
+
+
+@pytest.mark.slow
+def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
+    restarts = ("docker stop n2", "docker start n2", "docker stop n3", "docker start n3")
+    moves = [*FIXES, restarts, (ALL, read("ada"), read("ben"), QUORUM), ("CONSISTENCY ONE;",)]
+    recipes = [*moves, *((*move, QUORUM) for move in moves), sum(FIXES, ())]
+    draws = ([draw_ticket(seed, number + 1) for number in range(STREAK)] for seed in range(2000))
+    shifts = [[tickets(guest).index(ticket) for ticket, guest in drawn] for drawn in draws]
+    random = Random(1)
+
+    def pass_rate(**by_symptom: list[tuple[str, ...]]) -> float:
+        def is_lucky(place: int) -> bool:
+            return closes(place, random.choice(by_symptom[TICKETS[place].symptom]))
+
+        return sum(all(map(is_lucky, shift)) for shift in shifts) / len(shifts)
+
+    plausible = {
+        symptom: [tuple(ticket.fix) for ticket in TICKETS if ticket.symptom == symptom]
+        for symptom in ("errors", "stale")
+    }
+    one_recipe = max(pass_rate(errors=[recipe], stale=[recipe]) for recipe in recipes)
+    two_recipes = max(pass_rate(errors=[first], stale=[second]) for first, second in product(recipes, repeat=2))
+    any_fix = pass_rate(errors=FIXES, stale=FIXES)
+    plausible_fix = pass_rate(**plausible)
+    print(f"{one_recipe=:.1%} {two_recipes=:.1%} {any_fix=:.1%} {plausible_fix=:.1%}")
+    assert one_recipe == 0
+    assert any_fix < 0.01
+    assert max(two_recipes, plausible_fix) < 0.04
