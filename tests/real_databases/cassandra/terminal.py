@@ -7,14 +7,13 @@ from pathlib import Path
 
 import pexpect
 
-from engine.model.units import HOUR
+from engine.model.units import HOUR, MS, SECOND
 from tests.real_databases.cassandra.nodes import WITHIN_S, CommandFailed, Node, Ring
 from tools import programs
 
 CQLSH_VERSION = "6.2.2"
 PROMPT = r"(?<=\n)(cqlsh(:\w+)?>| +\.\.\.) $"
-# A node compares its two clocks this often. Until then, it thinks that a message from a shifted clock has expired.
-CLOCK_SYNC_S = 11
+HINT_WINDOW_HOURS = 3
 
 
 class Terminal(Ring):
@@ -36,7 +35,7 @@ class Terminal(Ring):
         """Start all nodes, create the keyspace again with these lines, and open a new cqlsh on n1."""
         for node in self.running:
             os.kill(node.pid, signal.SIGCONT)
-        self.start()
+        self._docker("start", [node for node in self.nodes if not node.is_running])
         self._deliver_hints()
         for node in self.nodes:
             node.nodetool("enablehandoff")
@@ -69,6 +68,7 @@ class Terminal(Ring):
         if verb == "stop":
             self.stop(*nodes)
         elif verb == "start":
+            self._set_hint_window(HINT_WINDOW_HOURS * HOUR)
             self.start(*nodes)
             if self.hurries_hints:
                 self._deliver_hints()
@@ -82,13 +82,14 @@ class Terminal(Ring):
             node.nodetool("resumehandoff")
 
     def _sleep(self, duration: str) -> None:
-        """Wait for seconds. For hours, shift the clocks instead."""
-        if not duration.endswith("h"):
-            time.sleep(int(duration))
-            return
-        for node in self.nodes:
-            node.set_clock(node.clock_ahead_us + int(duration.removesuffix("h")) * HOUR)
-        time.sleep(CLOCK_SYNC_S)
+        """Wait. An hour only takes a second, so the hint window shrinks as much, until the next node starts."""
+        if duration.endswith("h"):
+            self._set_hint_window(HINT_WINDOW_HOURS * SECOND)
+        time.sleep(int(duration.removesuffix("h")))
+
+    def _set_hint_window(self, window_us: int) -> None:
+        for node in self.running:
+            node.nodetool("setmaxhintwindow", window_us // MS)
 
     def _connect(self, node: Node) -> str:
         self._quit()
