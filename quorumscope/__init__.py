@@ -6,7 +6,7 @@ Attributes:
     MS: A millisecond, in microseconds. The engine counts time in whole microseconds, so write ``20 * MS``.
     SECOND: A second, in microseconds.
     SCENARIOS: The built-in scenarios: a dict from each name to its ``Scenario``. ``quorumscope scenarios`` lists them.
-    Command: The union of all commands. To send one, call ``Simulation.apply``. Each lists the codes of its
+    Command: The union of all commands. To send one, call ``Simulation.apply``. Each docstring lists its
         refusals. Any command can also be refused as ``invalid``.
     ENGINE_VERSION: The version of the engine's behavior, as a whole number. Each log records it.
     __version__: The version of Quorumscope, as text.

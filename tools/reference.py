@@ -159,8 +159,8 @@ def _setting(field: inspect.Parameter) -> tuple[str, ...]:
 
 
 def _command(name: str, command: type[msgspec.Struct]) -> Iterator[str]:
-    """Describe a command in full, because authors of lessons may have no Python at hand."""
-    text = _markdown(docstring(name, command))
+    """Describe a command at length, because authors of lessons may have no Python at hand. They need no error codes."""
+    text, _, _refusals = _markdown(docstring(name, command)).partition("\n\nRefusals:")
     fields = parameters(command)
     if command is quorumscope.Configure:
         yield f"{text} These defaults are for five nodes."
@@ -183,7 +183,7 @@ def python() -> str:
     parts = [
         "# Python API",
         "<!-- `make generate` generates this page from the docstrings. Don't edit it. -->",
-        "These are all public names of `quorumscope`. For types and details, use `help()`, as in `help(qs.check)`. For"
+        "These are all public names of `quorumscope`. For types and refusals, use `help()`, as in `help(qs.check)`. For"
         " examples, see [the guide](../guides/python.md). Times in `_us` are whole microseconds of virtual time."
         " Lessons and logs name a command by its type.",
     ]

@@ -1,4 +1,4 @@
-"""The lines of chapter 7 and of the guide to a real cluster get the same replies from the console and from Cassandra."""
+"""Chapter 7 and the guide to a real cluster get the same replies from the console and from Cassandra."""
 
 import re
 import subprocess
