@@ -196,10 +196,14 @@ class Simulation:
     def enter(self, text: str) -> LineState:
         """Enter a line in the console, run until it's finished, and return it. Raises Refused like ``apply``."""
         self.apply(EnterLine(text))
+        self.finish_lines()
         assert self._console
-        while self._console.is_busy:
-            self.step()
         return self._console.line
+
+    def finish_lines(self) -> None:
+        """Run until the console has finished all its lines. Without a console, do nothing."""
+        while self._console and self._console.is_busy and self.step():
+            pass
 
     def _execute(self, command: Command) -> None:
         if self._console and isinstance(command, EnterLine):

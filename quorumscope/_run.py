@@ -147,6 +147,7 @@ class LoggedRun:
         simulation = cluster.simulation
         self._finish_gossip()
         cluster.run_until(max(simulation.now_us, self._scenario_ends_us))
+        simulation.finish_lines()
         cluster.collect()
         awaited = list(cluster.pending)
         while not cluster.pending.keys().isdisjoint(awaited) and (next_us := simulation.next_event_us) is not None:

@@ -201,7 +201,7 @@ class Simulation(Shortcuts, ShowsRun):
 
     @explained("sim.run(), or sim.run_until(20 * qs.MS) to run until a time")
     def run(self) -> None:
-        """Play the scenario to its end, and wait until the operations in progress have an outcome.
+        """Play the scenario to its end, and wait until the operations and lines in progress have an outcome.
 
         The clock then stops at the next full millisecond. So the next operation starts after these have ended, and a
         check doesn't count them as concurrent. It also waits for a gossip round that has just begun. Other messages may

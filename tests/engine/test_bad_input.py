@@ -21,6 +21,7 @@ from engine.model.commands import (
     Deliver,
     Drop,
     Duplicate,
+    EnterLine,
     Freeze,
     Gossip,
     Heal,
@@ -153,6 +154,8 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Configure(retries=11), "invalid", "retries"),
     (Configure(timeout_us=0), "invalid", "timeout_us"),
     (Configure(gossip_fanout=0), "invalid", "gossip_fanout"),
+    (EnterLine("USE shop;"), "unsupported", None),
+    (EnterLine("\ud800"), "invalid", "text"),
 ]
 
 
@@ -340,5 +343,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 35
+    assert len(set(COMMANDS)) == len(COMMANDS) == 36
     assert isinstance(Gossip(), Command)

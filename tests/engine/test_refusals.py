@@ -7,8 +7,9 @@ import pytest
 from msgspec import structs
 
 import quorumscope as qs
-from engine import Refused
+from engine import Refused, Simulation
 from engine.cluster.client import PENDING_MAX
+from engine.console.console import WAITING_MAX
 from engine.model.commands import COMMANDS, Command
 from engine.model.datacenters import Datacenter, lay_out
 from engine.model.datatypes import ITEMS_MAX
@@ -68,6 +69,9 @@ def clusters() -> Iterator[Story]:
     while not network.is_full:
         network.duplicate("m1")
     yield crowded
+    busy = Story(Simulation(qs.SCENARIOS["console"], 1))
+    busy.do(*[qs.EnterLine("sleep 1")] * WAITING_MAX)
+    yield busy
 
 
 def operations() -> Iterator[Command]:
@@ -83,7 +87,7 @@ def operations() -> Iterator[Command]:
 
 def other_commands() -> Iterator[Command]:
     yield from (qs.Workload(0), qs.AddClient(), qs.RestartAll(), qs.Heal(), qs.Repair(), qs.Compact())
-    yield from (qs.SkipTime(1), qs.AddNode(), qs.AddNode("mars"))
+    yield from (qs.SkipTime(1), qs.AddNode(), qs.AddNode("mars"), qs.EnterLine("sleep 1"))
     for node in NODES:
         yield from (kind(node) for kind in (qs.Crash, qs.Restart, qs.Wipe, qs.Freeze, qs.Thaw))
         yield from (kind(node) for kind in (qs.Gossip, qs.Repair, qs.Compact, qs.Promote, qs.RemoveNode))

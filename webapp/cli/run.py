@@ -33,6 +33,7 @@ from engine.model.changes import (
     BrokenGuaranteeState,
     Change,
     GoalState,
+    LineState,
     MeasureState,
     NoteState,
     OperationState,
@@ -183,9 +184,23 @@ def print_run(changes: Iterable[Change]) -> None:
     for change in changes:
         if isinstance(change.fields, NoteState):
             click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
+        elif isinstance(change.fields, LineState):
+            for text in _console_texts(change.fields):
+                click.echo(f"{change.at_us / 1000:12.3f} ms  {text}")
         operations |= operations_in([change])
     if operations:
         click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
+
+
+def _console_texts(line: LineState) -> list[str]:
+    """Return what was typed, or once the line is finished, its reply and our note."""
+    if not line.is_finished:
+        return [f"{line.prompt} {line.text}"]
+    texts = line.reply.splitlines()
+    if line.note:
+        label = "Not run." if line.shape == "not_run" else "Note:"
+        texts.append(f"{label} {sentence(f'console.note.{line.note}', line.facts)}")
+    return texts
 
 
 def _source(what: str, seed: int | None, nodes: int | None) -> tuple[RoomRow, list[Entry]]:

@@ -23,7 +23,6 @@ from engine.cluster import first_settings, has_siblings
 from engine.counterexamples.claim import breach
 from engine.counterexamples.fault_plan import Replay
 from engine.model.changes import Change, RecordState
-from engine.model.commands import COMMANDS
 from engine.model.guarantees import SearchableGuarantee
 from tests.engine.properties.card import checked
 from tests.engine.properties.guarantees import calls_with_versions
@@ -34,6 +33,7 @@ from tests.judge.observations import Call, Key, observe
 from tests.support.learner_runs import learner_run
 from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
+from tests.support.random_runs import CLUSTER_COMMANDS
 
 RUNS = 5_000
 ON_THE_CARD: tuple[SearchableGuarantee, ...] = (
@@ -201,7 +201,7 @@ def main(runs: int) -> int:
         for its_counts, its_wrong in pool.map(compare, range(runs), chunksize=50):
             counts.update(its_counts)
             wrong += its_wrong
-    wrong += [f"No run has {command.__name__}" for command in COMMANDS if not counts.pop(command.__name__, 0)]
+    wrong += [f"No run has {command.__name__}" for command in CLUSTER_COMMANDS if not counts.pop(command.__name__, 0)]
     for name, count in sorted(counts.items()):
         print(f"{name}: {count:,}")
     print(*wrong, f"{len(wrong)} problems in {runs:,} runs", sep="\n")

@@ -10,7 +10,6 @@ from engine.checks.guarantees import NEEDS, RULES, missing, rules_for, survives
 from engine.cluster import first_settings
 from engine.model.changes import OperationState
 from engine.model.commands import (
-    COMMANDS,
     Command,
     Configure,
     Crash,
@@ -26,7 +25,7 @@ from engine.model.guarantees import Rule
 from tests.engine.properties.guarantees import TRIES, broken, changes, find, has_known_violation, name_of
 from tests.engine.properties.violations import VIOLATIONS
 from tests.support.observed_run import has_levels
-from tests.support.random_runs import Run
+from tests.support.random_runs import CLUSTER_COMMANDS, Run
 
 
 @pytest.mark.slow
@@ -82,7 +81,7 @@ def test_the_random_runs_are_nasty_enough_to_find_each_violation(rule: Rule, cha
 
 @pytest.mark.slow
 def test_the_random_runs_really_use_every_command() -> None:
-    unused = set(COMMANDS)
+    unused = set(CLUSTER_COMMANDS)
     with_leader = next(rule for rule in RULES if "leader" in rule.strategies)
     with_purges = next(rule for rule in RULES if "skipped_days" in rule.faults)
     with_paxos = next(rule for rule in RULES if rule.guarantee == "one_winner")

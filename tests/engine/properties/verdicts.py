@@ -21,7 +21,7 @@ from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import has_siblings
-from engine.model.commands import COMMANDS, Repair
+from engine.model.commands import Repair
 from engine.model.guarantees import LOST_DISKS, Rule
 from engine.model.units import MS
 from tests.judge import disks, sessions
@@ -29,7 +29,7 @@ from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import observe
 from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
-from tests.support.random_runs import Run
+from tests.support.random_runs import CLUSTER_COMMANDS, Run
 
 RUNS = 20_000
 STRATEGIES = ("client", "coordinator", "cassandra", "leader", "chain")
@@ -121,7 +121,7 @@ def main(runs: int) -> int:
     for name in sorted({name for name, _ in counts} - {"command"}):
         print(f"{name}: {', '.join(f'{count:,} {word}' for (of, word), count in sorted(counts.items()) if of == name)}")
     print(*wrong, f"{len(wrong)} disagreements in {runs:,} runs", sep="\n")
-    unused = [command.__name__ for command in COMMANDS if not counts["command", command.__name__]]
+    unused = [command.__name__ for command in CLUSTER_COMMANDS if not counts["command", command.__name__]]
     unused += [name for name in STRATEGIES if not counts["protocol", name]]
     share = counts["linearizability", "violated"] / runs
     print(f"Not linearizable: {share:.1%}. Commands and protocols that weren't used: {', '.join(unused) or 'none'}")

@@ -391,6 +391,12 @@ def test_sticky_client(run: Run) -> None:
     assert [run.values(number) for number in (3, 4, 5)] == [["plum"], ["plum"], ["apple"]]
 
 
+def test_console(run: Run) -> None:
+    for text in ("SELECT * FROM shop.orders;", "CONSISTENCY TWO;", "SELECT * FROM shop.orders;"):
+        run.sim.enter(text)
+    assert [read.level for read in operations_in(run.sim.snapshot()).values() if read.type == "read"] == ["ONE", "TWO"]
+
+
 # All of the tests above
 CLAIMS = {scenario_of(name): test for name, test in globals().items() if name.startswith("test_")}
 

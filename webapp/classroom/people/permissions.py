@@ -100,7 +100,7 @@ TABLE: dict[str, Rules] = {
     **_each("", "fork rewind start_over rename", _change, _try),
     **_each("command.", " ".join(OPERATION_TYPES), _change, _try),
     **_each("command.", _OPERATIONS, _change, _operate),
-    **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _change, _try),
+    **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip line", _change, _try),
     **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _change, _try),
     **_each("command.", "repair compact skip_time add_client add_node remove_node workload configure", _change, _try),
     **_each("command.", "run pause step set_speed set_stops compare", _pace, _try),

@@ -38,6 +38,7 @@ ROOM_ASKS: dict[str, dict[str, Any]] = {
     "gossip": {},
     "repair": {},
     "compact": {},
+    "line": {"text": "sleep 1"},
     "skip_time": {"duration_us": 1},
     "promote": {"node": "n1"},
     "workload": {"rate": 0},

@@ -1,0 +1,254 @@
+"""What the console does beyond the recordings: lines that it doesn't run, its limits, and other commands."""
+
+import random
+import re
+from contextlib import suppress
+from typing import Any
+
+import msgspec
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+import quorumscope as qs
+from engine import SCENARIOS, Refused, Simulation
+from engine.checks.monitored import MonitoredCluster
+from engine.console import EPOCH_US
+from engine.console.shapes import EXAMPLES, READ, THREE_COPIES
+from engine.model.changes import Change, ConsoleState, LineState
+from engine.model.commands import EnterLine
+from engine.model.goals import Goal, problems
+from engine.model.scenario import timed
+from engine.model.units import MS, SECOND
+from webapp.i18n.catalog import sentence
+
+CONSOLE = SCENARIOS["console"]
+ONE_COPY = THREE_COPIES.replace("3", "1")
+SCAN = "SELECT * FROM shop.orders;"
+REPAIR = "nodetool repair --full shop"
+
+
+def write(cake: str = "plum", name: str = "ada") -> str:
+    return f"UPDATE shop.orders SET cake = '{cake}' WHERE name = '{name}';"
+
+
+def after(*texts: str) -> Simulation:
+    sim = Simulation(CONSOLE, 1)
+    sim.finish_lines()
+    for text in texts:
+        assert sim.enter(text).shape != "not_run", text
+    sim.take_changes()
+    return sim
+
+
+def lines_in(changes: list[Change]) -> list[LineState]:
+    return [change.fields for change in changes if isinstance(change.fields, LineState)]
+
+
+def assert_only_the_transcript_changed(sim: Simulation, line: LineState) -> None:
+    assert (line.shape, line.reply, line.outcome, line.node) == ("not_run", "", None, None)
+    assert {change.kind for change in sim.take_changes()} == {"line"}
+    assert line.began_us == sim.now_us
+    assert sentence(f"console.note.{line.note}", line.facts).endswith(".")
+
+
+NOT_RUN = [
+    ("unknown", ""),
+    ("unknown", "NODETOOL status"),
+    ("unknown", "nodetool status;"),
+    ("unknown", "docker stop n2 n2"),
+    ("unknown", "sleep 1\N{ARABIC-INDIC DIGIT ONE}"),
+    ("help", "help"),
+    ("tracing", "tracing on"),
+    ("feature", "nodetool ring"),
+    ("other_repair", "nodetool repair"),
+    ("one_statement", "USE shop; USE shop;"),
+    ("one_table", READ.replace("*", "cake, cake")),
+    ("one_table", READ.replace("*", "ca\N{KELVIN SIGN}e")),
+    ("one_table", READ.replace("'ada'", "$0")),
+    ("one_table", "select nonsense"),
+    ("quotes", READ.replace("'ada'", "'ada")),
+    ("characters", "USE\tshop;"),
+    ("characters", "USE\N{NO-BREAK SPACE}shop;"),
+    ("comment", "ada@cqlsh> USE shop;"),
+    ("comment", "USE -- shop;"),
+    ("comment", "USE shop; -- /*"),
+    ("too_long", "USE shop;".ljust(301)),
+    *(("limits", write(cake)) for cake in ("", "a\\b", "李子", "∅", "/* a */", "a" * 65)),
+    ("limits", READ.replace("ada", "")),
+    ("limits", write(name="a" * 33)),
+    ("limits", write().replace("SET", f"USING TIMESTAMP {2**53} SET")),
+    ("replication", THREE_COPIES.replace("3", "4")),
+    ("replication", THREE_COPIES.replace("class", "CLASS")),
+    ("too_many_rows", *(write(name=f"guest{number}") for number in range(10))),
+    ("scan", write(name="ben"), SCAN),
+    ("scan", ONE_COPY, SCAN),
+    ("scan", "docker pause n2", SCAN),
+    ("one_copy", ONE_COPY, REPAIR),
+    ("frozen", "docker pause n2", REPAIR),
+    ("frozen", "docker pause n2", ONE_COPY),
+    ("frozen", "docker pause n2", "nodetool disablehandoff", write()),
+    ("detector", "docker pause n2", "sleep 20", READ),
+    ("detector", "docker stop n3", "docker pause n2", "docker start n3", "nodetool status"),
+    ("host_down", "docker pause n1", READ),
+    ("disconnected", "docker stop n1", "docker start n1", READ),
+    ("disconnected", "docker pause n1", "sleep 90", "docker unpause n1", READ),
+    ("no_effect", "docker stop n3", "docker stop n2 n3"),
+    ("too_late", "sleep 80h", "sleep 80h", "sleep 80h"),
+]
+
+
+@pytest.mark.parametrize("case", NOT_RUN, ids=lambda case: case[0])
+def test_a_line_in_doubt_is_not_run(case: tuple[str, ...]) -> None:
+    note, *earlier, text = case
+    sim = after(*earlier)
+    line = sim.enter(text)
+    assert line.note == note
+    assert_only_the_transcript_changed(sim, line)
+    if line.offer:
+        assert sim.enter(line.offer).outcome == "ok"
+
+
+def test_it_offers_the_nearest_line_or_names_what_it_lacks() -> None:
+    sim = after("docker stop n1 n2")
+    assert sim.enter("CONSISTENCY QUOROM;").offer == "CONSISTENCY QUORUM;"
+    assert sim.enter("SELCT * FROM orders;").offer == READ
+    assert sim.enter("hello world").offer is None
+    assert sim.enter(READ).offer == "docker exec -it n3 cqlsh"
+    assert sim.enter("docker exec n2 nodetool status").offer == "docker start n2"
+    assert sim.enter("select * from orders limit 1;").facts == {"name": "LIMIT"}
+    assert sim.enter("nodetool flush").facts == {"name": "nodetool flush"}
+
+
+@given(st.sampled_from(("", *EXAMPLES)), st.text(), st.integers(0, 100), st.sampled_from((1, 100_000)))
+def test_fuzzed_and_huge_lines_are_not_run(example: str, noise: str, place: int, times: int) -> None:
+    sim = after()
+    # No shape has a tilde, not even in a string or a comment.
+    line = sim.enter(example[:place] + f"{noise}~" * times + example[place:])
+    assert_only_the_transcript_changed(sim, line)
+    assert line.text.isprintable() and len(line.text) <= 301
+
+
+def test_a_huge_line_is_cut_before_anything_reads_or_logs_it() -> None:
+    assert msgspec.convert({"type": "line", "text": "'" * 10**7}, EnterLine).text == "'" * 301
+    assert after().enter("USE shop;".ljust(300)).shape == "use"
+
+
+def test_a_statement_waits_for_its_semicolon_while_the_shell_works() -> None:
+    sim = after("USE")
+    lines = [sim.enter(text) for text in ("nodetool status", "SHOP", ";", "SELECT", "nonsense", READ)]
+    assert [line.prompt for line in lines] == ["$", "...", "...", "cqlsh:shop>", "...", "cqlsh:shop>"]
+    assert [line.shape for line in lines] == ["status", "incomplete", "use", "incomplete", "not_run", "select"]
+
+
+def test_a_node_without_hints_delivers_its_old_ones_and_forgets_the_switch_when_it_stops() -> None:
+    sim = after("docker stop n3", write(), "nodetool disablehandoff", write("fig"))
+    assert getattr(sim.get("node", "n1"), "stores_hints", None) is False
+    start = sim.enter("docker start n3")
+    assert (start.note, start.disks) == ("hints", {"n1": "fig", "n2": "fig", "n3": "plum"})
+    assert sim.enter(READ).note == "luck"
+    assert sim.enter("docker stop n3 n1").node == "n1"
+    assert sim.enter("docker start n1").up == 2
+    assert sim.enter("nodetool statushandoff").reply == "Hinted handoff is running"
+
+
+def test_only_the_switch_of_the_coordinator_counts() -> None:
+    sim = after("docker exec n2 nodetool disablehandoff", "nodetool disablehandoff", "nodetool enablehandoff")
+    lines = [sim.enter(text) for text in ("docker stop n3", write(), "docker start n3", READ)]
+    assert (lines[-1].disks["n3"], lines[-1].note) == ("plum", None)
+
+
+@pytest.mark.parametrize("text", ["sleep 30", "docker stop n2"])
+def test_a_pause_is_only_noticed_later(text: str) -> None:
+    sim = after("CONSISTENCY ALL", "docker pause n2")
+    assert sim.enter(write()).outcome == "timeout"
+    assert sim.enter(text).slept_s == (30 if text == "sleep 30" else 0)
+    assert sim.enter(write()).outcome == "unavailable"
+
+
+def test_replies_leave_out_what_differs_between_real_clusters() -> None:
+    sim = after(THREE_COPIES.replace("3", "2"), "docker stop n2 n3")
+    assert sim.enter(THREE_COPIES).reply.endswith(": […]")
+    assert "Endpoint not alive: …" in sim.enter(REPAIR).reply
+    assert "%" not in sim.enter("nodetool status").reply
+    assert sim.enter("nodetool getendpoints shop orders ada").note == "tokens"
+
+
+def test_timestamps_follow_the_time_that_a_real_session_takes() -> None:
+    sim = after("sleep 1h", write("crème"))
+    read = sim.enter(READ.replace("*", "WRITETIME(cake)"))
+    (timestamp,) = re.findall(r"\d{16}", read.reply)
+    assert (read.key, read.value, (int(timestamp) - EPOCH_US) // SECOND) == ("ada", "crème", 3601)
+
+
+def test_lines_wait_for_their_turn_and_goals_wait_for_their_replies() -> None:
+    goals = (Goal(id="read", kind="line", where={"shape": "select", "disks.n3": "plum"}),)
+    assert problems(goals, ()) == []
+    script = timed((0, EnterLine(write())), (0, EnterLine(READ)))
+    cluster = MonitoredCluster(Simulation(msgspec.structs.replace(CONSOLE, script=script, goals=goals), 1))
+    list(cluster.advance(SECOND))
+    changes = cluster.drain()
+    lines = [(line.began_us // MS, line.shape, line.value) for line in lines_in(changes)]
+    assert lines == [(4, None, None), (4, "write", "plum"), (7, None, None), (7, "select", "plum")]
+    assert [change.fields.is_busy for change in changes if isinstance(change.fields, ConsoleState)] == [True, False]
+    assert getattr(cluster.goal("read"), "done_us", None) == 9 * MS
+
+
+def test_a_keyframe_only_has_the_last_lines() -> None:
+    snapshot = after(*["DESC shop"] * 120).snapshot()
+    assert [change.id for change in snapshot if change.kind == "line"] == [f"line{n}" for n in range(71, 121)]
+    assert len(msgspec.json.encode(snapshot)) < 100_000
+
+
+@pytest.mark.parametrize("command", [qs.AddNode(), qs.Configure(read_repair="off")])
+def test_it_does_not_speak_for_another_cluster(command: Any) -> None:
+    sim = after()
+    sim.apply(command)
+    assert sim.enter(READ).note == "other_cluster"
+
+
+@pytest.mark.parametrize("text", [READ, REPAIR])
+def test_an_interrupted_line_gets_no_invented_reply(text: str) -> None:
+    sim = after()
+    sim.apply(EnterLine(text))
+    sim.apply(qs.Crash("n1"))
+    sim.finish_lines()
+    (line,) = lines_in(sim.snapshot())
+    assert (line.reply, line.outcome, line.note) == ("", None, "no_reply")
+
+
+def test_the_python_api_runs_lines_to_their_end() -> None:
+    texts = ("CONSISTENCY ALL", "docker pause n2", write(), "docker stop n3", READ)
+    sim = qs.Simulation("console")
+    for text in texts:
+        sim.apply(qs.EnterLine(text))
+    sim.run()
+    assert sim.get("line", "line5") == after(*texts).get("line", "line5")
+
+
+LINES = [*EXAMPLES, ONE_COPY, "CONSISTENCY ANY", "sleep 30", "docker exec -it n1 cqlsh", write(name="ben")]
+LINES += [f"docker {verb} {node}" for verb in ("stop", "start", "pause", "unpause") for node in ("n1", "n2")]
+OTHERS = [qs.RestartAll(), qs.Wipe("n1"), qs.Freeze("n3"), qs.Workload(500), qs.Link("n1", "n2", cut=True)]
+OTHERS += [qs.RemoveNode("n1"), qs.Configure(strategy="leader"), qs.Configure(n=2), qs.Slow("n1", 100), qs.AddClient()]
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_every_line_ends_and_a_fork_does_the_same(seed: int) -> None:
+    rng = random.Random(seed)
+    is_mixed = seed % 2
+    sims = [Simulation(CONSOLE, seed)]
+    for step in range(40):
+        command = rng.choice(OTHERS) if is_mixed and rng.random() < 0.15 else EnterLine(rng.choice(LINES))
+        until_us = sims[0].now_us + rng.randrange(4 * MS)
+        for sim in sims:
+            with suppress(Refused):
+                sim.apply(command)
+            sim.run_until(until_us)
+        if step == 20:
+            sims.append(sims[0].fork())
+    for sim in sims:
+        sim.finish_lines()
+    assert sims[0].digest() == sims[1].digest()
+    for line in lines_in(sims[0].snapshot()):
+        assert line.is_finished
+        assert is_mixed or line.note not in ("no_reply", "other_cluster")
