@@ -1,5 +1,7 @@
 """The engine's main class: a cluster in virtual time. Its scenario, seed, and commands determine everything."""
 
+from typing import TYPE_CHECKING
+
 import msgspec
 
 from engine.cluster.actor import Wake
@@ -21,6 +23,9 @@ from engine.model.settings import NODES_MAX
 from engine.model.units import Us
 from engine.model.values import Record
 from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
+
+if TYPE_CHECKING:
+    from engine.console import Console
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
 ENGINE_VERSION = 10
@@ -54,11 +59,11 @@ class Simulation:
         self._streams = Streams(seed)
         self._journal = Journal(OWN_DEFAULTS, has_details=has_details)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
-        self._console = None
+        self._console: Console | None = None
         if scenario.has_console:
-            from engine.console import Console  # Other runs don't have to load it.
+            from engine import console  # Other runs don't have to load it.
 
-            self._console = Console(self._cluster, self._schedule, self._journal)
+            self._console = console.Console(self._cluster, self._schedule, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)
 

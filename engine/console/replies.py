@@ -82,7 +82,8 @@ KEYSPACE = (
 
 
 def address(node: str) -> str:
-    return f"127.0.0.{node.removeprefix('n')}"
+    """Return a node's address for a reply. Nothing connects to it."""
+    return node.replace("n", "127.0.0.")
 
 
 def endpoint(down: Sequence[str]) -> str:

@@ -199,7 +199,8 @@ def _console_texts(line: LineState) -> list[str]:
     texts = line.reply.splitlines()
     if line.note:
         label = "Not run." if line.shape == "not_run" else "Note:"
-        texts.append(f"{label} {sentence(f'console.note.{line.note}', line.facts)}")
+        note = sentence(f"console.note.{line.note}", line.facts)
+        texts.append(f"{label} {note}")
     return texts
 
 
