@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 import quorumscope as qs
 from engine import SCENARIOS, Refused, Simulation
 from engine.checks.monitored import MonitoredCluster
+from engine.cluster.client import PENDING_MAX
 from engine.console import EPOCH_US
 from engine.console.shapes import EXAMPLES, READ, THREE_COPIES
 from engine.model.changes import Change, ConsoleState, LineState
@@ -90,6 +91,7 @@ NOT_RUN = [
     ("frozen", "docker pause n2", "nodetool disablehandoff", write()),
     ("detector", "docker pause n2", "sleep 20", READ),
     ("detector", "docker stop n3", "docker pause n2", "docker start n3", "nodetool status"),
+    ("host_down", "docker pause n1 n2 n3", READ),
     ("host_down", "docker pause n1", READ),
     ("disconnected", "docker stop n1", "docker start n1", READ),
     ("disconnected", "docker pause n1", "sleep 90", "docker unpause n1", READ),
@@ -147,7 +149,10 @@ def test_a_node_without_hints_delivers_its_old_ones_and_forgets_the_switch_when_
     start = sim.enter("docker start n3")
     assert (start.note, start.disks) == ("hints", {"n1": "fig", "n2": "fig", "n3": "plum"})
     assert sim.enter(READ).note == "luck"
-    assert sim.enter("docker stop n3 n1").node == "n1"
+    sim.enter("docker pause n3")
+    assert sim.enter(READ).note is None
+    stop = sim.enter("docker stop n3 n1")
+    assert (stop.node, stop.reply) == ("n1", "n3\nn1")
     assert sim.enter("docker start n1").up == 2
     assert sim.enter("nodetool statushandoff").reply == "Hinted handoff is running"
 
@@ -192,6 +197,18 @@ def test_lines_wait_for_their_turn_and_goals_wait_for_their_replies() -> None:
     assert lines == [(4, None, None), (4, "write", "plum"), (7, None, None), (7, "select", "plum")]
     assert [change.fields.is_busy for change in changes if isinstance(change.fields, ConsoleState)] == [True, False]
     assert getattr(cluster.goal("read"), "done_us", None) == 9 * MS
+
+
+def test_a_full_table_still_takes_its_own_names() -> None:
+    sim = after(*(write(name=f"guest{number}") for number in range(9)))
+    assert sim.enter(write()).outcome == "ok"
+
+
+def test_a_line_whose_command_is_refused_is_not_run() -> None:
+    sim = after()
+    for _ in range(PENDING_MAX):
+        sim.apply(qs.Read("cqlsh", "ada"))
+    assert sim.enter(READ).note == "other_cluster"
 
 
 def test_a_keyframe_only_has_the_last_lines() -> None:
