@@ -12,6 +12,8 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
+from playwright.sync_api import Browser, BrowserContext
+from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.console_lessons import each_way, finish
@@ -141,6 +143,13 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     request = {} if body is None else {"method": "POST", "body": body}
     text = page.evaluate("async (call) => (await quorumscopeEngine.fetch(...call)).text()", [path, request])
     return [json.loads(line) for line in text.splitlines()]
+
+
+@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.long)])
+def test_the_tickets_need_no_server(
+    host: StaticHost, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
+) -> None:
+    learner(browser, contexts).finish(f"{host.address}course/on-call/")
 
 
 @pytest.mark.long
