@@ -282,6 +282,16 @@ export interface AssignedQuestion {
 }
 
 /**
+ * A student's ticket with this `number`, how many they've closed in a row, and how many they have `left`.
+ */
+export interface AssignedTicket {
+  readonly view: TicketView;
+  readonly number: number;
+  readonly streak: number;
+  readonly left: number;
+}
+
+/**
  * A student's assignments in the class with this `title`.
  *
  * Attributes:
@@ -583,7 +593,7 @@ export interface ChoicePoint {
 export interface ClassChapter {
   readonly quorumscope_chapter: 1;
   readonly title: string;
-  readonly items: readonly (LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | BeTheNodeItem)[];
+  readonly items: readonly (LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | TicketsItem | BeTheNodeItem)[];
 }
 
 /**
@@ -3280,6 +3290,38 @@ export interface Thresholds {
 }
 
 /**
+ * A run for the stage. The part from `from_us` is worth playing.
+ */
+export interface TicketRun {
+  readonly changes: Change[];
+  readonly from_us: number;
+  readonly until_us: number;
+}
+
+/**
+ * What a learner may know of a ticket. Until the drill, that's only its symptom, and their own lines.
+ */
+export interface TicketView {
+  readonly lines: LineState[];
+  readonly prompt: string;
+  readonly symptom: "errors" | "stale" | null;
+  readonly verdict: "closed" | "errors" | "stale" | "too_much" | null;
+  readonly cause: "all" | "down" | "milliseconds" | "one" | "two" | "unrepaired" | null;
+  readonly run: TicketRun | null;
+}
+
+/**
+ * The tickets of "You're on call".
+ */
+export interface TicketsItem {
+  readonly kind: "tickets";
+  readonly id?: string;
+  readonly name?: string;
+  readonly title?: string;
+  readonly notes?: string;
+}
+
+/**
  * Who a token lets into the class with this `title`. Only a student has a `name`.
  */
 export interface TokenHolder {
@@ -3558,6 +3600,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET classes/${string}/members/${string}/results` ? StudentDetails :
   Request extends `GET classes/${string}/assignments/${string}/${string}` ? AssignedQuestion :
   Request extends `POST classes/${string}/assignments/${string}/${string}` ? HandInReceipt :
+  Request extends `POST classes/${string}/tickets/${string}/${string}` ? AssignedTicket :
   Request extends `DELETE classes/${string}/members/${string}` ? Deleted :
   Request extends `GET classes/${string}/chapters/${string}` ? ClassChapter :
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
@@ -3600,6 +3643,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST embed-history` ? HistoryPart | (EmbedEnd & { readonly done: true }) :
   Request extends `POST history` ? HistoryPart | (HistoryEnd & { readonly done: true }) :
   Request extends `POST search` ? SearchProgress | (SearchEnd & { readonly done: true }) :
+  Request extends `POST ticket` ? (TicketView & { readonly done: true }) :
   unknown;
 
 export type RoomCommand =
