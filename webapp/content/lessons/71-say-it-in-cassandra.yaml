@@ -1,6 +1,5 @@
 scenario: {has_console: true}
 speed: 0.002
-hides_impossible: true
 steps:
   - id: claim
     kind: claim

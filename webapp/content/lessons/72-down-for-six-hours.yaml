@@ -3,7 +3,6 @@ scenario:
   prepared:
     - {type: line, text: CONSISTENCY QUORUM;}
 speed: 0.002
-hides_impossible: true
 steps:
   - id: claim
     kind: claim
