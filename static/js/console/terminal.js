@@ -76,8 +76,9 @@ export class Terminal {
   }
 
   readField() {
+    const line = this.field.value.slice(0, SENT_MAX).replace(/[\n\t]/g, " ");
     // Half of a character can't be sent.
-    this.text = this.field.value.slice(0, SENT_MAX).replace(/\p{Surrogate}/gu, "?");
+    this.text = line.replace(/\p{Surrogate}/gu, "?");
     if (this.text !== this.field.value) this.field.value = this.text;
     this.draw();
   }
@@ -102,7 +103,7 @@ export class Terminal {
     if (text !== this.history[0]) this.history.unshift(text);
     this.place = -1;
     this.fill("");
-    this.onLine(text.length < SENT_MAX ? text.trim() : `${text}…`);
+    this.onLine(text.length < SENT_MAX ? text.trim() : text);
   }
 
   /** @param {1 | -1} step 1: an older line */

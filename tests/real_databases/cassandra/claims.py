@@ -97,6 +97,8 @@ NO_CLAIMS = [
     "faq.local-quorum.also",
     "mycluster.note.is_cassandra",
     "mycluster.preset.cassandra",
+    "nav.console",
+    "terminal.simulated",
     "setting.strategy.is_cassandra",
     "setting.ties.is_cassandra",
     "sides.with.strategy.cassandra",
