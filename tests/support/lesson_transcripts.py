@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from engine import ENGINE_VERSION
-from engine.model.changes import GoalState, NoteState
+from engine.model.changes import GoalState, LineState, NoteState
 from engine.model.units import MS
 from tests.support import ROOT
 from webapp.i18n.catalog import narrate
@@ -52,6 +52,8 @@ def _steps(lesson: Lesson, run: ScriptRun, side: str) -> list[str]:
 def _line(at_us: int, name: str, state: object) -> str | None:
     if isinstance(state, NoteState):
         return f"{at_us / MS:9.3f} ms  {narrate(state.code, state.facts)}"
+    if isinstance(state, LineState) and state.is_finished:
+        return f"{at_us / MS:9.3f} ms  {state.prompt} {state.text} ({state.outcome})"
     if isinstance(state, GoalState) and state.done_us == at_us and state.by is not None:
         return f"{at_us / MS:9.3f} ms  [x] {name} ({state.by})"
     return None

@@ -35,6 +35,7 @@ export class Puzzle {
     const log = await logOf(room);
     if (log === null) return null;
     return entriesOf(log).flatMap(({ command, actor, seq, at_us }) => {
+      if (command.type === "line") return [{ command, actor, seq, at_us }];
       // The sliders send n, w, and r together, so the log has more settings than the action.
       const action =
         allowed.find((option) => matches(option, command)) ?? allowed.find((option) => matches(command, option));
@@ -87,6 +88,7 @@ export class Puzzle {
     // Students who watch don't know how many actions were used.
     const hasStatus = (mayAct || isSolved) && !this.isSolvedByLearner;
     if (!hasStatus) return "";
+    if (!isSolved && this.course.step.takes_any_line) return "";
     const left = Math.max(0, this.course.step.actions - used);
     if (!isSolved) return isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left);
     const isLearnersTurn = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
