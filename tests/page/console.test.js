@@ -59,6 +59,21 @@ test("a reply waits for the stage, and the past has the earlier transcript", asy
   await page.shows(LAST, /UPDATE/);
 });
 
+test("a line that waits for its turn stays in sight", async () => {
+  const page = await openConsole();
+  await enter(page, "CONSISTENCY;");
+  await page.press("#run");
+  await until(() => page.app.playhead.isPaused);
+  for (const line of [WRITE, READ]) {
+    await page.fill(INPUT, line);
+    await page.press(".console-run");
+  }
+  await until(() => page.texts(".console-waiting").join() === READ);
+  await page.press("#run");
+  await page.shows(`${LAST} pre`, "plum");
+  await page.gone(".console-waiting");
+});
+
 test("a switch types its Docker line, and an error has its cause marked", async () => {
   const page = await openConsole();
   await page.press("[data-switch=n3]");

@@ -22,8 +22,10 @@ export class RoomConsole {
     this.world.append(this.terminal.box);
     /** The room that the last view showed live; "": it showed the past. */
     this.followed = "";
-    /** Whether the user has entered a line since the last live view. In the past, that leads to another room. */
-    this.hasEntered = false;
+    /** The user's lines that haven't begun yet, because an earlier one is still running. @type {{ text: string }[]} */
+    this.waiting = [];
+    /** How many lines had begun in the last view. */
+    this.count = 0;
     this.isUndoing = false;
   }
 
@@ -35,11 +37,16 @@ export class RoomConsole {
   /** @param {string} text */
   async enter(text) {
     const { actions, connection, playhead } = this.app;
-    this.hasEntered = true;
+    const entered = { text };
+    this.waiting.push(entered);
+    this.app.redraw();
     // A room from a link is paused, so its reply would never come.
     const needsClock = this.isFree && playhead.isLive && !playhead.isMoving && !playhead.keepsPause;
-    await actions.send({ type: "line", text });
-    if (needsClock && !playhead.isMoving) await connection.command({ type: "run" });
+    const answer = await actions.send({ type: "line", text });
+    if (!answer || answer.error) {
+      this.waiting = this.waiting.filter((other) => other !== entered);
+      this.app.redraw();
+    } else if (needsClock && !playhead.isMoving) await connection.command({ type: "run" });
   }
 
   /** Continue in a copy of the room that ends before its last line. */
@@ -57,14 +64,31 @@ export class RoomConsole {
     this.isUndoing = false;
   }
 
+  /** Return a view's lines, and whether they're news. Those that have begun stop waiting. @param {View} view */
+  follow({ timeline, at_us, isLive }) {
+    const { room } = this.app.run;
+    const numbered = timeline
+      .all("line", at_us)
+      .map(([id, line]) => ({ number: Number(id.slice("line".length)), line }))
+      .sort((a, b) => a.number - b.number);
+    const count = numbered.at(-1)?.number ?? 0;
+    // A line that's entered in the past gets its answer in another room.
+    const isNews = isLive && (this.followed === room || this.waiting.length > 0);
+    if (isLive) this.waiting.splice(0, this.followed === room ? count - this.count : Infinity);
+    this.followed = isLive ? room : "";
+    this.count = count;
+    return { lines: numbered.map(({ line }) => line), isNews };
+  }
+
   /** @param {View} view */
-  draw({ scene: { session, cluster }, timeline, at_us, isLive }) {
+  draw(view) {
+    const { session, cluster } = view.scene;
     const { app, terminal } = this;
     terminal.box.hidden = !session;
     this.world.parentElement?.classList.toggle("has-console", session !== null);
     if (!session) return;
 
-    const lines = timeline.all("line", at_us).map(([, line]) => line);
+    const { lines, isNews } = this.follow(view);
     const lesson = app.lessonControls();
     const mayType = app.can("operate") && app.can("break");
     const undoButton = html`<button class="button link-button console-undo" type="button"
@@ -76,9 +100,8 @@ export class RoomConsole {
       session,
       takesInput: app.held === null && (lesson?.takesLines ?? mayType),
       status: html`<b>${status}</b>${this.isFree ? undoButton : nothing}`,
-      isQuiet: !isLive || (this.followed !== app.run.room && !this.hasEntered),
+      waiting: this.waiting.map(({ text }) => text),
+      isQuiet: !isNews,
     });
-    this.followed = isLive ? app.run.room : "";
-    if (isLive) this.hasEntered = false;
   }
 }

@@ -9,10 +9,11 @@
  * @property {readonly LineState[]} lines
  * @property {{ prompt: string }} session
  * @property {boolean} takesInput
+ * @property {string[]} [waiting] what was entered, but hasn't begun yet
  * @property {unknown} [status] the rest of the header
  * @property {boolean} [isQuiet] whether added lines aren't news, as after a jump in time
  */
-import { html, keyed } from "lit";
+import { html, keyed, nothing } from "lit";
 import { announce } from "../lib/announcer.js";
 import { makeToolbar } from "../lib/tab_stops.js";
 import { show } from "../lib/templates.js";
@@ -62,7 +63,7 @@ export class Terminal {
     this.screen = screen;
     this.shown = keys;
     this.draw();
-    if (String(keys) !== String(shown)) this.scrollToAnswer();
+    if (String(keys) !== String(shown) || screen.waiting?.length) this.scrollToAnswer();
     if (!shown || screen.isQuiet) return;
     const answered = screen.lines.filter((line, i) => line.is_finished && !shown.includes(keys[i]));
     const spoken = answered.length > SPOKEN_MAX ? answered.slice(-1) : answered;
@@ -144,7 +145,8 @@ export class Terminal {
 
   draw() {
     const { text } = this;
-    const { lines, session, status, takesInput } = this.screen;
+    const { lines, session, status, takesInput, waiting = [] } = this.screen;
+    const isEmpty = takesInput && lines.length + waiting.length === 0;
     const run = (/** @type {MouseEvent} */ event) => {
       this.submit();
       this.focusAfter(event);
@@ -154,8 +156,11 @@ export class Terminal {
     );
     show(
       html`<div class="console-head"><span>${t("terminal.simulated")}</span> ${status}</div>
-      <div class="console-log" role="region" aria-label=${t("terminal.transcript")} tabindex="0"
-        dir="ltr">${lines.map(entryOf)}</div>
+      <div class="console-log" role="region" aria-label=${t("terminal.transcript")} tabindex="0" dir="ltr">
+        ${isEmpty ? html`<p class="console-empty" dir="auto">${t("terminal.empty")}</p>` : nothing}
+        ${lines.map(entryOf)}
+        ${waiting.map((line) => html`<p class="console-waiting" translate="no">${line}</p>`)}
+      </div>
       <div class="console-input" dir="ltr" ?hidden=${!takesInput}>
         <span class="console-prompt" translate="no">${OF_THE_SHELL.test(text) ? "$" : session.prompt}</span>
         <div class="console-field" data-text=${text}><textarea rows="1" aria-label=${t("terminal.line")}

@@ -359,6 +359,8 @@ function arrange(value, title, space) {
   ];
   const choices = [
     ...(title ? withTitle : []),
+    // A box that's flat, but wide, has room for the title next to the word.
+    title && space.width > 8 * space.height ? [[[...heading, ...shape, ...word]]] : [],
     ...(cells.length && word.length ? withVector : []),
     withShape(versionedWord, version),
     // Only a version that's a number tells values apart better than their shapes.

@@ -133,6 +133,8 @@ export class Stages {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
       onStroke: (groups) => {
+        // No line of a console could heal it.
+        if (app.view?.scene.session) return;
         if (app.can("break") && app.held === null) void app.actions.send({ type: "partition", groups });
       },
       onResize: () => app.redraw(),

@@ -38,7 +38,8 @@ export class Narration {
   /** @param {View} view */
   draw(view) {
     if (hasNoRoom()) return;
-    const suggests = !this.app.boot.lesson && this.app.can("operate") && this.app.can("break");
+    const isSandbox = !this.app.boot.lesson && !view.scene.session;
+    const suggests = isSandbox && this.app.can("operate") && this.app.can("break");
     const caption = captionIn(view, { start: this.start, suggests });
     drawCaption(this.caption, caption);
     this.spoken.follow(caption, view);
