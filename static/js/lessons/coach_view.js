@@ -442,7 +442,8 @@ export class CoachView {
     if (mayStillSucceed) return "wait";
     const lastMove = step.moves[task]?.at(-1);
     if (lastMove?.every(isRepeatable)) return lastMove;
-    return hasStrayed ? "again" : "wait";
+    // An earlier line can have effects that no map shows, such as the time that it has skipped.
+    return hasStrayed || step.takes_any_line ? "again" : "wait";
   }
 
   press() {
