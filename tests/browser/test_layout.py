@@ -114,7 +114,12 @@ def measure_steps(visitor: Visitor, page: Page) -> None:
 @each(["console"], sample="console")
 def test_the_console(visitor: Visitor, name: str) -> None:
     page = visitor.open(name)
-    lines = ["docker stop n3", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';", "nodetool status", "SELCT 1;"]
+    lines = [
+        "docker stop n3",
+        "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';",
+        "nodetool status",
+        "SELCT 1;",
+    ]
     for count, line in enumerate(lines, start=1):
         page.fill(".console textarea", line)
         page.click(".console-run")

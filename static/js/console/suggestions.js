@@ -11,7 +11,8 @@ const NODES = ["n1", "n2", "n3"];
 const each = (labels, branchOf) => Object.fromEntries(labels.map((label) => [label, branchOf(label)]));
 
 /** @param {string} columns */
-const selects = (columns) => each(["ada", "ben"], (name) => `SELECT ${columns} FROM shop.orders WHERE name = '${name}';`);
+const selects = (columns) =>
+  each(["ada", "ben"], (name) => `SELECT ${columns} FROM shop.orders WHERE name = '${name}';`);
 
 /** @param {string} [using] */
 const updates = (using = "") =>
@@ -34,7 +35,8 @@ const menuOf = (writetime) => ({
   DESCRIBE: "DESCRIBE KEYSPACE shop;",
   ALTER: each(
     ["1", "2", "3"],
-    (copies) => `ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ${copies}};`,
+    (copies) =>
+      `ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ${copies}};`,
   ),
   nodetool: {
     status: "nodetool status shop",

@@ -158,6 +158,7 @@ export class Terminal {
       html`<div class="console-head"><span>${t("terminal.simulated")}</span> ${status}</div>
       <div class="console-log" role="region" aria-label=${t("terminal.transcript")} tabindex="0" dir="ltr">
         ${isEmpty ? html`<p class="console-empty" dir="auto">${t("terminal.empty")}</p>` : nothing}
+        ${lines.length === 0 && !takesInput ? html`<p class="console-prompt">${session.prompt}</p>` : nothing}
         ${lines.map(entryOf)}
         ${waiting.map((line) => html`<p class="console-waiting" translate="no">${line}</p>`)}
       </div>

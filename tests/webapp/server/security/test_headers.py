@@ -30,6 +30,7 @@ PAGES = (
     "privacy",
     "examples",
     "my-cluster",
+    "console",
     "incidents/missed-write/fix",
     "course/scale/questions",
     "teach",
