@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { suggestionsFor } from "../../static/js/console/suggestions.js";
+import { newClass } from "../support/page/classes.js";
 import { openPage, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -107,4 +108,16 @@ test("a link has the console and its lines, Undo drops one, and Start over all",
   await page.press("#again");
   await page.gone(LAST);
   await page.shows(".console-head", /ONE/);
+});
+
+test("in a lecture, students and the projector see the teacher's lines, and can't type", async () => {
+  const week = await newClass({ chapter: "cassandra", place: 0, step: "keyspace" });
+  const teacher = await week.teacher();
+  const student = await week.student("Mia");
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await enter(teacher, "DESCRIBE KEYSPACE shop;");
+  for (const page of [student, projector]) {
+    await page.shows(`${LAST} mark`, "'datacenter1': '3'");
+    await page.gone(INPUT);
+  }
 });

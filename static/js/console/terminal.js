@@ -77,9 +77,9 @@ export class Terminal {
   }
 
   readField() {
-    const line = this.field.value.slice(0, SENT_MAX).replace(/[\n\t]/g, " ");
-    // Half of a character can't be sent.
-    this.text = line.replace(/\p{Surrogate}/gu, "?");
+    // Count like the engine does: an emoji has a length of 2, but is one character.
+    const characters = [...this.field.value.slice(0, 2 * SENT_MAX)].slice(0, SENT_MAX);
+    this.text = characters.join("").replace(/[\n\t]/g, " ");
     if (this.text !== this.field.value) this.field.value = this.text;
     this.draw();
   }

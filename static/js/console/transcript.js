@@ -11,7 +11,7 @@ const TELLING = [
   /Unavailable(?=\()/,
   /^\w+Timeout/,
   /(?:required|alive|received)_\w+\\?': \d/,
-  /'datacenter1': '\d'/,
+  /'datacenter1': ['\d]+/,
   /^[UD]N\b/,
   /completed successfully/,
   /Endpoint not alive/,
@@ -19,8 +19,8 @@ const TELLING = [
 const MARK = new RegExp(`(${TELLING.map(({ source }) => source).join("|")})`, "m");
 /** A table's options would push its keyspace out of sight. */
 const BEFORE_OPTIONS = /(?= WITH additional_write)/;
-/** Rules, escapes, and host IDs, which a screen reader would spell out. */
-const UNSPOKEN = /[\da-f-]{36}|[-=+]{2,}|[\\|]/g;
+/** A table's rules, and escapes, which a screen reader would spell out. */
+const UNSPOKEN = /[-=+]{2,}|[\\|]/g;
 
 /** @param {string} text */
 const marked = (text) => text.split(MARK).map((part, i) => (i % 2 ? html`<mark>${part}</mark>` : part));
@@ -48,7 +48,7 @@ const folded = (options) =>
 function cardOf(line) {
   const { shape, offer } = line;
   const button = html`<button class="button small wraps console-line" type="button" translate="no"
-    data-line=${offer}>${offer}</button>`;
+    data-is-line data-line=${offer}>${offer}</button>`;
   return html`<p class="card small accent console-note" dir="auto">
     ${shape === "not_run" ? html`<b>${t("terminal.not_run")}</b>` : nothing} ${noteOf(line)} ${offer ? button : nothing}
   </p>`;
