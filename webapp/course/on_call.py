@@ -52,7 +52,7 @@ class TicketView(Struct, frozen=True):
 class WorkTicket(Job, frozen=True, forbid_unknown_fields=True):
     """Enter lines in one of a seed's tickets, and maybe run the drill. Number 0 is a healthy cluster, in plain view."""
 
-    seed: Annotated[int, Meta(ge=0, lt=2**63)]
+    seed: Annotated[int, Meta(ge=0, lt=2**56)]
     number: TicketNumber
     lines: Lines = ()
     runs_drill: bool = False

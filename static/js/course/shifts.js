@@ -40,7 +40,7 @@ export function ownShift(progress, id) {
     }
     const number = work.number ?? Number(stored().drills) + 1;
     const view = await send("ticket", { ...work, seed, number });
-    if ("error" in view) return t("question.failed");
+    if (!view.done) return view.error?.sentence ?? t("question.failed");
 
     // Another tab may have run this ticket's drill, and shown its cause.
     progress.read();
