@@ -77,9 +77,9 @@ export class Terminal {
   }
 
   readField() {
-    const line = this.field.value.slice(0, SENT_MAX).replace(/[\n\t]/g, " ");
-    // Half of a character can't be sent.
-    this.text = line.replace(/\p{Surrogate}/gu, "?");
+    // Count like the engine does: an emoji has a length of 2, but is one character.
+    const characters = [...this.field.value.slice(0, 2 * SENT_MAX)].slice(0, SENT_MAX);
+    this.text = characters.join("").replace(/[\n\t]/g, " ");
     if (this.text !== this.field.value) this.field.value = this.text;
     this.draw();
   }
@@ -158,6 +158,7 @@ export class Terminal {
       html`<div class="console-head"><span>${t("terminal.simulated")}</span> ${status}</div>
       <div class="console-log" role="region" aria-label=${t("terminal.transcript")} tabindex="0" dir="ltr">
         ${isEmpty ? html`<p class="console-empty" dir="auto">${t("terminal.empty")}</p>` : nothing}
+        ${lines.length === 0 && !takesInput ? html`<p class="console-prompt">${session.prompt}</p>` : nothing}
         ${lines.map(entryOf)}
         ${waiting.map((line) => html`<p class="console-waiting" translate="no">${line}</p>`)}
       </div>
