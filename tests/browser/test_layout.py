@@ -16,13 +16,13 @@ from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
 from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
+from tests.support.browser.on_call import IDLE
 from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from tools.essay.figures import figures
-from tests.support.browser.on_call import IDLE
 from tools.programs import needs_chinese_font
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.i18n.catalog import Language

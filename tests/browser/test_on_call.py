@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
+from tests.support.browser.lecture_hall import join_as
 from tests.support.browser.on_call import IDLE, OnCall, Tapper, Typist
 from tests.support.browser.pages import PHONE, Open
-from tests.support.browser.lecture_hall import join_as
 from tests.support.classroom import new_class
 from tests.support.server import UNLIMITED, Server
 

@@ -9,11 +9,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
-from playwright.sync_api import Browser, BrowserContext
-from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.console_lessons import each_way, finish
@@ -24,6 +22,7 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner, undo
+from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, laid_out, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly

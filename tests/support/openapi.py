@@ -10,13 +10,13 @@ from msgspec import Struct
 
 from webapp import __version__
 from webapp.app import FEATURES
-from webapp.course.on_call import WorkTicket
 from webapp.assignments.hand_ins import TicketWork
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
 from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.people.cookies import WantedCookies
 from webapp.classroom.requests import InClass
+from webapp.course.on_call import WorkTicket
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.searching import FindCounterexample

@@ -13,8 +13,17 @@ import requests
 from msgspec import structs
 
 from tests.support.accounts import PASSWORD
-from tests.support.assignments import TICKETS, TICKETS_ITEM
-from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, ITEMS, OWN_LESSON, QUESTION, now_ms
+from tests.support.assignments import (
+    ATTACK,
+    BEST_ATTACK,
+    CHAPTER,
+    ITEMS,
+    OWN_LESSON,
+    QUESTION,
+    TICKETS,
+    TICKETS_ITEM,
+    now_ms,
+)
 from tests.support.classroom import Class, chapter_of
 from tests.support.oidc_provider import rsa_key
 from tests.support.server import UNLIMITED, Server

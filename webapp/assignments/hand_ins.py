@@ -154,16 +154,18 @@ class HandIns:
         return AssignedTicket(cast(TicketView, view), number, _streak(drills), max(0, TICKETS_MAX - len(drills)))
 
     def _store_drill(self, access: Access, item: Item, number: int, drill: HandedIn) -> None:
-        """Record the outcome of a ticket that's still open, and the item's hand-in if that completes a streak."""
+        """Record the outcome of a ticket that's still open, and the item's hand-in if that decides it."""
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
             drills = [*self.earlier(access, drill.chapter, drill.key), drill]
-            is_open = number == len(drills) <= TICKETS_MAX
+            is_open = number == len(drills)
             if not is_open or self.earlier(access, drill.chapter, item.key):
                 return
             new: list[events.Event] = [drill]
-            if _streak(drills) >= STREAK:
-                new.append(structs.replace(drill, key=item.key, receipt=_new_receipt()))
+            is_passed = _streak(drills) >= STREAK
+            if is_passed or number >= TICKETS_MAX:
+                outcome = "solved" if is_passed else "wrong"
+                new.append(structs.replace(drill, key=item.key, receipt=_new_receipt(), outcome=outcome))
             self.classes.record(access.class_id, access.actor, new)
 
     def hand_in(self, access: Access, chapter: str, key: str, proof: Proof) -> HandedIn | None:

@@ -147,9 +147,10 @@ function wayForward() {
 }
 
 async function nextTicket() {
+  const hasRunOut = ticket?.left === 0 && !isPassed();
   // The link back to the assignments shows the new result.
-  if (shift === assigned && isPassed()) await openAssignment(new AssignmentLink());
-  if (ticket?.left === 0 && !isPassed()) shift = practice;
+  if (shift === assigned && (isPassed() || hasRunOut)) await openAssignment(new AssignmentLink());
+  if (hasRunOut) shift = practice;
   await open("tickets");
 }
 
@@ -197,7 +198,7 @@ function introductionText() {
       <div ${announced}>${hasRun ? html`<p class="feedback">${t(`ticket.${step}.after`)}</p>` : nothing}</div>
       ${line ? nothing : html`<p>${t("ticket.rules.level")}</p><p>${t("ticket.rules.drill")} ${t("ticket.passing")}</p>`}
     </div>
-    ${line ? html`<button class="button console-line" id="new-line" type="button" translate="no" data-line=${line} @click=${run}>${line}</button>` : nothing}`;
+    ${line ? html`<button class="button small wraps" id="new-line" type="button" translate="no" data-is-line @click=${run}>${line}</button>` : nothing}`;
 }
 
 function ticketText() {

@@ -75,4 +75,4 @@ def test_the_tickets_run_out(server: Server) -> None:
     left = [ada.send(runs_drill=True)["left"] for _ in range(TICKETS_MAX - 2)]
     assert left[-1] == 2
     assert [ada.close(), ada.close(), ada.close()] == [1, 2, 2]
-    assert ada.points == {}
+    assert ada.points == {TICKETS: 0}

@@ -47,7 +47,10 @@ def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
         is_chapter = re.fullmatch(r"/course/(?!rules)\w+", onward)
         visited.append(links(server, onward, "//a[@class='button primary']")[0] if is_chapter else onward)
     parts = [
-        [*(f"/lessons/{entry.slug}" for entry in chapter.lessons), "/course/on-call" if chapter.is_on_call else f"/course/{chapter.name}/questions"]
+        [
+            *(f"/lessons/{entry.slug}" for entry in chapter.lessons),
+            "/course/on-call" if chapter.is_on_call else f"/course/{chapter.name}/questions",
+        ]
         for chapter in OUTLINE.chapters
     ]
     assert visited == [*(path for part in parts for path in part), "/course/rules"]

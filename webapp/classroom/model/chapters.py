@@ -199,7 +199,7 @@ class TicketsItem(_Item, frozen=True, tag="tickets"):
 
     @property
     def drills_key(self) -> str:
-        """What each ticket's outcome is stored under. The item itself only gets a hand-in once it's passed."""
+        """What each ticket's outcome is stored under. The item itself only gets a hand-in once it's decided."""
         return f"drills-{self.key}"
 
 
