@@ -190,7 +190,7 @@ export async function measure(selector) {
   const root = rootOf(selector);
   await drawn(root);
   if (selector) root.scrollIntoView({ block: "center", behavior: "instant" });
-  if (!shownIn(root, ".stage .node, .spacetime svg, .ring svg, .world > figure li").length)
+  if (!shownIn(root, ".stage .node, .spacetime svg, .ring svg, .world > figure li, [data-blind] .console").length)
     throw new Error("There's no cluster to measure");
   return faultsIn(root);
 }

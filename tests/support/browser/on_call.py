@@ -73,6 +73,9 @@ class Tapper(OnCall):
 
     def press(self, selector: str) -> None:
         expect(self.page.locator(selector)).to_be_in_viewport(ratio=0.99)
+        if selector == "#go":
+            # It ignores the second tap of a double tap.
+            self.page.tap(".frame-title .chip")
         self.page.tap(selector)
         self.wait()
 
