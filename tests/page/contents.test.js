@@ -50,7 +50,8 @@ test("the course shows your progress, also that of an earlier version, and says 
     [{ "five-masters": FIVE }, "Up next", "1.2 Five nodes, no leader", 0],
     [{ "five-masters": DONE }, "Done", "1.3 Two against one", 1],
     [{ "five-masters": DONE, "read-by-majority": DONE }, "Done", "Questions of chapter 1", 2],
-    [{ "five-masters": DONE, "questions-scale": DONE }, "Done", "1.1 One leader", 1],
+    [{ "five-masters": DONE, "questions-scale": DONE }, "Done", "7.1 Say it in Cassandra", 1],
+    [{ "five-masters": DONE, "questions-cassandra": DONE }, "Done", "1.1 One leader", 1],
   ])) {
     page.localStorage.setItem("quorumscope.progress", file(lessons));
     page.window.dispatchEvent(new page.window.Event("storage"));
