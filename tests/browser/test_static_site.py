@@ -766,6 +766,15 @@ def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, pa
         assert not [file for file in host.sent if "leak" in file.name]
 
 
+def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
+    page = open_page(f"{host.address}console/")
+    page.wait_for_selector(".console-empty")
+    page.click("[data-switch=n3]")
+    expect(page.locator(".console pre")).to_have_text("n3", timeout=30_000)
+    page.click(".console-undo")
+    expect(page.locator(".console-empty")).to_be_visible(timeout=30_000)
+
+
 @each_way
 def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
     finish(browser, host, slug, device)

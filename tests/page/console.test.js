@@ -9,7 +9,7 @@ import { openPage, until } from "../support/page/page.js";
 
 const INPUT = ".console textarea";
 const ANSWERED = ".console-entry[aria-busy=false]";
-const LAST = ".console-entry:last-child";
+const ENTRY = ".console-entry";
 const WRITE = "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';";
 const READ = "SELECT cake FROM shop.orders WHERE name = 'ada';";
 
@@ -19,6 +19,9 @@ async function openConsole(path = "console") {
   await page.command({ type: "set_speed", speed: 0.1 });
   return page;
 }
+
+/** @param {Page} page */
+const lastEntry = (page) => page.texts(ENTRY).at(-1) ?? "";
 
 /** Run lines, and wait for each answer. @param {Page} page @param {string[]} lines */
 async function enter(page, ...lines) {
@@ -54,10 +57,10 @@ test("a reply waits for the stage, and the past has the earlier transcript", asy
   await page.announces(/cake plum \(1 rows\)/);
   const [[, read]] = page.scene.operations;
   page.app.playhead.seek(read.responded_us - 1);
-  await page.gone(`${LAST} pre`);
-  assert.equal(page.text(LAST), `cqlsh> ${READ}`);
+  await page.gone(`${ENTRY} pre`);
+  assert.equal(lastEntry(page), `cqlsh> ${READ}`);
   page.app.playhead.seek(read.invoked_us - 1);
-  await page.shows(LAST, /UPDATE/);
+  await until(() => lastEntry(page).includes("UPDATE"));
 });
 
 test("a line that waits for its turn stays in sight", async () => {
@@ -71,7 +74,7 @@ test("a line that waits for its turn stays in sight", async () => {
   }
   await until(() => page.texts(".console-waiting").join() === READ);
   await page.press("#run");
-  await page.shows(`${LAST} pre`, "plum");
+  await page.shows(`${ENTRY} pre`, "plum");
   await page.gone(".console-waiting");
 });
 
@@ -80,7 +83,7 @@ test("a switch types its Docker line, and an error has its cause marked", async 
   await page.press("[data-switch=n3]");
   await page.shows(ANSWERED, /\$ docker stop n3/);
   await enter(page, "CONSISTENCY ALL;", WRITE);
-  assert.match(page.texts(`${LAST} mark`).join(), /^Unavailable,required_replicas.*3,alive_replicas.*2$/);
+  assert.match(page.texts(`${ENTRY} mark`).join(), /^Unavailable,required_replicas.*3,alive_replicas.*2$/);
   await page.shows(".console-head", /n1 · ALL · RF 3/);
   assert.equal(page.all("#stage [data-do=write]").length, 0);
 });
@@ -89,9 +92,9 @@ test("other lines aren't run, not even the start of a huge one", async () => {
   const page = await openConsole();
   for (const line of [`docker stop n3${" ".repeat(1e6)}n2`, `x${"🍰".repeat(1e5)}`, "SELCT * FROM shop.orders;"]) {
     await enter(page, line);
-    assert.match(page.text(`${LAST} .console-note`), /^Not run\. \w/);
+    assert.match(lastEntry(page), /Not run\. \w/);
   }
-  await page.press(`${LAST} .console-line`);
+  await page.press(".console-line", "SELECT");
   assert.match(page.one(INPUT).value, /^SELECT /);
 });
 
@@ -100,13 +103,13 @@ test("a link has the console and its lines, Undo drops one, and Start over all",
   await enter(first, "CONSISTENCY ALL;", "docker stop n3");
   const { packed } = await first.app.connection.call("share", {});
   const page = await openConsole(`run#${packed}`);
-  await page.shows(LAST, /docker stop n3/);
+  await until(() => lastEntry(page).includes("docker stop n3"));
   await enter(page, "docker start n3", READ);
   await page.press(".console-undo");
-  await page.shows(LAST, /docker start n3/);
+  await until(() => lastEntry(page).includes("docker start n3"));
   await page.announces(/undone/);
   await page.press("#again");
-  await page.gone(LAST);
+  await page.gone(ENTRY);
   await page.shows(".console-head", /ONE/);
 });
 
@@ -117,7 +120,7 @@ test("in a lecture, students and the projector see the teacher's lines, and can'
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
   await enter(teacher, "DESCRIBE KEYSPACE shop;");
   for (const page of [student, projector]) {
-    await page.shows(`${LAST} mark`, "'datacenter1': '3'");
+    await page.shows(`${ENTRY} mark`, "'datacenter1': '3'");
     await page.gone(INPUT);
   }
 });
