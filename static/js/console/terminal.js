@@ -77,9 +77,11 @@ export class Terminal {
   }
 
   readField() {
+    const { value } = this.field;
+    // The server joins spaces, which could make the start of a huge line short enough to run.
+    const line = value.replace(value.length > SENT_MAX ? /\s+/g : /\s/g, " ");
     // Count like the engine does: an emoji has a length of 2, but is one character.
-    const characters = [...this.field.value.slice(0, 2 * SENT_MAX)].slice(0, SENT_MAX);
-    this.text = characters.join("").replace(/[\n\t]/g, " ");
+    this.text = [...line.slice(0, 2 * SENT_MAX)].slice(0, SENT_MAX).join("");
     if (this.text !== this.field.value) this.field.value = this.text;
     this.draw();
   }
@@ -104,7 +106,7 @@ export class Terminal {
     if (text !== this.history[0]) this.history.unshift(text);
     this.place = -1;
     this.fill("");
-    this.onLine(text.length < SENT_MAX ? text.trim() : text);
+    this.onLine(text.trim());
   }
 
   /** @param {1 | -1} step 1: an older line */
