@@ -57,12 +57,13 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
 
 
 @pytest.mark.slow
-def test_crowded_events_are_numbered_running_text(server: Server, open_page: Open) -> None:
+def test_crowded_events_are_numbered_and_keep_their_own_lines(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}course/conflicts/questions", PHONE, ready=expect_question)
     page.evaluate(HIDDEN_PIXELS, "kind=after_delete&seed=0")
     page.locator(".frame-story").evaluate("story => story.append('More text. '.repeat(200))")
     event = page.locator(".question-events li").last
-    expect(event).to_have_css("display", "inline")
+    expect(page.locator("#question")).to_have_attribute("data-crowded", "")
+    expect(event).to_have_css("display", "list-item")
     assert "counter(event)" in event.evaluate("event => getComputedStyle(event, '::before').content")
 
 

@@ -29,6 +29,7 @@ from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
 from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
+from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
@@ -156,10 +157,11 @@ def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: Sta
     page.click("#review")
     expect(page).to_have_url(re.compile("/lessons/version-numbers/"))
     page.click("#to-questions")
-    page.check("#choices [value=gossiped]")
-    page.click("#go")
-    expect(page.locator("#verdict b")).to_have_text("That’s right.")
-    page.click("#go")
+    for seed in (1, 2, 3):
+        page.check(f"#choices [value={draw('replication_cause', seed).answer.right}]:enabled")
+        page.click("#go")
+        expect(page.locator("#verdict b")).to_have_text("That’s right.")
+        page.click("#go")
     expect(page.locator("#score")).to_contain_text("This chapter is done.")
 
 

@@ -153,8 +153,22 @@ const withAnswers = (answers, more) => ({
   "quorumscope.progress": file({ "questions-replication": { ...FIVE, step: "questions", answers, ...more } }),
 });
 
-test("the check mark takes a right answer of each kind, and then the course goes on with the next chapter", async () => {
+/** @param {Page} page */
+const answersOf = (page) =>
+  JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-replication"].answers;
+
+test("a second tab can't take a miss back", async () => {
   const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0" }), isReady: isAsked });
+  const missed = { seed: "0", 1: "wrong", "choice-1": "1", "needs-1": "3" };
+  page.localStorage.setItem("quorumscope.progress", withAnswers(missed)["quorumscope.progress"]);
+  page.one("#choices [value=apple]").click();
+  page.one("#go").click();
+  await page.shows("#verdict", "Not quite. The answer: apple");
+  assert.deepEqual(answersOf(page), missed);
+});
+
+test("the check mark takes a right answer of each kind, or three after a miss, and then the course goes on", async () => {
+  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0", tries: "0" }), isReady: isAsked });
   for (const [place, kind] of KINDS.entries()) {
     await page.reads(".frame-count", `${place + 1} of 4`);
     await answer(page, kind, 0, place === 0);
@@ -171,10 +185,15 @@ test("the check mark takes a right answer of each kind, and then the course goes
   for (const kind of KINDS.slice(1)) {
     await until(() => page.all("#missed button").length);
     page.all("#missed button")[0].click();
-    await answer(page, kind, 1, true);
-    page.one("#go").click();
+    for (const remark of ["2 more like this", "One more like this", "That’s right."]) {
+      await until(() => page.all("#choices input:not([disabled])").length);
+      await answer(page, kind, Number(answersOf(page)[`retries-${KINDS.indexOf(kind) + 1}`]), true);
+      await page.shows("#verdict", remark);
+      if (kind === "after_ok") await page.goto(FIRST_QUESTIONS, isAsked);
+      else page.one("#go").click();
+    }
   }
-  await page.shows("#score.solved-note", "This chapter is done.");
+  await page.shows("#score.solved-note", "This chapter is done. It took you 13 tries for 4 questions.");
   assert.equal(page.one(MARK).dataset.state, "done");
 
   // New questions don't take the check mark away.

@@ -152,7 +152,7 @@ test("after a right claim and its reason, the page plays the closest try in the 
   await play(page, READ);
   await page.shows(".near", "talked.");
   await page.press("#lesson-impossible");
-  await page.press(".step input[value=vote]");
+  await page.press(".step input[value=overlap]");
   await page.press("#lesson-next", "Find out");
   await page.shows("#lesson-waiting", "Here’s the closest you can get.");
   await page.shows(".step", "Replies that said pear: 1 of 3.");
@@ -160,12 +160,53 @@ test("after a right claim and its reason, the page plays the closest try in the 
   assert.equal(page.app.joined.room, room);
 });
 
+for (const [slug, goal, ...reasons] of [
+  ["five-masters", "change", "heir", "saved"],
+  ["read-by-majority", "read", "vote", "catch-up"],
+  ["tune-w-r-n", "price", "crash", "slow"],
+  ["how-many-may-fail", "third", "majority", "lost"],
+  ["new-old-inversion", "change", "memory", "finished"],
+  ["sessions", "again", "quiet", "spread"],
+  ["data-centers", "none", "levels", "minority"],
+]) {
+  for (const reason of reasons) {
+    const mark = reason === "vote" ? "" : " (long)";
+    test(`in ${slug}, the wrong reason ${reason} leads to the learner's own try${mark}`, async () => {
+      const page = await openAt(goal, slug);
+      const coach = coachOf(page);
+      await play(page);
+      await play(page, coach.advice.command);
+      await page.press("#lesson-impossible");
+      await page.press(`.step input[value=${reason}]`);
+      await page.press("#lesson-next", "Find out");
+      await page.shows(`[data-step=${goal}] .feedback`, "Test it:");
+      await until(() => coach.advice.type === "move");
+      await page.gone("#lesson-next");
+      await page.press("#lesson-impossible");
+      await page.shows("#lesson-advice", "test your reason first");
+      while (coach.advice.type === "move") await play(page, coach.advice.command);
+      await page.press("#lesson-next", "Next");
+      await page.shows(`.step:not([data-step=${goal}]) [data-feedback$=":${reason}"]`, /./);
+    });
+  }
+}
+
+test("at an impossible goal, a hint says what its try will show, and a claim needs no write", async () => {
+  const page = await openAt("third", "how-many-may-fail");
+  await play(page, crash("n3"), { type: "configure", w: 2 }, { type: "configure", r: 2 });
+  await page.press("#lesson-hint");
+  await page.press("#lesson-hint");
+  await page.shows("#lesson-advice", /^See what it costs Ben .* Try this: Set r to 4/);
+  await page.press("#lesson-impossible");
+  await page.shows(".step", "Two plus two");
+});
+
 test("the caption names the overlap only after the learner has given a reason", async () => {
   const page = await openAt("read");
   await play(page, { type: "restart", node: "n4" }, crash("n1"), READ);
   await page.reads("#caption .headline", "Ben reads pear v2");
   await page.press("#lesson-impossible");
-  await page.press(".step input[value=vote]");
+  await page.press(".step input[value=overlap]");
   await page.reads("#caption .headline", "Ben reads pear v2");
   await page.press("#lesson-next", "Find out");
   await page.shows(".step", "Replies that said pear: 1 of 3.");

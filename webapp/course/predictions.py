@@ -143,7 +143,7 @@ def slow_nodes(draft: QuestionDraft) -> Prediction:
         draft.at(5, *(commands.Slow(node, factor) for node in nodes if factor_of[node] == factor))
     draft.at(6, read("B") if is_read else write("A", draft.new))
     settings = Configure(w=1, r=needed) if is_read else Configure(w=needed, r=1)
-    run = draft.run(nodes, settings, asked_ms=4, ends_ms=40)
+    run = draft.run(nodes, settings, asked_ms=5, ends_ms=40)
     question = ask(run, "took", choices=[2 * factor for factor in factors])
     trips = names(str(2 * factor) for factor in sorted(factor_of.values()))
     return Prediction(question, why(f"slow.{run.last.type}", needed=needed, ms=question.right, trips=trips))
@@ -162,7 +162,7 @@ def stale_reads(draft: QuestionDraft) -> Prediction:
     # Not at 14 ms: that read would arrive together with the write.
     for ms in draft.sample((11, 12, 13, 15, 16), 3):
         draft.at(ms, read("B"))
-    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=4, ends_ms=24)
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=5, ends_ms=24)
     question = ask(run, "stale", draft.old, range(4))
     arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
     facts = {"nodes": names(sorted(order[-r:])), "value": draft.new, "at_us": arrived_us, "sum": w + r, "n": 3}

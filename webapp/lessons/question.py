@@ -245,8 +245,8 @@ def card_of(question: Question) -> QuestionCard:
         # The stage shows the data centers, and how far away they are.
         if name not in ("n", "w", "r", "datacenters", "far_us")
     )
-    past = _events(step for step in scenario.script if step.at_us <= start.clock_us)
-    then = _events(step for step in scenario.script if step.at_us > start.clock_us)
+    past = _events(step for step in scenario.script if _is_past(step, start.clock_us))
+    then = _events(step for step in scenario.script if not _is_past(step, start.clock_us))
     if any(isinstance(step.command, commands.SkipTime) for step in scenario.script):
         # Next to days, milliseconds would only confuse.
         past, then = (tuple(replace(event, at_us=None) for event in events) for events in (past, then))
@@ -262,6 +262,13 @@ def card_of(question: Question) -> QuestionCard:
         ),
         choices=[(choice, _label(question.asks, choice)) for choice in question.choices],
     )
+
+
+def _is_past(step: Scripted, paused_us: Us) -> bool:
+    """A delay that begins at the pause is already on the stage, but it belongs to what happens next."""
+    if isinstance(step.command, commands.Slow | commands.Link):
+        return step.at_us < paused_us
+    return step.at_us <= paused_us
 
 
 def answer_of(question: Question, why: Sentence) -> RightAnswer:

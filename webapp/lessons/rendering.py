@@ -237,7 +237,8 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
         number.addprevious(etree.Element("span", {"data-scripted": text}))
     for element in section.iterfind(".//*[@data-applies]"):
         element.set("data-on-paper", str(applies(element, partial(lesson.result, in_comparison=False))).lower())
-    for paragraph in section.iterfind(".//p[@data-feedback]"):
+    # On paper, no one can test a reason.
+    for paragraph in () if step.impossible else section.iterfind(".//p[@data-feedback]"):
         if labels := [choices[name] for name in paragraph.get("data-feedback").split() if name in choices]:
             paragraph.set("data-if-chosen", language.words["lesson.if_chosen"].replace("{choice}", " / ".join(labels)))
     # Such a step is only about using its figure.

@@ -61,7 +61,12 @@ class ClassCard extends Card {
 
   /** @override The students may have tried in the teacher's place. */
   get mayClaim() {
-    return this.mayGo || super.mayClaim;
+    return this.mayGo || this.coach.help.hasTried;
+  }
+
+  /** @override The class votes on the reason, and watches the try together. */
+  testsReason() {
+    return false;
   }
 
   /** @override */

@@ -14,6 +14,7 @@
  * @property {(place: number) => Promise<Question | string>} load
  * @property {(place: number, question: Question, choice: string) => Promise<Question | string>} check
  * @property {(place: number, question: Question) => ReviewLesson | undefined} lessonFor explains a wrong answer
+ * @property {(place: number) => string} [remark] follows the verdict
  * @property {(place: number) => void} [onReview] the learner is leaving for that lesson
  * @property {(isOver: boolean) => void} onDraw
  */
@@ -30,6 +31,7 @@ import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../rooms/framed_playback.js";
 import { runNotesText } from "../rooms/run_notes.js";
+import { orderedChoices } from "./choice_order.js";
 import { finePrint, hasStory, reason, story, textOf } from "./story.js";
 
 /** The longest time for watching a run. */
@@ -150,7 +152,7 @@ export function startQuestions(source) {
         <div id="verdict" role="group" @keydown=${goOnByEnter}>${question?.choice ? feedback(question) : nothing}</div>
         ${question ? situation(question) : placeholder}
       </div>
-      ${question ? choices(question) : nothing}`;
+      ${question ? keyed(question.card, choices(question)) : nothing}`;
   }
 
   /** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
@@ -164,7 +166,7 @@ export function startQuestions(source) {
     const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
     const lesson = lessonToReview();
     return html`<div class="feedback">
-      <p><b>${verdict}</b> ${noPointText(question)}</p>${shown ? reason(shown) : nothing}
+      <p><b>${verdict}</b> ${source.remark?.(current.place) ?? noPointText(question)}</p>${shown ? reason(shown) : nothing}
       ${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}
       ${answer?.wrong[choice ?? ""] ? otherRunButton() : nothing}
     </div>`;
@@ -206,7 +208,7 @@ export function startQuestions(source) {
     };
     const isPaired = card.situation ? card.choices.length === 4 : !hasStory(card);
     return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks"
-      ?data-brief=${hasStory(card)} ?data-paired=${isPaired}>${card.choices.map(item)}</div>`;
+      ?data-brief=${hasStory(card)} ?data-paired=${isPaired}>${orderedChoices(card).map(item)}</div>`;
   }
 
   onSubmit(form, advance);

@@ -83,7 +83,7 @@ export class Card {
       // Ignore the second click of a double click, or it would skip a step.
       if (detail > 1 && course.place === course.reached) return;
       if (this.isWaiting && this.mayBegin) void this.coach.dispatch({ type: "restarted", show: false });
-      else this.go(course.place + 1);
+      else this.goOn();
     });
     // The second click of a double click on Next would be a claim.
     this.claim.addEventListener("click", ({ detail }) => detail < 2 && this.answerClaim());
@@ -101,6 +101,29 @@ export class Card {
     if (!step || place === this.course.place) return;
     history.pushState(null, "", `#${step.id}`);
     this.enter(place);
+  }
+
+  /** A wrong reason for "It can't be done" leads back to the goal, for a try that disproves it, and then on. */
+  goOn() {
+    const { place } = this.course;
+    if (this.testsReason(place - 1)) return this.go(place - 1);
+    const hasGivenReason = this.testsReason(place);
+    this.go(place + 1);
+    if (hasGivenReason) this.go(place + 2);
+  }
+
+  /** Whether a step has a try for the learner's reason, and they haven't gone past it. @param {number} place */
+  testsReason(place) {
+    const { course } = this;
+    if (!course.steps[place]?.impossible.length || course.isLocked(place + 1)) return false;
+    const { id } = course.steps[place + 1];
+    return this.sections[place].querySelector(`[data-feedback~="${id}:${course.answer(id)}"]`) !== null;
+  }
+
+  /** Whether the step has nothing left to do, or its try has disproved the learner's reason. */
+  get isDone() {
+    const { isDone, place, step, met } = this.course;
+    return isDone || (this.testsReason(place) && step.tasks.every((task) => met.has(task)));
   }
 
   /** Go to the step in the address, if the learner has reached it. */
@@ -121,7 +144,8 @@ export class Card {
   answerClaim() {
     const { help } = this.coach;
     const { step, place } = this.course;
-    if (!this.mayClaim) help.ask("early_claim");
+    if (this.testsReason(place)) help.ask("untested_claim");
+    else if (!this.mayClaim) help.ask("early_claim");
     else if (step.impossible.length === 0) help.ask("claim");
     else if (this.mayGo) this.go(place + 1);
     else help.ask("right_claim");
@@ -129,7 +153,7 @@ export class Card {
 
   /** Whether a claim gets an answer yet. */
   get mayClaim() {
-    return this.coach.help.hasTried;
+    return this.coach.help.hasTried || this.course.place < this.course.reached;
   }
 
   /** Whether this page decides when to go to another step. */
@@ -139,8 +163,8 @@ export class Card {
 
   /** Whether "It can't be done" has the place of the way forward. Not in a puzzle that was solved before. */
   get offersClaim() {
-    const { step, isDone, known } = this.course;
-    const isOpen = step.is_goal && !isDone && !this.isWaiting && !(step.kind === "puzzle" && known.finished);
+    const { step, known } = this.course;
+    const isOpen = step.is_goal && !this.isDone && !this.isWaiting && !(step.kind === "puzzle" && known.finished);
     return isOpen && this.mayBegin && !this.app.boot.lesson?.hides_impossible;
   }
 
@@ -181,6 +205,7 @@ export class Card {
     this.showWaiting();
     if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
+    this.sections[place].toggleAttribute("data-tests-reason", this.testsReason(place));
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
     if (!this.story?.contains(this.note)) this.placeRemarks();
     const titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
@@ -207,8 +232,8 @@ export class Card {
 
   /** Update the buttons that lead back, to the next step, and out of the lesson. */
   showNavigation() {
-    const { course } = this;
-    const { place, step, steps, isDone } = course;
+    const { course, isDone } = this;
+    const { place, step, steps } = course;
     const isOpen = this.isWaiting || (step.tasks.length > 0 && !isDone);
     const isLast = place === steps.length - 1;
     this.showBack();

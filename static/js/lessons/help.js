@@ -10,18 +10,20 @@
  * @import { Maps } from "./maps.js"
  * @typedef {{ app: App, maps: Maps, state: CoachState, advice: Advice, moveCount: number, draw: () => void,
  *   dispatch: (event: CoachEvent) => Promise<unknown> }} Coach
- * @typedef {"hint" | "claim" | "early_claim" | "right_claim"} Request what the learner has pressed a button for
- * @typedef {{ count: number, last?: Pick<Element, "textContent"> | null }} WrittenHints last: follows the closest try
+ * @typedef {"hint" | "claim" | "early_claim" | "right_claim" | "untested_claim"} Request what the learner has pressed a
+ *   button for
+ * @typedef {Pick<Element, "textContent"> | null} Paragraph
+ * @typedef {{ count: number, purpose?: Paragraph, last?: Paragraph }} WrittenHints purpose: says what the closest try
+ *   will show; last: follows that try
  */
 import { isAssigned } from "../lib/assignment.js";
-import { t } from "../lib/words.js";
-import { isOperation } from "../model/operations.js";
+import { joinSentences, t } from "../lib/words.js";
 import { labelOf } from "./moves.js";
 
 export class Help {
   /** What the page answers until the next move, and how many moves there were. @type {{ type: Request, moves: number } | null} */
   request = null;
-  /** The step in which the learner has made a real try. */
+  /** The step in which the learner has made a move. */
   triedStep = "";
   /** The step that `request` is about. */
   step = "";
@@ -62,7 +64,7 @@ export class Help {
     return known.hints[steps[place].id] ?? 0;
   }
 
-  /** Whether the learner has tried enough to say that the goal can't be reached: a read or write, if it has any. */
+  /** Whether the learner may say that the goal can't be reached. Any move will do: a setting can show it, too. */
   get hasTried() {
     return this.triedStep === this.course.step.id;
   }
@@ -86,10 +88,7 @@ export class Help {
   followMoves() {
     const { coach, course, request } = this;
     const { step } = course;
-    const needsOperation = step.allowed.flat().some(({ type }) => isOperation(type));
-    const isTry = (/** @type {{ command: { type: string } }} */ { command }) =>
-      !needsOperation || isOperation(command.type);
-    if (coach.state.step === step.id && coach.state.sent.some(isTry)) this.triedStep = step.id;
+    if (coach.state.step === step.id && coach.state.sent.length > 0) this.triedStep = step.id;
 
     // It may take several presses to get back to before a move.
     const isGoingBack = request && coach.moveCount < request.moves && ["undo", "wait"].includes(coach.advice.type);
@@ -103,19 +102,27 @@ export class Help {
   get answer() {
     const request = this.request?.type;
     if (!request) return "";
-    if (request === "early_claim" || request === "right_claim") return t(`advice.${request}`);
+    if (request !== "hint" && request !== "claim") return t(`advice.${request}`);
     const { advice, state } = this.coach;
     if (advice.type === "wait") return t(state.isPaused ? "lesson.paused" : "advice.wait");
     if (advice.type === "undo") {
       const move = labelOf([advice.command]);
       if (request === "claim") return t(advice.isDeadEnd ? "advice.claim_at_dead_end" : "advice.wrong_claim", { move });
-      return t(advice.isDeadEnd ? "advice.dead_end" : "advice.go_back", { move });
+      const hadWay = advice.isDeadEnd && this.course.step.impossible.length === 0;
+      return this.withPurpose(t(hadWay ? "advice.dead_end" : "advice.go_back", { move }));
     }
     if (request === "claim") return t("advice.wrong_claim");
     if (advice.type === "closest") return this.written[this.course.place].last?.textContent ?? t("advice.closest");
     if (advice.type !== "move") return t("advice.restart");
     if (this.course.step.kind === "puzzle") return t("advice.on_the_way");
-    return t("advice.move", { move: labelOf([advice.command]) });
+    return this.withPurpose(t("advice.move", { move: labelOf([advice.command]) }));
+  }
+
+  /** No move leads to an impossible goal, so its advice first says what the try will show. @param {string} advice */
+  withPurpose(advice) {
+    const { step, place } = this.course;
+    if (step.impossible.length === 0) return advice;
+    return joinSentences([this.written[place].purpose?.textContent ?? t("advice.purpose"), advice]);
   }
 
   /** Give the next written hint, or else advice. */

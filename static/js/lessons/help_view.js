@@ -20,10 +20,14 @@ export class HelpView {
     this.answer = byId("lesson-advice", HTMLElement);
     this.solution = byId("lesson-show", HTMLButtonElement);
     this.hints = sections.map(
-      (section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll("[data-hint]:not([data-hint=last])")]),
+      (section) =>
+        /** @type {HTMLElement[]} */ ([
+          ...section.querySelectorAll("[data-hint]:not([data-hint=purpose], [data-hint=last])"),
+        ]),
     );
     const written = sections.map((section, place) => ({
       count: this.hints[place].length,
+      purpose: section.querySelector("[data-hint=purpose]"),
       last: section.querySelector("[data-hint=last]"),
     }));
     this.help = new Help(coach, course, written);

@@ -6,8 +6,7 @@
  * @import { Timeline } from "../model/timeline.js"
  * @typedef {{ fields: Record<string, string[]>, measures: string[] }} Features
  */
-const FNV_OFFSET = 0x811c9dc5;
-const FNV_PRIME = 0x01000193;
+import { hashOf } from "../lib/hash.js";
 
 /** @param {Timeline[]} clusters @param {Features} features @param {number} at_us */
 export function situationOf(clusters, features, at_us) {
@@ -15,9 +14,7 @@ export function situationOf(clusters, features, at_us) {
     linesOf(timeline, features, at_us).map((line) => `${side} ${line}`),
   );
   const description = [...new Set(lines)].sort().join("\n");
-  let digest = FNV_OFFSET;
-  for (const byte of new TextEncoder().encode(description)) digest = Math.imul(digest ^ byte, FNV_PRIME);
-  return (digest >>> 0).toString(16).padStart(8, "0");
+  return hashOf(description).toString(16).padStart(8, "0");
 }
 
 /** @param {Timeline} timeline @param {Features} features @param {number} at_us */

@@ -190,6 +190,14 @@ test("after a goal's written hints comes advice for the present", () => {
   assert.deepEqual([help.answer, help.advice, help.shownIn(0)], ["Try this: Crash n1.", move(N1), 1]);
 });
 
+test("advice for an impossible goal says what it's for, and never that there was a way", () => {
+  const { help, follow } = helpWith("goal", { impossible: ["never"] });
+  help.hint();
+  assert.equal(help.answer, "See how close you can get. Try this: Crash n1.");
+  follow({ advice: undo(N1, true) });
+  assert.match(help.answer, /^See how close you can get. Try going back/);
+});
+
 test("a puzzle points at a move to take back, but never at one to make", () => {
   const { help, follow } = helpWith("puzzle");
   help.hint();
@@ -266,13 +274,13 @@ test("the coach plays the solution", () => {
   assert.deepEqual(calls, [{ type: "restarted", show: true }]);
 });
 
-test("a real try is a read or a write in this step, or any move if it has neither", () => {
+test("any move in this step is a try", () => {
   const hasTried = (allowed, commands, step = "first") => {
     const { help, follow } = helpWith("goal", { allowed });
     follow({ state: { step, sent: commands.map((command) => ({ command })) } });
     return help.hasTried;
   };
-  assert.equal(hasTried([[N1], [READ]], [N1]), false);
+  assert.equal(hasTried([[N1], [READ]], [N1]), true);
   assert.equal(hasTried([[N1], [READ]], [N1, READ]), true);
   assert.equal(hasTried([[N1], [READ]], [READ], "earlier"), false);
   assert.equal(hasTried([[N1]], [N1]), true);

@@ -150,6 +150,11 @@ class Learner:
     # Steps
 
     def next_step(self) -> None:
+        """Go on. After a wrong reason for an impossible goal, that takes the try that disproves it."""
+        goal = self.steps[self.place - 1]
+        if goal.impossible and self.answers.get(self.step.id) not in (None, self.step.right):
+            self._test_reason()
+            return
         room = self.room
         # Time may not have stopped yet.
         self._set_speed(1 if self.step.stops else 5)
@@ -157,6 +162,21 @@ class Learner:
         self.place += 1
         if self.step.kind == "puzzle":
             self.arrive_after(room)
+
+    def _test_reason(self) -> None:
+        """Make the closest try again, by the hints' moves, because an earlier goal may have left any nodes down."""
+        room = self.room
+        self.device.press(self.next)
+        self.place -= 1
+        self.arrive_after(room)
+        expect(self.section.locator(".feedback:visible")).to_have_count(1)
+        self._run()
+        advice = "quorumscope.lessonClock.coach.advice"
+        while self.page.wait_for_function(f"() => {advice}.type !== 'wait' && {advice}.type").json_value() == "move":
+            self.page.evaluate("quorumscope.lessonClock.coach.followAdvice()")
+        expect(self.next).to_be_visible()
+        self.device.press(self.next)
+        self.place += 2
 
     def check_place(self) -> None:
         """Check that only this step is shown, with its controls, and that the focus is at its start."""

@@ -1,6 +1,6 @@
 """Goals: every right way counts, the hints lead there from anywhere, and the check finds what's planted."""
 
-from itertools import combinations
+from itertools import combinations, pairwise
 from pathlib import Path
 
 import pytest
@@ -189,6 +189,16 @@ def test_at_least_16_lessons_have_a_goal_before_their_puzzle() -> None:
 @each
 def test_from_the_second_lesson_on_every_goal_can_be_called_impossible(lesson: Lesson) -> None:
     assert lesson.experiment.hides_impossible == (lesson.number == "1.1")
+
+
+@each
+def test_an_impossible_goal_says_what_its_try_shows_and_has_one_for_each_wrong_reason(lesson: Lesson) -> None:
+    for goal, question in pairwise(lesson.experiment.steps):
+        if goal.impossible:
+            section = lesson.prose.sections[goal.id]
+            wrong = [f"{question.id}:{choice}" for choice in question.choices if choice != question.right]
+            assert section.xpath("p/@data-feedback") == wrong
+            assert section.find("p[@data-hint='purpose']") is not None
 
 
 @each
