@@ -43,7 +43,10 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)
     page, room = learner.page, learner.room
-    result = next(step for step in learner.steps if learner.lesson.prose.sections[step.id].xpath("p[@data-feedback]"))
+    sections = learner.lesson.prose.sections
+    result = next(
+        step for step in learner.steps if sections[step.id].xpath("p[@data-feedback]") and not step.impossible
+    )
     for step in learner.steps:
         check_step(learner)
         if step.kind == "predict":

@@ -55,6 +55,7 @@ _STEP_AT_REST = """async name => {
 _NEXT_STEP = """() => {
   document.querySelector(".step:not([hidden]) .choice input")?.click();
   document.querySelector("#lesson-next").click();
+  if (document.querySelector(".step[data-tests-reason]:not([hidden])")) document.querySelector("#lesson-skip").click();
 }"""
 
 
