@@ -171,9 +171,10 @@ class Learner:
         self.arrive_after(room)
         expect(self.section.locator(".feedback:visible")).to_have_count(1)
         self._run()
-        advice = "quorumscope.lessonClock.coach.advice"
-        while self.page.wait_for_function(f"() => {advice}.type !== 'wait' && {advice}.type").json_value() == "move":
-            self.page.evaluate("quorumscope.lessonClock.coach.followAdvice()")
+        coach = "quorumscope.lessonClock.coach"
+        while self.page.evaluate(f"{coach}.advice.type") != "closest":
+            self.page.evaluate(f"{coach}.followAdvice()")
+            self.page.wait_for_function(f"() => {coach}.advice.type !== 'wait'")
         expect(self.next).to_be_visible()
         self.device.press(self.next)
         self.place += 2
