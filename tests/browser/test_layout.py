@@ -265,7 +265,7 @@ def test_the_tickets(visitor: Visitor, name: str) -> None:
         visitor.survey.measure(page, f"ticket {number}")
         press("#go")
         go_to_end(page)
-        visitor.survey.measure(page, f"verdict {number}")
+        visitor.measure(page, f"verdict {number}")
     visitor.check()
 
 
