@@ -479,6 +479,8 @@ class LiveGoals:
         """Return a change, or for an answer, the next version of its entity. None: that has been forgotten."""
         if type(change.fields) is AnswerState:
             return self._requests.add_answer(change, change.fields)
+        if change.kind == "line" and change.fields is None:
+            return None  # It has only scrolled out of the transcript, so conditions still count it.
         if change.kind in ("operation", "coordination"):
             self._requests.record(change)
         return change

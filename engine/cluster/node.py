@@ -24,6 +24,7 @@ class Node(Actor[S]):
         unreachable: Since when it hasn't been able to reach each of these nodes. See ``downtime_us``.
         stopped_peers: Those of them that announced their stop, so that it takes no time to detect.
         last_outages: For each peer, the end and the beginning of its last outage that this node knew of.
+        restarted_us: The date of its last restart, if any.
         stores_hints: Whether it keeps hints for the writes that it coordinates.
     """
 
@@ -31,6 +32,7 @@ class Node(Actor[S]):
         super().__init__(node, placements, settings)
         self.place = place
         self.set_up_us = 0
+        self.restarted_us: Us | None = None
         self.up = True
         self.frozen = False
         self.leaving = False
@@ -208,6 +210,7 @@ class Node(Actor[S]):
         """Start a new process with what is on the disk."""
         self.up = True
         self.listens = True
+        self.restarted_us = self.out.date_us
         self.out.note("node_up", node=self.id, records=len(self.storage.records))
         self.start()
         for role in self.roles:

@@ -71,11 +71,12 @@ def draw_ticket(seed: int, number: int) -> tuple[Ticket, str]:
     guest = f"{GUEST}{Random(f'{seed}/{number}').randrange(10_000)}"
     candidates = tickets(guest)
     random = Random(str(seed))
-    ticket = random.choice(candidates)
-    for _ in range(1, number):
-        others = [other for other in candidates if other.fix != ticket.fix and other.cause != ticket.cause]
-        ticket = random.choice(others)
-    return ticket, guest
+    drawn = [random.choice(candidates)]
+    while len(drawn) < number:
+        recent_causes = [ticket.cause for ticket in drawn[1 - STREAK :]]
+        others = [ticket for ticket in candidates if ticket.cause not in recent_causes]
+        drawn.append(random.choice([ticket for ticket in others if set(ticket.fix).isdisjoint(drawn[-1].fix)]))
+    return drawn[-1], guest
 
 
 def look(ticket: Ticket, texts: Lines) -> TicketView:
@@ -90,13 +91,14 @@ def judge(ticket: Ticket, texts: Lines, guest: str = GUEST) -> TicketView:
     shift = _Shift(*ticket.setup)
     before = shift.settings
     lines = [shift.enter(text) for text in texts]
-    changes = _changes(lines, before, shift.settings)
+    changes = _changes(lines, before, shift.settings, {"ada", "ben", guest})
 
     verdict: TicketVerdict = "closed" if len(changes) <= 1 else "too_much"
     shown_from = len(lines)
     for text, cake in drill(ticket, shift.level, guest):
         line = shift.enter(text)
-        lines.append(line)
+        # The drill sets the app's level in its next line.
+        lines.append(structs.replace(line, note=None) if line.shape == "connect" else line)
         if cake and (line.outcome, line.value) != ("ok", cake):
             verdict = "stale" if line.outcome == "ok" else "errors"
             shown_from = -1
@@ -104,20 +106,28 @@ def judge(ticket: Ticket, texts: Lines, guest: str = GUEST) -> TicketView:
     return TicketView(lines, shift.prompt, ticket.symptom, verdict, ticket.cause, shift.run_from(lines[shown_from]))
 
 
-def _changes(lines: list[LineState], before: dict[str, object], after: dict[str, object]) -> set[str]:
+def _changes(
+    lines: list[LineState], before: dict[str, object], after: dict[str, object], customers: set[str]
+) -> set[str]:
     """Return what a learner has changed, or tried to. A level or a node that they've put back was only for looking."""
     changes = {name for name in before if before[name] != after[name]}
-    has_new_copies = "copies" in changes
+    # New copies need a repair. So may a node that was down, and the writes at ONE.
+    includes_repair = any(name == "copies" or before[name] in ("down", "ONE") for name in changes)
+    touched_nodes: set[str] = set()
     for line in lines:
-        if line.shape == "alter":
+        has_effect = line.outcome in ("ok", "timeout")
+        nodes = set(_NODE.findall(line.text))
+        if line.shape == "alter" and has_effect:
             changes.add("copies")
-        elif line.shape == "write":
+        elif line.shape == "write" and has_effect and line.key in customers:
             changes.add("rows")
-        elif line.shape == "repair" and not has_new_copies:
+        elif line.shape == "repair" and has_effect and not includes_repair:
             changes.add("repair")
-        elif line.shape == "not_run" and (docker := _DOCKER.match(line.text)):
+        elif line.shape in ("start", "stop"):
+            touched_nodes |= nodes
+        elif line.note == "no_effect" and (docker := _DOCKER.match(line.text)):
             # Otherwise, starting or restarting every node would be a free guess.
-            changes.update(_NODE.findall(line.text) if docker[1] == "start" else ["stop"])
+            changes.update(node if docker[1] == "start" else "stop" for node in nodes - touched_nodes)
     return changes
 
 
@@ -136,6 +146,8 @@ class _Shift:
         line = self._simulation.enter(text)
         if line.shape == "consistency" and line.value:
             self.level = line.value
+        elif line.shape in ("connect", "consistency") and line.level != self.level:
+            return structs.replace(line, note="app_level", facts={"level": self.level})
         return line
 
     @property
@@ -146,11 +158,12 @@ class _Shift:
 
     @property
     def settings(self) -> dict[str, object]:
-        """What a learner can change and put back: the level, the number of copies, and each node's status."""
+        """What a learner can change and put back: the level, the number of copies, and each node's switches."""
         settings: dict[str, object] = {"level": self.level}
         for entity in self._simulation.snapshot():
             if isinstance(entity.fields, NodeState):
                 settings[entity.id] = entity.fields.status
+                settings[f"{entity.id} hints"] = entity.fields.stores_hints
             elif isinstance(entity.fields, ClusterState):
                 settings["copies"] = entity.fields.n
         return settings

@@ -105,7 +105,7 @@ def tickets(guest: str = GUEST) -> list[Ticket]:
             setup=[NO_HINTS, "docker stop n3", *orders, "docker start n3", HINTS],
             evidence=["CONSISTENCY;"],
             clues=["is ONE"],
-            fix=[QUORUM],
+            fix=[QUORUM, REPAIR],
             level="ONE",
         ),
         Ticket(

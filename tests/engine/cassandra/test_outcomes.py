@@ -142,6 +142,8 @@ def test_hints(row: dict[str, Any]) -> None:
         ring.do(Configure(datacenters=(structs.replace(ring.datacenters[0], gets_hints=False),)))
     ring.play(Crash("n2"))
     if "written" in row:
+        # As in Cassandra's test, an earlier hint is what the window outlasts the restart with.
+        ring.play(Write("A", "y", "apple", via="n1", level="ONE"))
         ring.wait(row["window_ms"])
         ring.play(Crash("n1"), Restart("n1"))
     ring.play(write("ONE", "n1"), Restart("n2"), Crash("n1"))

@@ -1,23 +1,14 @@
 """The console's replies and disks, compared with sessions that were recorded on a real cluster."""
 
 import json
-import re
 from collections import Counter
 from pathlib import Path
 
 from engine import SCENARIOS, Simulation
 from engine.model.operations import TOMBSTONE
+from tests.support.replies import is_same_reply
 
 SESSIONS = json.loads(Path(__file__).with_name("cqlsh_transcripts.json").read_text(encoding="utf-8"))["sessions"]
-# The network and the clock differ from one real run to the next.
-VARYING = r"127\.0\.\d+|\b1[78]\d{14}"
-
-
-def comparable(reply: str, shape: str | None) -> str:
-    lines = [line.rstrip() for line in re.sub(VARYING, "#", reply).strip("\n").splitlines()]
-    if shape in ("status", "endpoints"):  # The order of nodes follows their random tokens.
-        lines = sorted(" ".join(line.split()) for line in lines)
-    return "\n".join(lines)
 
 
 def replay(session: dict) -> int:
@@ -31,8 +22,7 @@ def replay(session: dict) -> int:
         if line.shape == "not_run" and real is session["lines"][-1]:
             return compared
         if line.shape != "not_run" and real["reply"] is not None:
-            pattern = ".*".join(map(re.escape, comparable(line.reply, line.shape).split("…")))
-            assert re.fullmatch(pattern, comparable(real["reply"], line.shape), re.DOTALL), (line, real)
+            assert is_same_reply(line, real["reply"]), (line, real)
             assert getattr(sim.get("console", "console"), "prompt", None) == real["prompt"]
             compared += 1
 

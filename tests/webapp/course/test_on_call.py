@@ -56,6 +56,11 @@ def test_before_the_drill_only_the_symptom_and_the_replies_differ() -> None:
         ("two", [alter(3)], "closed"),
         ("down", ["docker start n3", "docker start n3"], "closed"),
         ("milliseconds", ["INSERT INTO shop.orders (name, cake) VALUES ('ada', 'plum');"], "closed"),
+        ("all", ["docker stop n3", write("ada", "plum"), "docker start n3;", "docker start n3", QUORUM], "closed"),
+        ("all", ["docker stop n3", "docker start n3", "docker start n3", QUORUM], "closed"),
+        ("one", [write("test", "fig"), QUORUM], "closed"),
+        ("down", [REPAIR, "docker start n3", REPAIR], "closed"),
+        ("all", [QUORUM, "nodetool disablehandoff"], "too_much"),
         # Ada's next order would lose.
         ("milliseconds", [write("ada", "plum", timestamp=4_102_444_800_000_000)], "stale"),
         ("all", ["CONSISTENCY ONE;"], "stale"),
@@ -63,13 +68,18 @@ def test_before_the_drill_only_the_symptom_and_the_replies_differ() -> None:
         ("one", [ALL], "errors"),
         ("one", [QUORUM, "docker pause n1"], "errors"),
         ("unrepaired", [write("ada", "plum"), write("ben", "plum")], "stale"),
-        ("one", [QUORUM, REPAIR], "too_much"),
+        ("all", [QUORUM, REPAIR], "too_much"),
         ("unrepaired", [alter(3), REPAIR], "too_much"),
         ("down", ["docker start n2", "docker start n3"], "too_much"),
     ],
 )
 def test_any_one_change_counts_if_it_lasts(cause: str, lines: list[str], verdict: str) -> None:
     assert judge(BY_CAUSE[cause], tuple(lines)).verdict == verdict
+
+
+def test_a_new_cqlsh_says_that_the_app_has_another_level() -> None:
+    lines = look(BY_CAUSE["all"], (connect("n2"), "CONSISTENCY;", QUORUM)).lines
+    assert [(line.note, line.facts) for line in lines] == [("app_level", {"level": "ALL"})] * 2 + [(None, {})]
 
 
 @cache

@@ -43,8 +43,8 @@ def terms_problems(lessons: Iterable[Lesson]) -> Iterator[LessonProblem]:
             known |= {other for term, other in ALSO_CALLED.items() if term in known}
             if block.tag in ("h1", "h2") or block.get("class") in ("claim", "topics"):
                 continue
-            # A term that opens in place explains all its words, as in “replication factor”.
-            text = "".join(block.xpath(".//text()[not(parent::q-term)]"))
+            # This term contains another one.
+            text = plain(block).replace("replication factor", "") if "replication-factor" in known else plain(block)
             for term, word in words.items():
                 if term not in known and re.search(rf"\b{re.escape(word)}(?:e?s)?\b", text, re.IGNORECASE):
                     known.add(term)

@@ -30,6 +30,7 @@ def solves(slug: str, commands: list[Command]) -> bool:
         ([*LOOKS, "docker start n1 n2", "consistency all;", READ], True),
         (["docker start n1", READ], False),
         ([WRITE, READ], False),
+        ([*LOOKS, *LOOKS, WRITE, READ], False),
         (["docker start n1 n2", "nodetool repair --full shop", READ], False),
     ],
 )
@@ -45,6 +46,9 @@ def test_any_read_repair_heals_the_node(lines: list[str], is_solved: bool) -> No
         (["sleep 6h"], False),
         ([WRITE, "sleep 6h"], False),
         (["nodetool disablehandoff", WRITE], False),
+        (["nodetool disablehandoff", *LOOKS, *LOOKS, WRITE], False),
+        # A new process doesn't know how long the outage has lasted.
+        (["sleep 6h", "docker stop n1", "docker start n1", "docker exec -it n1 cqlsh", WRITE], False),
     ],
 )
 def test_only_a_write_after_the_hint_window_leaves_a_node_behind(lines: list[str], is_solved: bool) -> None:
