@@ -215,7 +215,7 @@ function ticketText() {
 }
 
 /** Say whether a student's ticket counts, and let them switch. @param {Ticket} shown */
-function assignmentNote({ left }) {
+function assignmentNote({ left = 0 }) {
   const counts = shift === assigned;
   const toggle = () => {
     shift = counts ? practice : (assigned ?? practice);
