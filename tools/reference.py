@@ -154,7 +154,8 @@ def _setting(field: inspect.Parameter) -> tuple[str, ...]:
     """Return a setting's row: its name, its default, and its meaning."""
     *_, meaning = (part.description for part in _parts(field.annotation) if getattr(part, "description", None))
     default = getattr(quorumscope.Simulation().settings, field.name)
-    choices = f" Choices: {_choices(field)}." if _choices(field) else ""
+    is_explained = all(f" {part}: " in meaning for part in _parts(field.annotation) if isinstance(part, str))
+    choices = "" if is_explained else f" Choices: {_choices(field)}."
     return f"`{field.name}`", f"`{_value(default)}`", _markdown(meaning) + choices
 
 

@@ -13,7 +13,7 @@ PAGE = """\
 
 <!-- `make generate` generates this page from tests/real_databases. Don't edit it. -->
 
-A story is a list of commands. We send it to the engine and to a real database. After each command, we compare the
+A story sends the same commands to the engine and a real database. After each command, we compare the
 client's answer, and the disk of every node that's up, unless a race decides it.
 
 ## Apache Cassandra {cassandra}
