@@ -258,7 +258,7 @@ class Cluster:
                 self._add_node(command.datacenter)
             case commands.RemoveNode():
                 self._decommission(command)
-            case _:
+            case _ if isinstance(command, commands.ProtocolCommand):
                 self.protocol.run(command)
         if "detect_after_us" in self.protocol.settings:
             self._detect_failures()

@@ -90,7 +90,8 @@ test("a switch types its Docker line, and an error has its cause marked", async 
 
 test("other lines aren't run, not even the start of a huge one", async () => {
   const page = await openConsole();
-  for (const line of [`docker stop n3${" ".repeat(1e6)}x`, `x${"🍰".repeat(1e5)}`, "SELCT * FROM shop.orders;"]) {
+  const hugeLines = [`docker stop n3${" ".repeat(1e6)}x`, `x${"🍰".repeat(1e5)}`];
+  for (const line of [...hugeLines, "USE\u200b shop;", "SELCT * FROM shop.orders;"]) {
     await enter(page, line);
     assert.match(lastEntry(page), /Not run\. \w/);
   }

@@ -80,8 +80,10 @@ export class Terminal {
     const { value } = this.field;
     // The server joins spaces, which could make the start of a huge line short enough to run.
     const line = value.replace(value.length > SENT_MAX ? /\s+/g : /\s/g, " ");
+    // The server would refuse the whole command for an invisible character. This way, the console says what's wrong.
+    const visible = line.slice(0, 2 * SENT_MAX).replace(/\p{C}/gu, "�");
     // Count like the engine does: an emoji has a length of 2, but is one character.
-    this.text = [...line.slice(0, 2 * SENT_MAX)].slice(0, SENT_MAX).join("");
+    this.text = [...visible].slice(0, SENT_MAX).join("");
     if (this.text !== this.field.value) this.field.value = this.text;
     this.draw();
   }

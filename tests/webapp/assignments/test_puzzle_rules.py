@@ -38,6 +38,7 @@ RULES = Puzzle(
     actions=3,
     tasks=["down"],
     patience_us=100,
+    takes_any_line=False,
 )
 
 
