@@ -1,5 +1,7 @@
 """The engine's main class: a cluster in virtual time. Its scenario, seed, and commands determine everything."""
 
+from typing import TYPE_CHECKING
+
 import msgspec
 
 from engine.cluster.actor import Wake
@@ -12,8 +14,8 @@ from engine.kernel.journal import Journal
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import SCRIPT, Schedule
-from engine.model.changes import Change, State
-from engine.model.commands import COMMANDS, Command
+from engine.model.changes import Change, LineState, State
+from engine.model.commands import COMMANDS, Command, EnterLine
 from engine.model.inspection import Inspection, RingWalk
 from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario, Scripted
@@ -21,6 +23,9 @@ from engine.model.settings import NODES_MAX
 from engine.model.units import Us
 from engine.model.values import Record
 from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
+
+if TYPE_CHECKING:
+    from engine.console import Console
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
 ENGINE_VERSION = 10
@@ -54,6 +59,11 @@ class Simulation:
         self._streams = Streams(seed)
         self._journal = Journal(OWN_DEFAULTS, has_details=has_details)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
+        self._console: Console | None = None
+        if scenario.has_console:
+            from engine import console  # Other runs don't have to load it.
+
+            self._console = console.Console(self._cluster, self._schedule, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)
 
@@ -136,7 +146,7 @@ class Simulation:
         return True
 
     def _dispatch(self, event: object) -> None:
-        """Run one event: a message, a timer, a command of the script, or a workload's next operation."""
+        """Run one event: a message, a timer, a command of the script, a workload's operation, or the console's."""
         cluster = self._cluster
         if type(event) is Envelope:
             cluster.deliver(event)
@@ -148,13 +158,15 @@ class Simulation:
             self._attempt(event.command)
         elif isinstance(event, ArrivalDue) and cluster.is_expected(event):
             cluster.arrive()
+        elif self._console and event is self._console:
+            self._console.wake()
         if cluster.is_changing or cluster.network.loopback:
             cluster.settle()
 
     def _attempt(self, command: Command) -> None:
         """Run a command of the scenario's script, unless it's refused."""
         try:
-            check(command, self._cluster)
+            self._check_possible(command)
         except Refused:
             return
         self._execute(command)
@@ -166,7 +178,15 @@ class Simulation:
         if not isinstance(command, COMMANDS):
             raise Refused("invalid", reason=f"Expected a command, got `{type(command).__name__}`")
         _check_form(command, type(command))
-        check(command, self._cluster)
+        self._check_possible(command)
+
+    def _check_possible(self, command: Command) -> None:
+        if not isinstance(command, EnterLine):
+            check(command, self._cluster)
+        elif self._console:
+            self._console.check()
+        else:
+            raise Refused("unsupported", strategy=self._cluster.settings.strategy)
 
     def apply(self, command: Command) -> None:
         """Run a command now, without advancing the clock. So an operation only starts.
@@ -178,7 +198,22 @@ class Simulation:
         self.check(command)
         self._execute(command)
 
+    def enter(self, text: str) -> LineState:
+        """Enter a line in the console, run until it's finished, and return it. Raises Refused like ``apply``."""
+        self.apply(EnterLine(text))
+        self.finish_lines()
+        assert self._console
+        return self._console.line
+
+    def finish_lines(self) -> None:
+        """Run until the console has finished all its lines. Without a console, do nothing."""
+        while self._console and self._console.is_busy and self.step():
+            pass
+
     def _execute(self, command: Command) -> None:
+        if self._console and isinstance(command, EnterLine):
+            self._console.enter(command.text)
+            return
         cluster = self._cluster
         cluster.do(command)
         cluster.settle()

@@ -154,13 +154,14 @@ def _setting(field: inspect.Parameter) -> tuple[str, ...]:
     """Return a setting's row: its name, its default, and its meaning."""
     *_, meaning = (part.description for part in _parts(field.annotation) if getattr(part, "description", None))
     default = getattr(quorumscope.Simulation().settings, field.name)
-    choices = f" Choices: {_choices(field)}." if _choices(field) else ""
+    is_explained = all(f" {part}: " in meaning for part in _parts(field.annotation) if isinstance(part, str))
+    choices = "" if is_explained else f" Choices: {_choices(field)}."
     return f"`{field.name}`", f"`{_value(default)}`", _markdown(meaning) + choices
 
 
 def _command(name: str, command: type[msgspec.Struct]) -> Iterator[str]:
-    """Describe a command in full, because authors of lessons may have no Python at hand."""
-    text = _markdown(docstring(name, command))
+    """Describe a command at length, because authors of lessons may have no Python at hand. They need no error codes."""
+    text, _, _refusals = _markdown(docstring(name, command)).partition("\n\nRefusals:")
     fields = parameters(command)
     if command is quorumscope.Configure:
         yield f"{text} These defaults are for five nodes."
@@ -183,7 +184,7 @@ def python() -> str:
     parts = [
         "# Python API",
         "<!-- `make generate` generates this page from the docstrings. Don't edit it. -->",
-        "These are all public names of `quorumscope`. For types and details, use `help()`, as in `help(qs.check)`. For"
+        "These are all public names of `quorumscope`. For types and refusals, use `help()`, as in `help(qs.check)`. For"
         " examples, see [the guide](../guides/python.md). Times in `_us` are whole microseconds of virtual time."
         " Lessons and logs name a command by its type.",
     ]

@@ -43,6 +43,7 @@
  * @property {"claim" | "predict" | "do" | "goal" | "number" | "change" | "why" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
+ * @property {boolean} takes_any_line whether any line of the console is allowed, not only those of its moves
  * @property {boolean} is_goal whether the learner finds their own way. Otherwise, the page points at each move
  * @property {string[]} impossible the goals that the text asks for in vain. The tasks are then the closest try
  * @property {string[]} numbers IDs of measures
@@ -72,7 +73,7 @@
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
  * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean,
- *   hasCutter: (nodes: string[]) => boolean }} LessonControls
+ *   hasCutter: (nodes: string[]) => boolean, takesLines: boolean }} LessonControls
  *
  * @typedef {object} TimeRules what a lesson changes about the time control (lessons/clock.js)
  * @property {number} from_us

@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.console_lessons import each_way, finish
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
@@ -21,6 +22,7 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner, undo
+from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, laid_out, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly
@@ -29,6 +31,7 @@ from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
 from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
+from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
@@ -142,6 +145,13 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     return [json.loads(line) for line in text.splitlines()]
 
 
+@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.long)])
+def test_the_tickets_need_no_server(
+    host: StaticHost, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
+) -> None:
+    learner(browser, contexts).finish(f"{host.address}course/on-call/")
+
+
 @pytest.mark.long
 def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
@@ -156,10 +166,11 @@ def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: Sta
     page.click("#review")
     expect(page).to_have_url(re.compile("/lessons/version-numbers/"))
     page.click("#to-questions")
-    page.check("#choices [value=gossiped]")
-    page.click("#go")
-    expect(page.locator("#verdict b")).to_have_text("That’s right.")
-    page.click("#go")
+    for seed in (1, 2, 3):
+        page.check(f"#choices [value={draw('replication_cause', seed).answer.right}]:enabled")
+        page.click("#go")
+        expect(page.locator("#verdict b")).to_have_text("That’s right.")
+        page.click("#go")
     expect(page.locator("#score")).to_contain_text("This chapter is done.")
 
 
@@ -754,3 +765,17 @@ def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, pa
         tab.open(f"{host.address}lab/one-node/", DESKTOP)
         Victim(tab.evaluate).suffer_everything(host.address, part)
         assert not [file for file in host.sent if "leak" in file.name]
+
+
+def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
+    page = open_page(f"{host.address}console/")
+    page.wait_for_selector(".console-empty")
+    page.click("[data-switch=n3]")
+    expect(page.locator(".console pre")).to_have_text("n3", timeout=30_000)
+    page.click(".console-undo")
+    expect(page.locator(".console-empty")).to_be_visible(timeout=30_000)
+
+
+@each_way
+def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
+    finish(browser, host, slug, device)

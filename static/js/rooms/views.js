@@ -89,7 +89,8 @@ export class Views {
 /** Crash a node, or restart it. @param {App} app @param {string} node */
 export function togglePower({ actions, view }, node) {
   const isDown = view?.scene.nodes.some(({ id, state }) => id === node && state.status === "down");
-  void actions.send({ type: isDown ? "restart" : "crash", node });
+  if (view?.scene.session) void actions.send({ type: "line", text: `docker ${isDown ? "start" : "stop"} ${node}` });
+  else void actions.send({ type: isDown ? "restart" : "crash", node });
 }
 
 /** Cut off a data center, or reconnect it. @param {App} app @param {string} name */
@@ -132,6 +133,8 @@ export class Stages {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
       onStroke: (groups) => {
+        // No line of a console could heal it.
+        if (app.view?.scene.session) return;
         if (app.can("break") && app.held === null) void app.actions.send({ type: "partition", groups });
       },
       onResize: () => app.redraw(),

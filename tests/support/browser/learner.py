@@ -8,7 +8,7 @@ from typing import Any
 from msgspec.structs import replace
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.model.commands import Crash, OperationCommand, Partition, Restart
+from engine.model.commands import Crash, EnterLine, OperationCommand, Partition, Restart
 from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, reveal, watch
@@ -150,6 +150,11 @@ class Learner:
     # Steps
 
     def next_step(self) -> None:
+        """Go on. After a wrong reason for an impossible goal, that takes the try that disproves it."""
+        goal = self.steps[self.place - 1]
+        if goal.impossible and self.answers.get(self.step.id) not in (None, self.step.right):
+            self._test_reason()
+            return
         room = self.room
         # Time may not have stopped yet.
         self._set_speed(1 if self.step.stops else 5)
@@ -157,6 +162,22 @@ class Learner:
         self.place += 1
         if self.step.kind == "puzzle":
             self.arrive_after(room)
+
+    def _test_reason(self) -> None:
+        """Make the closest try again, by the hints' moves, because an earlier goal may have left any nodes down."""
+        room = self.room
+        self.device.press(self.next)
+        self.place -= 1
+        self.arrive_after(room)
+        expect(self.section.locator(".feedback:visible")).to_have_count(1)
+        self._run()
+        coach = "quorumscope.lessonClock.coach"
+        while self.page.evaluate(f"{coach}.advice.type") != "closest":
+            self.page.evaluate(f"{coach}.followAdvice()")
+            self.page.wait_for_function(f"() => {coach}.advice.type !== 'wait'")
+        expect(self.next).to_be_visible()
+        self.device.press(self.next)
+        self.place += 2
 
     def check_place(self) -> None:
         """Check that only this step is shown, with its controls, and that the focus is at its start."""
@@ -305,7 +326,9 @@ class Learner:
         return not isinstance(cue.command, Crash | Restart)
 
     def _option(self, cue: Cue) -> Locator | None:
-        """Return the button for a goal's move, or None if it has a switch. If it's in a menu, open that."""
+        """Return the button for a goal's move, or None if it has another control. If it's in a menu, open that."""
+        if isinstance(cue.command, EnterLine):
+            return None
         if isinstance(cue.command, OperationCommand) and not self._is_off_stage(cue):
             kind = cue.command.kind
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] [data-do^={kind}]")
