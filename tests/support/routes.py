@@ -207,7 +207,7 @@ class FullClass:
             "members": {"code": self.known.code, "name": "Annabel", "returning": True},
             "commands": {"command": {"type": "rename_class", "title": "Mine"}},
             "chapters": chapter_of(*ITEMS),
-            "<chapter_id>": chapter_of(*ITEMS, OWN_LESSON),
+            "<chapter_id>": chapter_of(*ITEMS, TICKETS_ITEM, OWN_LESSON),
             "lesson": OWN_LESSON["files"],
             "question": {
                 "packed": pack(row_of("five-nodes", 1), []),

@@ -117,8 +117,10 @@ def test_a_lesson_has_its_numbers_for_paper_without_being_run(site: Site, monkey
     monkeypatch.setattr(Lesson, "run", property(lambda _: pytest.fail("A run would block the server.")))
     for lesson in site[Library]:
         page = lxml.html.fromstring(get(site, f"/lessons/{lesson.slug}").data)
-        numbers = page.xpath("//@data-scripted")
+        numbers = page.xpath("//*[@data-number]/preceding-sibling::*[1]/@data-scripted")
         assert len(numbers) == len(lesson.prose.root.xpath(".//q-number | .//q-node[@of]"))
+        has_lines = len(page.xpath("//@data-scripted")) > len(numbers)
+        assert has_lines == lesson.scenario.has_console
         # The script makes no mistakes, and their answers aren't printed.
         assert "–" not in page.xpath("//*[@data-scripted][not(ancestor::*[@data-near])]/@data-scripted")
     # Classes get this text.
