@@ -434,7 +434,7 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
     reader = FIRST.solution.replace('await self.ask("n1", Get(key))', "1 / 0")
     failed = msgspec.to_builtins(report_on(reader, FIRST.name).recording)
     page.evaluate("hash => location.hash = hash", fragment({"source": reader, "recording": failed}))
-    expect(page.locator("g[data-client=B]")).to_contain_text("No result")
+    expect(page.locator("g[data-client=B]")).to_contain_text("(no result)")
 
     # A forged run can have any number of moments at the same time, and marks in its texts.
     recording["problem"] = {"code": "exercise.problem.too_long", "facts": {}, "line": 0}

@@ -44,7 +44,7 @@ test("an operation that finds no leader went through no node, and shows what eac
   ]);
   assert.match(textIn(page, "op1", ".meter"), /^n1: down, request refused\s*n\d: not the leader$/);
   assert.equal(textIn(page, "op1", ".through"), "");
-  await page.shows("#stage .client[data-client=A]", "No result");
+  await page.shows("#stage .client[data-client=A]", "(no result)");
 });
 
 test("a counter's parts are named by their writers, and a node that lacks one says so", async () => {

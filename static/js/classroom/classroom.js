@@ -42,7 +42,7 @@ function followItem(classroom, requests) {
     const item = classroom.classView?.item;
     // Hundreds of students would ask at the same moment.
     const isNeeded =
-      classroom.ownView?.role === "viewer" || item?.has_picture || /challenge|exercise/.test(item?.kind ?? "");
+      classroom.ownView?.role === "viewer" || item?.has_picture || /challenge|exercise|tickets/.test(item?.kind ?? "");
     if (!item || !isNeeded || classroom.item?.key === item.key) return;
     const answer = await requests.ask("item");
     if (answer.key === classroom.classView?.item?.key) classroom.receive("item", answer);

@@ -27,6 +27,9 @@ export function hasNoCluster({ item, poll, run }) {
 /** Return true if students work on an item outside of the live class. @param {ClassView["item"]} item */
 export const hasOwnPage = (item) => item?.kind === "exercise" || item?.kind === "tickets";
 
+/** Tell students to go to such an item. @param {ClassView["item"]} item */
+export const ownPageText = (item) => t(item?.kind === "tickets" ? "live.tickets_about" : "live.exercise_about");
+
 /** How many students have solved the puzzle or the challenge. @param {ClassView} view */
 export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum + count, 0);
 
@@ -43,7 +46,7 @@ export function cover(classroom, showsCode, onReplay = null) {
   if (!hasNoCluster(view)) return null;
   if (view.activity) return groups(view.activity, onReplay);
   if (view.item?.kind === "question") return questionCover(classroom);
-  return html`<div class="cover-text"><h2>${item?.title}</h2><p>${t("live.exercise_about")}</p></div>`;
+  return html`<div class="cover-text"><h2>${item?.title}</h2><p>${ownPageText(view.item)}</p></div>`;
 }
 
 /** A question that has no cluster, with its picture. @param {Classroom} classroom */

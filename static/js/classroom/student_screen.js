@@ -21,7 +21,15 @@ import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { nodeScreen, replayTitle } from "./be_the_node.js";
-import { challengeBrief, hasNoCluster, hasOwnPage, isBeforeStart, questionCover, scoreBars } from "./cover.js";
+import {
+  challengeBrief,
+  hasNoCluster,
+  hasOwnPage,
+  isBeforeStart,
+  ownPageText,
+  questionCover,
+  scoreBars,
+} from "./cover.js";
 import { button } from "./forms.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { Following } from "./shared_view.js";
@@ -142,7 +150,7 @@ export class StudentScreen {
       return { picture: hasNoCluster(view) ? questionCover(classroom) : null, text: this.poll(view.poll, own) };
     if (!hasNoCluster(view)) return { text: this.aboutCluster(view, own) };
     if (view.activity) return nodeScreen(view.activity, own.node, (command) => classroom.do(command));
-    return { picture: coverText(item?.title ?? ""), text: html`<p>${t("live.exercise_about")}</p>` };
+    return { picture: coverText(item?.title ?? ""), text: html`<p>${ownPageText(view.item)}</p>` };
   }
 
   /** Return the text next to a cluster; null: it's the lesson's. @param {ClassView} view @param {OwnView} own */
@@ -166,8 +174,10 @@ export class StudentScreen {
       const note = t(`poll.note.${this.voteStatus(poll, own)}`);
       return html`<p class="poll-note" ${announced}>${note}</p>${this.unsureButton(poll, own)}`;
     }
-    if (hasOwnPage(item) && this.classroom.item)
-      return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${t("student.open_lab")}</a>`;
+    if (hasOwnPage(item) && this.classroom.item) {
+      const label = t(item?.kind === "tickets" ? "student.open_tickets" : "student.open_lab");
+      return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${label}</a>`;
+    }
     return nothing;
   }
 

@@ -2,7 +2,7 @@
  * You're on call, the check of the chapter on Cassandra. After a short introduction, the learner only has the console.
  * The stage returns with each ticket's verdict.
  *
- * @import { Ticket, Work } from "./shifts.js"
+ * @import { Draft, Ticket } from "./shifts.js"
  */
 import { html, nothing } from "lit";
 import { Terminal } from "../console/terminal.js";
@@ -17,13 +17,20 @@ import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../rooms/framed_playback.js";
-import { assignedShift, beginShift, introduction, ownShift } from "./shifts.js";
+import { assignedShift, beginShift, introduction, ownShift, saveDraft, savedDraft } from "./shifts.js";
 
 const STEPS = ["writetime", "alter", "rules", "tickets"];
+/** @param {number} copies */
+const alter = (copies) =>
+  `ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ${copies}};`;
+/** The lines that have run when a step begins. @type {Record<string, string[] | undefined>} */
+const PREPARED = {
+  alter: [alter(2), "CONSISTENCY QUORUM;", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';"],
+};
 /** The line that a step introduces. @type {Record<string, string | undefined>} */
 const NEW_LINES = {
   writetime: "SELECT cake, WRITETIME(cake) FROM shop.orders WHERE name = 'ada';",
-  alter: "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 2};",
+  alter: alter(3),
 };
 /** The longest times for watching a line, and a drill. */
 const LINE_MS = 2500;
@@ -49,6 +56,8 @@ let step = STEPS.find((name) => name === progress.lesson(id).step) ?? "writetime
 let ticket;
 /** What the learner has entered in this step or ticket. @type {string[]} */
 let lines = [];
+/** Whether the learner has missed this ticket, and knows its cause. */
+let isRetry = false;
 let problem = "";
 /** Whether the last reply waits for the stage. */
 let isPlaying = false;
@@ -74,13 +83,22 @@ function inTurn(act) {
   });
 }
 
-/** Replay lines, and show the result. After a failure, everything stays as it was. @param {Work} work */
-async function replay(work) {
-  const response = await (step === "tickets" ? shift : introduction)({ number: ticket?.number, ...work });
+/** Replay lines, and show the result. After a failure, everything stays as it was. @param {Draft} changed */
+async function replay(changed) {
+  const draft = { number: ticket?.number, isRetry, ...changed };
+  const work = {
+    number: draft.number,
+    lines: [...(PREPARED[step] ?? []), ...draft.lines],
+    runs_drill: draft.runs_drill,
+  };
+  const response = await (step === "tickets" ? shift : introduction)(work);
   problem = typeof response === "string" ? response : "";
   if (typeof response !== "string") {
+    const saved = draft.number ? null : savedDraft(response);
+    if (saved) return replay(saved);
     ticket = response;
-    lines = work.lines;
+    ({ lines, isRetry } = draft);
+    if (draft.number) saveDraft(ticket, draft);
     if (isPassed()) progress.change(id, () => ({ finished: true }));
     watch(ticket);
   }
@@ -120,6 +138,7 @@ async function open(name) {
   step = name;
   ticket = undefined;
   lines = [];
+  isRetry = false;
   progress.change(id, ({ reached }) => ({ step, reached: Math.max(reached, STEPS.indexOf(step)) }));
   await replay({ lines });
 }
@@ -147,6 +166,7 @@ function wayForward() {
 }
 
 async function nextTicket() {
+  if (ticket) saveDraft(ticket, null);
   const hasRunOut = ticket?.left === 0 && !isPassed();
   // The link back to the assignments shows the new result.
   if (shift === assigned && (isPassed() || hasRunOut)) await openAssignment(new AssignmentLink());
@@ -175,12 +195,18 @@ function draw() {
   const go = (/** @type {number} */ place) => turnPage(() => open(STEPS[place] ?? step));
   playback.frame.showSteps({ place: STEPS.indexOf(step), count: STEPS.length, go });
   show(isTicket ? ticketText() : introductionText(), byId("ticket"));
-  byId("undo").setAttribute("aria-disabled", String(!canUndo()));
+  byId("undo").setAttribute("aria-disabled", String(!canUndo() && !isMissed()));
+  setLabel(byId("undo"), t(isMissed() ? "question.again" : "frame.undo"));
   setLabel(byId("go"), wayForward()[0]);
 }
 
 function canUndo() {
   return lines.length > 0 && !ticket?.view.verdict;
+}
+
+function isMissed() {
+  const verdict = ticket?.view.verdict;
+  return Boolean(verdict) && verdict !== "closed";
 }
 
 function trouble() {
@@ -204,13 +230,14 @@ function introductionText() {
 function ticketText() {
   if (!ticket) return html`<div class="frame-story">${trouble()}</div>`;
   const { symptom, verdict, cause } = ticket.view;
+  const standing = isRetry ? t("ticket.retry") : t("ticket.streak", { streak: ticket.streak, needed });
   return html`<h2>${t("ticket.number", { number: ticket.number })}</h2>
     <div class="frame-story">
       ${trouble()}
       <p>${t(verdict ? `ticket.cause.${cause}` : `ticket.symptom.${symptom}`)}</p>
-      ${assigned && !verdict ? assignmentNote(ticket) : nothing}
+      ${assigned && !verdict && !isRetry ? assignmentNote(ticket) : nothing}
     </div>
-    <p class="card small accent goal ${verdict === "closed" ? "met" : ""}"><em>${ticket.streak}/${needed}</em>
+    <p class="card small accent goal ${verdict === "closed" ? "met" : ""}"><em>${standing}</em>
       ${t(verdict ? `ticket.verdict.${verdict}` : "ticket.goal")}</p>`;
 }
 
@@ -226,7 +253,10 @@ function assignmentNote({ left = 0 }) {
       @click=${() => turnPage(toggle)}>${t(counts ? "ticket.practice" : "ticket.to_assignment")}</button>`;
 }
 
-onClick("undo", () => inTurn(() => canUndo() && replay({ lines: lines.slice(0, -1) })));
+onClick("undo", () => {
+  if (isMissed()) turnPage(() => isMissed() && replay({ lines: [], isRetry: true }));
+  else inTurn(() => canUndo() && replay({ lines: lines.slice(0, -1) }));
+});
 onClick("go", (event) => {
   // A second press must not skip a verdict, or run the next ticket's drill.
   const [label] = wayForward();

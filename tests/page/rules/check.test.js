@@ -32,3 +32,11 @@ test("a right answer of version 3.0 still counts, and so does a miss", () => {
   const check = checkWith({ 1: "right", "retries-1": "2", "retries-2": "1" }, ["wrong", undefined]);
   assert.deepEqual([check.needs(0), check.needs(1), check.tries], [0, 3, undefined]);
 });
+
+test("a missed question waits until it's replaced, and then has another seed", () => {
+  const check = checkWith({});
+  check.record(0, { isRight: false, choice: 1, lesson: "quorums" });
+  assert.deepEqual([check.upcoming, check.seed(0), check.stored("lesson", 0)], [1, 0, "quorums"]);
+  check.replace(0);
+  assert.deepEqual([check.upcoming, check.seed(0), check.stored("lesson", 0)], [0, 1, undefined]);
+});

@@ -60,7 +60,7 @@ class OnCall(ABC):
             if number == 1:
                 check_accessible(page)
             self.press("#go")
-            expect(page.locator(".goal")).to_have_text(f"{number}/3 Ticket closed.")
+            expect(page.locator(".goal")).to_have_text(f"{number} of 3 in a row. Ticket closed.")
             expect(page.locator("#stage .node").first).to_be_visible()
             self.press("#go")
         expect(page.locator("#score")).to_be_focused()

@@ -57,6 +57,12 @@ def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
     assert links(server, "/course/rules", "//main//li/a") == [f"/lessons/{slug}" for slug in NUMBERS]
 
 
+def test_a_chapter_does_not_count_what_it_lacks(server: Server) -> None:
+    facts = html.fromstring(fetch(server, "/course").text).xpath("//*[@class='chapter-facts']/text()")
+    assert "challenges" in facts[0]
+    assert re.fullmatch(r"\d+\smin", facts[-1])
+
+
 def test_any_lesson_is_two_clicks_from_the_home_page(server: Server) -> None:
     assert "/course" in links(server, "/")
     assert {f"/lessons/{slug}" for slug in NUMBERS} <= {*links(server, "/course")}
