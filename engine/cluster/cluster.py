@@ -44,6 +44,7 @@ class Cluster:
         self.settings = first_settings(scenario)
         self.operations = 0
         self._nodes_created = scenario.nodes
+        self._has_console = scenario.has_console
         members = tuple(f"n{place + 1}" for place in range(scenario.nodes))
         self.topology = Topology(members, self.settings)
         placements = self.topology.placements
@@ -377,7 +378,10 @@ class Cluster:
 
     def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
         """Add the notes about changed settings."""
-        if before.quorums != after.quorums:
+        if before.quorums != after.quorums and self._has_console:
+            # Each request of a console has its own level, so w and r say nothing.
+            self._note("copies_set", copies=after.n)
+        elif before.quorums != after.quorums:
             self._note("settings", n=after.n, w=after.w, r=after.r, sum=after.w + after.r)
         old_values = {setting.name: setting.default for setting in self.protocol.own_settings} | named(before)
         for field, value in named(after).items():

@@ -9,6 +9,7 @@ import { exchangesIn } from "./exchanges.js";
 export const COMMANDED = new Set([
   "all_up",
   "client_joins",
+  "copies_set",
   "disk_lost",
   "disk_wiped",
   "dropped",
