@@ -14,6 +14,9 @@ from engine.model.values import Siblings
 
 S = TypeVar("S", bound=Storage)
 
+_OWN_FIELDS = ("place", "status", "slow", "skew_us", "datacenter", "rack")
+_ROLE_FIELDS = tuple(name for name in NodeState.__struct_fields__ if name not in _OWN_FIELDS)
+
 
 class Node(Actor[S]):
     """A node in the simulation: a disk, and the roles that its protocol gives it.
@@ -25,7 +28,6 @@ class Node(Actor[S]):
         stopped_peers: Those of them that announced their stop, so that it takes no time to detect.
         last_outages: For each peer, the end and the beginning of its last outage that this node knew of.
         restarted_us: The date of its last restart, if any.
-        stores_hints: Whether it keeps hints for the writes that it coordinates.
     """
 
     def __init__(self, node: str, place: int, placements: tuple[Placement, ...], settings: Settings) -> None:
@@ -37,7 +39,6 @@ class Node(Actor[S]):
         self.frozen = False
         self.leaving = False
         self.slow = 1
-        self.stores_hints = True
         self.unreachable: dict[str, Us] = {}
         self.stopped_peers: list[str] = []
         self.last_outages: dict[str, tuple[Us, Us]] = {}
@@ -104,17 +105,15 @@ class Node(Actor[S]):
         """Update the node in the picture. Call this when the result of a role's ``describe`` has changed.
 
         Raises:
-            ProtocolError: A role describes something other than a role, a term, or a leader.
+            ProtocolError: A role describes something that isn't a field of ``NodeState``, or that the node sets.
         """
         fields = {name: value for role in self.roles for name, value in role.describe().items()}
-        if not fields.keys() <= {"role", "term", "leader"}:
-            raise ProtocolError("describe can only return a role, a term, and a leader")
+        if fields.keys() - _ROLE_FIELDS:
+            raise ProtocolError(f"describe can only return {', '.join(_ROLE_FIELDS)}")
         # A node that has left the ring is still drawn where it was.
         if not self.leaving:
             self._location = self._find_location()
         fields |= self._location
-        if not self.stores_hints:
-            fields["stores_hints"] = False
         state = NodeState(place=self.place, status=self._status(), slow=self.slow, skew_us=self.skew_us, **fields)
         self.out.show(self.id, state)
 
@@ -160,11 +159,6 @@ class Node(Actor[S]):
         else:
             super().wake(wake)
 
-    def switch_hints(self, *, is_on: bool) -> None:
-        """Turn new hints on or off until the process ends. It still delivers those that it has."""
-        self.stores_hints = is_on
-        self.show()
-
     def gossip(self) -> None:
         for role in self.roles:
             role.gossip()
@@ -180,7 +174,6 @@ class Node(Actor[S]):
         self.up = False
         self.frozen = False
         self.listens = False
-        self.stores_hints = True
         self.cancel_timers()
         for role in self.roles:
             role.stop()

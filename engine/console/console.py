@@ -18,6 +18,7 @@ from engine.model.outcomes import Refused, validated
 from engine.model.settings import SETTINGS
 from engine.model.units import HOUR, MS, SECOND, Us
 from engine.model.values import WriteLevel
+from engine.protocols.quorum.hints import Hints
 
 EPOCH_US = 1_798_794_000 * SECOND
 """When a run begins on the clock of cqlsh: January 1, 2027, at 9:00 UTC."""
@@ -295,7 +296,7 @@ class Console:
         is_new = key not in self._keys
         if is_new and len(self._keys) == KEYS_MAX:
             raise NotRun("too_many_rows", max=KEYS_MAX)
-        if not host.stores_hints and self._unnoticed_pauses(host):
+        if not host.role(Hints).is_on and self._unnoticed_pauses(host):
             # Unlike ours, a real node drops a write that has waited too long. Only a hint makes up for that.
             self._check_none_frozen()
         timestamp_us = int(timestamp or self._clock_us)
@@ -375,9 +376,9 @@ class Console:
             case "window":
                 self._report(reply=replies.WINDOW % (settings.hint_window_us // MS))
             case "statushandoff":
-                self._report(reply=replies.HANDOFF % ("" if node.stores_hints else "not "))
+                self._report(reply=replies.HANDOFF % ("" if node.role(Hints).is_on else "not "))
             case _:
-                node.switch_hints(is_on=shape == "enablehandoff")
+                node.role(Hints).switch(is_on=shape == "enablehandoff")
 
     def _conclude_repair(self) -> None:
         notes = [change.fields for change in self._journal.world.notes if change.at_us >= self.line.began_us]
