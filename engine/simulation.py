@@ -63,7 +63,7 @@ class Simulation:
         if scenario.has_console:
             from engine import console  # Other runs don't have to load it.
 
-            self._console = console.Console(self._cluster, self._schedule, self._journal)
+            self._console = console.Console(scenario, self._cluster, self._schedule, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)
 
@@ -211,9 +211,11 @@ class Simulation:
             pass
 
     def _execute(self, command: Command) -> None:
-        if self._console and isinstance(command, EnterLine):
-            self._console.enter(command.text)
-            return
+        if self._console:
+            if isinstance(command, EnterLine):
+                self._console.enter(command.text)
+                return
+            self._console.notice(command)
         cluster = self._cluster
         cluster.do(command)
         cluster.settle()

@@ -37,8 +37,8 @@ _POLYFILLS = "js/compatibility/polyfills.js"
 _DETECTION = "js/compatibility/detect.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
 _SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
-# A notebook saves this page with each output. So it leaves out the parts that only a room can load.
-_STANDALONE = "js/rooms/standalone_page.js"
+# A notebook saves one of these with each output. So they leave out the parts that only a room can load.
+_STANDALONE = ("js/rooms/standalone_page.js", "js/rooms/standalone_console_page.js")
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")
 
 _LIBRARIES = ("codemirror", "gifenc", "lit", "minisearch", "polyfills", "socket.io-client", "stemmer")
@@ -106,8 +106,8 @@ def _bundle(static: Path, work: Path) -> None:
     _run(work, LIGHTNING_CSS, "--targets", _BROWSERSLIST, "--output-dir", "css", *sheets)
     for sheet in sheets:
         _add_plain_content(work / sheet)
-    _run(work, ESBUILD, *_OPTIONS, *sorted(pages - {*_SPLIT, _STANDALONE}), *_OTHERS, _POLYFILLS, *sheets)
-    _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, _STANDALONE)
+    _run(work, ESBUILD, *_OPTIONS, *sorted(pages - {*_SPLIT, *_STANDALONE}), *_OTHERS, _POLYFILLS, *sheets)
+    _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, *_STANDALONE)
     _run(work, ESBUILD, "--minify", "--target=es5", f"--outfile=bundles/{_DETECTION}", _DETECTION)
     for page in _SPLIT:
         _load_words_with_parts(work / "js")

@@ -7,6 +7,7 @@ from msgspec import structs, to_builtins
 from engine.cluster.cluster import Cluster
 from engine.cluster.node import Node
 from engine.cluster.preconditions import check
+from engine.cluster.protocol import first_settings
 from engine.console import replies
 from engine.console.shapes import READ, THREE_COPIES, NotRun, is_shell, recognize
 from engine.kernel.journal import Journal
@@ -15,9 +16,10 @@ from engine.model import commands
 from engine.model.changes import ConsoleState, CoordinationState, LineShape, LineState, NoteState, OperationState
 from engine.model.operations import visible
 from engine.model.outcomes import Refused, validated
-from engine.model.settings import SETTINGS
+from engine.model.scenario import Scenario
 from engine.model.units import HOUR, MS, SECOND, Us
 from engine.model.values import WriteLevel
+from engine.protocols.cassandra.defaults import CONSOLE_SETTINGS
 from engine.protocols.quorum.hints import Hints
 
 EPOCH_US = 1_798_794_000 * SECOND
@@ -48,12 +50,13 @@ class Console:
         is_busy: Whether another line would have to wait.
     """
 
-    def __init__(self, cluster: Cluster, schedule: Schedule, journal: Journal) -> None:
+    def __init__(self, scenario: Scenario, cluster: Cluster, schedule: Schedule, journal: Journal) -> None:
         """Connect to n1, and write the first row. Raises Refused if the cluster can't do that."""
         self._cluster = cluster
         self._schedule = schedule
         self._journal = journal
-        self._first_settings = cluster.settings
+        expected = structs.replace(scenario, nodes=len(NODES), settings=CONSOLE_SETTINGS)
+        self._is_other_cluster = cluster.settings != first_settings(expected)
         self.line = LineState(prompt="", text="", began_us=0, is_finished=True)
         self._line_count = 0
         self._waiting: list[str] = []
@@ -79,23 +82,30 @@ class Console:
         self._waiting.append(text)
         self._continue()
 
+    def notice(self, command: commands.Command) -> None:
+        """Stop replying after a command that isn't a line, because only lines were compared with a real cluster."""
+        # A class adds clients for its students, which changes no node.
+        if not isinstance(command, commands.AddClient):
+            self._is_other_cluster = True
+
     def wake(self) -> None:
         """Finish the running line if the cluster has done its work."""
         if self._has_work() and self._schedule.now_us < self.line.began_us + _PATIENCE_US:
             self._wait(_POLL_US)
             return
         self.is_busy = False
-        if self._operation:
-            self._conclude_operation(self._operation)
-        elif self.line.shape == "repair":
-            self._conclude_repair()
         if not self.line.is_finished:
+            self._conclude()
             self._finish()
         self._continue()
 
     def _continue(self) -> None:
         while self._waiting and not self.is_busy:
-            self._begin(self._waiting.pop(0))
+            if self._has_just_answered():
+                # Otherwise, two operations would count as concurrent, which could hide a stale read.
+                self._wait(1)
+            else:
+                self._begin(self._waiting.pop(0))
         self._show()
 
     def _wait(self, delay_us: Us) -> None:
@@ -124,6 +134,14 @@ class Console:
     def _give_up(self, reason: NotRun) -> None:
         self._report(shape="not_run", outcome=None, key=None, value=None, node=None)
         self._report(note=reason.note, facts=reason.facts, offer=reason.offer)
+
+    def _conclude(self) -> None:
+        if self._is_other_cluster:
+            self._report(reply="", outcome=None, note="no_reply")
+        elif self._operation:
+            self._conclude_operation(self._operation)
+        elif self.line.shape == "repair":
+            self._conclude_repair()
 
     def _finish(self) -> None:
         line = self.line
@@ -164,6 +182,10 @@ class Console:
             self._cluster.do(command)
             self._cluster.settle()
 
+    def _has_just_answered(self) -> bool:
+        operation = self._journal.world.get("operation", f"op{self._cluster.operations}")
+        return isinstance(operation, OperationState) and operation.responded_us == self._schedule.now_us
+
     def _has_work(self) -> bool:
         cluster = self._cluster
         return bool(cluster.network.in_flight or cluster.clients[CLIENT].driver.pending) or self._has_hints_due()
@@ -173,14 +195,6 @@ class Console:
         # After a switch of strategy, disks may have no hints.
         hints = (hint for node in running.values() for hint in getattr(node.storage, "hints", ()))
         return any(target in running for target, _ in hints)
-
-    def _check_cluster(self) -> None:
-        """Make sure that other commands haven't made this a cluster that our replies don't describe."""
-        cluster = self._cluster
-        settings = cluster.settings
-        changed = {name for name in SETTINGS if getattr(settings, name) != getattr(self._first_settings, name)}
-        if changed - {"n", "w", "r"} or tuple(cluster.nodes) != NODES or cluster.is_changing:
-            raise NotRun("other_cluster")
 
     def _check_none_frozen(self) -> None:
         for node in self._nodes:
@@ -213,7 +227,8 @@ class Console:
             text = f"{self._statement} {text}"
             self._statement = ""
         shape, parts = recognize(text)
-        self._check_cluster()
+        if self._is_other_cluster:
+            raise NotRun("other_cluster")
         self._report(shape=shape, outcome="ok")
         match shape:
             case "incomplete":

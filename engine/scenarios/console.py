@@ -1,10 +1,8 @@
 """The cluster of the console."""
 
-from msgspec.structs import replace
-
 from engine.model.scenario import Scenario
-from engine.model.units import MS, SECOND
-from engine.scenarios.presets import CASSANDRA
+from engine.model.units import MS
+from engine.protocols.cassandra.defaults import CONSOLE_SETTINGS
 
 CONSOLE = Scenario(
     name="console",
@@ -14,14 +12,6 @@ CONSOLE = Scenario(
     nodes=3,
     clients=("cqlsh",),
     has_console=True,
-    # The waits are short enough to watch. The exception is the failure detector, so only `sleep` outlasts it.
-    settings=replace(
-        CASSANDRA,
-        latency="EVEN",
-        timeout_us=8 * MS,
-        speculate_after_us=3 * MS,
-        handoff_every_us=5 * MS,
-        detect_after_us=28 * SECOND,
-    ),
+    settings=CONSOLE_SETTINGS,
     ends_us=4 * MS,
 )

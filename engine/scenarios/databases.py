@@ -19,7 +19,7 @@ from engine.model.datacenters import lay_out
 from engine.model.scenario import Scenario, timed
 from engine.model.settings import far_timeout_us
 from engine.model.units import DAY, MS
-from engine.scenarios.presets import CASSANDRA
+from engine.protocols.cassandra.defaults import CASSANDRA
 
 DELETED_VALUE_RETURNS = Scenario(
     name="deleted-value-returns",

@@ -10,26 +10,8 @@ from engine.model.datacenters import lay_out
 from engine.model.scenario import Scenario
 from engine.model.settings import NEAR_ROUND_TRIP_US, far_timeout_us
 from engine.model.units import MS, SECOND
+from engine.protocols.cassandra.defaults import CASSANDRA
 from engine.scenarios import quorums
-
-CASSANDRA = Configure(
-    strategy="cassandra",
-    versions="clock",
-    read_repair="blocking",
-    speculate_after_us=20 * MS,
-    timeout_us=2 * SECOND,
-    moves_data=False,
-    timestamps="client",
-    ties="cassandra",
-    tombstone_gc="timeout",
-    merge="timestamps",
-)
-"""Apache Cassandra 5 with the defaults of cassandra.yaml, of a new table, and of its drivers.
-
-The exception is its failure detector, which takes about 18 s (phi_convict_threshold 8, and a heartbeat each second).
-Here, the others know immediately that a node is down, unless you set ``detect_after_us``. Then that only goes
-for a crash that is ``announced``.
-"""
 
 DYNAMO = Configure(
     strategy="coordinator",

@@ -1,8 +1,11 @@
 """The console's focus, touch, and colors. tests/page/console.test.js has what it says and does."""
 
+from pathlib import Path
+
 import pytest
 from playwright.sync_api import Browser, expect
 
+import quorumscope as qs
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.layout import window
 from tests.support.browser.pages import Open, watch
@@ -43,3 +46,19 @@ def test_tab_completes_and_then_moves_on(server: Server, open_page: Open) -> Non
     field.press("Enter")
     expect(page.locator(".console-note")).to_contain_text("Not run.", timeout=REPLY_WITHIN_MS)
     check_accessible(page)
+
+
+def test_a_saved_run_has_its_lines_and_replies(browser: Browser, tmp_path: Path) -> None:
+    sim = qs.Simulation("console")
+    sim.apply(qs.EnterLine("SELECT cake FROM shop.orders;"))
+    sim.run()
+    file = tmp_path / "notebook.html"
+    file.write_text(sim._repr_html_(), encoding="utf-8")
+    with browser.new_context() as context:
+        page = context.new_page()
+        watch(page)
+        page.goto(file.as_uri())
+        console = page.frame_locator("iframe").locator(".console")
+        expect(console.locator("pre")).to_contain_text("apple")
+        expect(console.locator("pre")).to_be_visible()
+        expect(console.locator("textarea")).to_be_hidden()

@@ -34,8 +34,9 @@ from engine.model.commands import (
 from engine.model.datatypes import ITEMS_MAX, as_read, set_text
 from engine.model.guarantees import KEPT_DISKS, Rule
 from engine.model.units import MS
+from engine.protocols.cassandra.defaults import CASSANDRA
 from engine.protocols.quorum.merge import merge_all
-from engine.scenarios.presets import CASSANDRA, DYNAMO, RIAK
+from engine.scenarios.presets import DYNAMO, RIAK
 from tests.judge.disks import has_right_items, has_right_sum
 from tests.judge.observations import observe
 from tests.support.engine import Story, story_of

@@ -125,3 +125,20 @@ test("in a lecture, students and the projector see the teacher's lines, and can'
     await page.gone(INPUT);
   }
 });
+
+test("an embedded run has its lines and replies, and takes no input", async () => {
+  const first = await openConsole();
+  await enter(first, READ);
+  const { packed } = await first.app.connection.call("share", {});
+  const page = await openPage(`embed?speed=0.1#${packed}`, { isReady: (opened) => opened.all("g.node").length });
+  await page.shows(ANSWERED, /SELECT.*apple/s);
+  await page.gone(INPUT);
+  await page.gone(".console-undo");
+});
+
+test("the inspector offers no fault that isn't a line", async () => {
+  const page = await openConsole();
+  page.app.selection.select("node", "n1");
+  await page.shows("#inspector-title", "n1");
+  assert.equal(page.all("#inspector [data-action]").length, 0);
+});

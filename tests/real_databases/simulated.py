@@ -10,7 +10,7 @@ import quorumscope as qs
 from engine.model.changes import HintState, MessageState, NodeState, RecordState
 from engine.model.commands import CompareAndSet, Drop, Heal, OperationCommand, Read
 from engine.model.settings import named
-from engine.scenarios.presets import CASSANDRA
+from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.real_databases.stories import Action, DeliverHints, EvictCaches, Lose, Story, Wait, compare, result_of
 
 _QUORUMS = {"w": 2, "r": 2, "latency": "EVEN"}

@@ -8,7 +8,7 @@ from engine.model.commands import Configure, OperationCommand, combined
 from engine.model.scenario import Scenario, timed
 from engine.model.settings import Count, named
 from engine.model.units import MS
-from engine.scenarios.presets import CASSANDRA
+from engine.protocols.cassandra.defaults import CASSANDRA
 from webapp.lessons.experiment import Cue, Ms, read_yaml
 from webapp.paths import CONTENT
 

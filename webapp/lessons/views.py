@@ -57,7 +57,7 @@ def lesson(slug: str, embedded: bool = False) -> str:
     lesson = site()[Library].get(slug)
     data = lesson_boot(lesson, printable=True)
     boot = sandbox_boot(scenario=None, first_frame=lesson.first_frame) | data.pop("boot")
-    return page("lessons/lesson", boot, embedded=embedded, **data)
+    return page("lessons/lesson", boot, may_show_console=lesson.scenario.has_console, embedded=embedded, **data)
 
 
 @feature.get("/lessons/<slug>/prose")

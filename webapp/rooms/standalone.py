@@ -174,7 +174,7 @@ def standalone_page(part: RunPart, until_us: Us, verdict: ShownVerdict | None, t
     Args:
         table: The rows to show where scripts can't run.
     """
-    files = _files()
+    files = _files(has_console=any(change.kind == "console" for change in part.keyframe or part.changes))
     boot = {
         "part": part,
         "verdict": verdict,
@@ -208,7 +208,7 @@ def _ms(at_us: Us) -> str:
 
 
 class _Files(Struct, frozen=True):
-    """What every page has. ``code_prefixes`` select the texts that the script needs."""
+    """What a page has besides its run. ``code_prefixes`` select the texts that the script needs."""
 
     loader: str
     script: str
@@ -217,9 +217,13 @@ class _Files(Struct, frozen=True):
 
 
 @cache
-def _files() -> _Files:
+def _files(*, has_console: bool) -> _Files:
     bundles = bundles_of(STATIC)
-    script = _source(bundles / "js/rooms/standalone_page.js")
+    page = "standalone_console" if has_console else "standalone"
+    script = _source(bundles / f"js/rooms/{page}_page.js")
+    styles = _source(bundles / "css/standalone.css")
+    if has_console:
+        styles += _source(bundles / "css/console.css")
 
     def inlined(font_face: re.Match[str]) -> str:
         url = font_face[1]
@@ -231,7 +235,7 @@ def _files() -> _Files:
     return _Files(
         loader=_source(bundles / "js/rooms/standalone_loader.js"),
         script=script,
-        styles=_FONT_FACE.sub(inlined, _source(bundles / "css/standalone.css")),
+        styles=_FONT_FACE.sub(inlined, styles),
         code_prefixes=tuple(set(PREFIX_OF_CODE.findall(script))),
     )
 

@@ -108,7 +108,8 @@ def sandbox() -> str:
     """Show a private sandbox. Its room is created when the visitor acts, and the URL then changes to the room's."""
     # From here, only starting points can be opened. But without a server, this page also shows all other runs.
     scenarios = SCENARIOS.values() if request.environ.get(SERVERLESS) else [start.scenario for start in STARTS]
-    return _sandbox(first_frame=_first_frame(), scenarios=_described(scenarios))
+    may_show_console = any(scenario.has_console for scenario in scenarios)
+    return _sandbox(may_show_console=may_show_console, first_frame=_first_frame(), scenarios=_described(scenarios))
 
 
 @cache
@@ -152,8 +153,8 @@ def recording(run_id: str) -> str:
     return _sandbox(run=run_id)
 
 
-def _sandbox(**boot: Any) -> str:
-    return page("rooms/sandbox", sandbox_boot(**boot), script="sandbox/sandbox")
+def _sandbox(*, may_show_console: bool = True, **boot: Any) -> str:
+    return page("rooms/sandbox", sandbox_boot(**boot), script="sandbox/sandbox", may_show_console=may_show_console)
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:

@@ -1,5 +1,5 @@
 /**
- * The console below a room's stage. It shows the lines up to the moment on screen, so a reply waits for the stage.
+ * The console below a stage. It shows the lines up to the moment on screen, so a reply waits for the stage.
  *
  * @import { App, Part, View } from "../app.js"
  */
@@ -17,7 +17,8 @@ export class RoomConsole {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.world = /** @type {HTMLElement} */ (app.element("stages").closest("section"));
+    this.hasRoom = app.connection !== null;
+    this.world = /** @type {HTMLElement} */ (app.element("stages").closest("section, main"));
     this.terminal = new Terminal(createElement("section", "console"), (text) => void this.enter(text));
     this.world.append(this.terminal.box);
     /** The room that the last view showed live; "": it showed the past. */
@@ -29,9 +30,9 @@ export class RoomConsole {
     this.isUndoing = false;
   }
 
-  /** Whether no lesson or class is in charge of the room. */
+  /** Whether there's a room, and no lesson or class is in charge of it. */
   get isFree() {
-    return !this.app.boot.lesson && !this.app.classroom;
+    return this.hasRoom && !this.app.boot.lesson && !this.app.classroom;
   }
 
   /** @param {string} text */
@@ -90,7 +91,7 @@ export class RoomConsole {
 
     const { lines, isNews } = this.follow(view);
     const lesson = app.lessonControls();
-    const mayType = app.can("operate") && app.can("break");
+    const mayType = this.hasRoom && app.can("operate") && app.can("break");
     const undoButton = html`<button class="button link-button console-undo" type="button"
       aria-disabled=${lines.length === 0} @click=${() => this.undo()}>${t("terminal.undo")}</button>`;
     const status = t("terminal.status", { host: session.host, level: session.level, copies: cluster.n });

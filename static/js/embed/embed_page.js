@@ -11,6 +11,7 @@ import { startAnnouncer } from "../lib/announcer.js";
 import { readBoot } from "../lib/boot.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { Playback } from "../rooms/playback.js";
 import { showRunNotes } from "../rooms/run_notes.js";
 import { togglePower } from "../rooms/views.js";
@@ -48,6 +49,7 @@ async function start() {
   const { app } = playback;
   const player = new Player(playback, embedded, (moves) => loadEmbeddedRun(boot, moves));
   app.add(player);
+  app.add(onFirstView(app, CONSOLE));
   if (buttons) {
     controls = new buttons.EmbedControls(app, player);
     app.add(controls);

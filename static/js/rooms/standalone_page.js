@@ -31,7 +31,8 @@ timeline.begin(keyframe, from_us);
 timeline.append(changes);
 
 const playback = new FramedPlayback(byId("main"));
-const { app, frame } = playback;
+const { frame } = playback;
+export const app = playback.app;
 app.add(new OperationCards(app));
 app.add({ draw: ({ scene }) => frame.showTitle(titleOf(scene)) });
 // The stage shows one key. It stays with that of the last operation that was selected.

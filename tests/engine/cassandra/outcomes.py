@@ -14,7 +14,7 @@ from engine import Scenario, Simulation
 from engine.model.changes import CoordinationState, OperationState
 from engine.model.commands import Command
 from engine.model.datacenters import lay_out
-from engine.scenarios.presets import CASSANDRA
+from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.support.engine import Story
 
 OUTCOMES = json.loads(Path(__file__).with_name("outcomes.json").read_text(encoding="utf-8"))

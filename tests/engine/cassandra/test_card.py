@@ -16,7 +16,7 @@ from engine.model.commands import Crash, Read, Write
 from engine.model.datacenters import lay_out
 from engine.model.units import MS
 from engine.model.values import ReadLevel, WriteLevel
-from engine.scenarios.presets import CASSANDRA
+from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.card import seeds, sentences_of
 from tests.support.random_runs import CASSANDRA_SETTINGS, SettingStreams, datacenters

@@ -38,6 +38,8 @@ def after(*texts: str) -> Simulation:
     sim.finish_lines()
     for text in texts:
         assert sim.enter(text).shape != "not_run", text
+    # In the moment of an answer, the next line would have to wait.
+    sim.run_until(sim.now_us + 1)
     sim.take_changes()
     return sim
 
@@ -196,7 +198,7 @@ def test_lines_wait_for_their_turn_and_goals_wait_for_their_replies() -> None:
     lines = [(line.began_us // MS, line.shape, line.value) for line in lines_in(changes)]
     assert lines == [(4, None, None), (4, "write", "plum"), (7, None, None), (7, "select", "plum")]
     assert [change.fields.is_busy for change in changes if isinstance(change.fields, ConsoleState)] == [True, False]
-    assert getattr(cluster.goal("read"), "done_us", None) == 9 * MS
+    assert getattr(cluster.goal("read"), "done_us", None) == 9 * MS + 1
 
 
 def test_a_full_table_still_takes_its_own_names() -> None:
@@ -217,14 +219,36 @@ def test_a_keyframe_only_has_the_last_lines() -> None:
     assert len(msgspec.json.encode(snapshot)) < 100_000
 
 
-@pytest.mark.parametrize("command", [qs.AddNode(), qs.Configure(read_repair="off")])
+@pytest.mark.parametrize("command", [qs.AddNode(), qs.Configure(read_repair="off"), qs.Wipe("n1"), qs.Slow("n2", 10)])
 def test_it_does_not_speak_for_another_cluster(command: Any) -> None:
     sim = after()
     sim.apply(command)
     assert sim.enter(READ).note == "other_cluster"
 
 
-@pytest.mark.parametrize("text", [READ, REPAIR])
+def test_a_class_can_add_clients() -> None:
+    sim = after()
+    sim.apply(qs.AddClient())
+    assert sim.enter(READ).value == "apple"
+
+
+@pytest.mark.parametrize("changes", [{"nodes": 4}, {"n": 2}, {"read_repair": "off"}, {"hint_window_us": 0}])
+def test_it_does_not_speak_for_a_scenario_with_other_settings(changes: dict[str, Any]) -> None:
+    sim = qs.Simulation("console", **changes)
+    sim.apply(EnterLine(READ))
+    sim.run()
+    assert [line.note for line in lines_in(sim.snapshot())] == ["other_cluster"]
+
+
+def test_lines_in_a_row_are_not_concurrent() -> None:
+    sim = Simulation(CONSOLE, 1)
+    cluster = MonitoredCluster(sim)
+    sim.enter(write().replace("SET", "USING TIMESTAMP 1 SET"))
+    assert sim.enter(READ).value == "apple"
+    assert [change.id for change in cluster.drain() if change.kind == "stale_read"] == ["op3"]
+
+
+@pytest.mark.parametrize("text", [READ, REPAIR, "docker stop n2"])
 def test_an_interrupted_line_gets_no_invented_reply(text: str) -> None:
     sim = after()
     sim.apply(EnterLine(text))

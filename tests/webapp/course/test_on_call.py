@@ -114,3 +114,10 @@ def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
     assert one_recipe == 0
     assert any_fix < 0.01
     assert max(two_recipes, plausible_fix) < 0.04
+
+
+@each_ticket
+def test_the_stage_agrees_with_the_drill_about_a_stale_read(ticket: Ticket) -> None:
+    run = judge(ticket, ()).run
+    assert run
+    assert any(change.kind == "stale_read" for change in run.changes) == (ticket.symptom == "stale")

@@ -21,14 +21,16 @@ def room(site: Site) -> str:
     return room
 
 
-def test_a_comparison_replays_the_lines_if_its_cluster_can(site: Site, room: str) -> None:
+def test_a_comparison_with_other_settings_runs_no_line(site: Site, room: str) -> None:
     with pytest.raises(Refused):
         site.rooms.submit(room, "t", Compare(Configure(strategy="leader")))
     site.rooms.submit(room, "t", Compare(Configure(read_repair="off")))
     keyframe = site.keyframe(room)
-    for changes in (keyframe.changes, keyframe.comparison or []):
-        shapes = [change.fields.shape for change in changes if isinstance(change.fields, LineState)]
-        assert shapes == ["stop", "select", "not_run"]
+    shapes = [
+        [change.fields.shape for change in changes if isinstance(change.fields, LineState)]
+        for changes in (keyframe.changes, keyframe.comparison or [])
+    ]
+    assert shapes == [["stop", "select", "not_run"], ["not_run"] * 3]
 
 
 def test_the_command_line_prints_lines_and_replies(site: Site, room: str, capsys: pytest.CaptureFixture[str]) -> None:

@@ -253,6 +253,14 @@ def test_a_page_starts_without_the_words_of_its_lazy_parts(server: Server) -> No
     assert first_words_in(server, "/") == words_in(server, "/")
 
 
+def test_only_pages_that_may_show_the_console_get_its_words(server: Server) -> None:
+    codes = {"terminal.run", "console.note.unknown"}
+    for address in ("/", "/sandbox", "/lessons/five-masters"):
+        assert not codes & words_in(server, address).keys(), address
+    for address in ("/console", "/run", "/embed", "/lessons/say-it-in-cassandra"):
+        assert codes <= words_in(server, address).keys(), address
+
+
 def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:
     python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
     picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))

@@ -48,18 +48,22 @@ class JsonResponse(Response, Generic[T]):
         super().__init__(msgspec.json.encode(value))
 
 
-def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, **values: Any) -> str:
+def page(
+    name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, may_show_console: bool = True, **values: Any
+) -> str:
     """Render templates/NAME.html with these values. Browsers load its script and its texts in parallel.
 
     Args:
         boot: The initial data for the script.
         script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
+        may_show_console: False leaves out the console's texts, even if the script can load the console.
     """
     script = script or name
     language = current_language()
     serverless = request.environ.get(SERVERLESS)
     boot = {**boot, **site().boot, "protocols": described_protocols(), "version": __version__}
     texts = texts_of(script, language)
+    later_version = texts_of(script, language, may_show_console=may_show_console).version
     texts_url = partial(url_for, "server.texts", version=texts.version, language=language.code, script=script)
     return render_template(
         f"{name}.html",
@@ -68,7 +72,7 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
         version=__version__,
         modules=assets.modules(f"js/{script}_page.js"),
         texts_url=texts_url(suffix="js"),
-        later_texts_url=texts.later and texts_url(suffix="json"),
+        later_texts_url=texts.later and texts_url(suffix="json", version=later_version),
         serverless=serverless,
         is_public=request.path[1:] in site().public_pages,
         public_url=public_url,
@@ -90,9 +94,11 @@ def _picture_url(name: str) -> str | None:
     return url_for("static", filename=name) if name in assets.files() else None
 
 
-def texts_of(script: str, language: Language) -> PageTexts:
+def texts_of(script: str, language: Language, *, may_show_console: bool = True) -> PageTexts:
     """Return all texts that a page's script may ever need."""
     spelled = assets.code_prefixes(f"js/{script}_page.js")
+    if not may_show_console:
+        spelled = frozenset(code for code in spelled if not code.startswith(("console.", "terminal.")))
     spelled_at_start = assets.code_prefixes(f"js/{script}_page.js", at_start=True)
     cache_key = (spelled, spelled_at_start, language.code)
     if cache_key not in site().texts:

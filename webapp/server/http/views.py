@@ -115,6 +115,9 @@ def texts(version: str, language: str, script: str, suffix: str) -> Response:
     if suffix not in ("js", "json"):
         abort(404)
     current = responses.texts_of(script, languages[language])
+    without_console = responses.texts_of(script, languages[language], may_show_console=False)
+    if version == without_console.version:
+        current = without_console
     headers = {"Cache-Control": FOREVER if version == current.version else "no-cache"}
     if suffix == "json":
         return Response(current.later or b"{}", mimetype="application/json", headers=headers)

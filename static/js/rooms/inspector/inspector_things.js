@@ -160,6 +160,7 @@ function operationDetails(_card, { timeline, at_us }, { id }) {
  * @param {InspectorCard} card @param {View} view @param {Thing} thing @param {unknown} [settings]
  */
 function actions(card, view, thing, settings = nothing) {
+  if (view.scene.session) return nothing;
   const { app, input } = card;
   // Links and clocks have their own sections.
   const offered = actionsOffered(app, thing, view).filter(({ opens }) => opens === undefined || opens === "value");

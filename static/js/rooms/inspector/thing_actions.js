@@ -51,6 +51,8 @@ const ACTIONS = {
  * @param {View} view
  */
 export function actionsOffered(app, { kind, id }, view) {
+  // A console stops replying after any command that isn't a line.
+  if (view.scene.session) return [];
   const isSomeoneElsesClient = kind === "client" && app.own !== null && app.own !== id;
   const offered = ACTIONS[kind](id, view).filter(({ code }) => {
     const permission = permissionFor(code);
