@@ -16,7 +16,7 @@ from engine.checks.monitored import MonitoredCluster
 from engine.cluster.client import PENDING_MAX
 from engine.console import EPOCH_US
 from engine.console.shapes import EXAMPLES, READ, THREE_COPIES
-from engine.model.changes import Change, ConsoleState, LineState
+from engine.model.changes import Change, ConsoleState, LineState, NoteState
 from engine.model.commands import EnterLine
 from engine.model.goals import Goal, problems
 from engine.model.scenario import timed
@@ -293,3 +293,11 @@ def test_every_line_ends_and_a_fork_does_the_same(seed: int) -> None:
     for line in lines_in(sims[0].snapshot()):
         assert line.is_finished
         assert is_mixed or line.note not in ("no_reply", "other_cluster")
+
+
+def test_an_alter_claims_nothing_about_w_and_r() -> None:
+    sim = after("CONSISTENCY ONE;")
+    sim.enter(ONE_COPY)
+    notes = {change.fields.code: change.fields for change in sim.take_changes() if isinstance(change.fields, NoteState)}
+    assert notes["copies_set"].facts == {"copies": 1}
+    assert "settings" not in notes
