@@ -31,7 +31,9 @@ def test_only_lines_that_change_the_story_cost_the_learner_their_cluster(browser
         learner.gestures.give(EnterLine("desc shop;"))
         learner.check_done()
         room = learner.room
+        page.fill(".console textarea", "left over")
         learner.next_step()
+        expect(page.locator(".console textarea")).to_have_value("")
         learner.do()
         assert learner.room == room
 

@@ -51,10 +51,10 @@ def live_class(monkey: Monkey, server: Server, seed: int) -> None:
     monkey.visit("student", student, f"/class/{known.id}", screen(seed + 1))
 
 
-# 50 cases of 200 presses are 10,000.
+# Over 50 cases of 200 presses are over 10,000.
 CASES = [
     pytest.param(scene, seed, id=f"{scene.__name__}-{seed}-")
-    for scene, seeds in ((sandbox, range(100, 114)), (lesson, range(24)), (live_class, range(200, 212)))
+    for scene, seeds in ((sandbox, range(100, 114)), (lesson, range(len(LESSONS))), (live_class, range(200, 214)))
     for seed in seeds
 ]
 

@@ -16,8 +16,9 @@ pytestmark = pytest.mark.browser
 SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 PRESSES_MAX = 3
 
-# Where a goal's controls are.
-PLACES = (".stages", ".ring", ".puzzle", ".frame-panel > .frame-controls", ".frame-actions")
+# Where a goal's controls are. At a console, all moves are lines, so its input takes the stage's place.
+BEFORE_GOAL = (".stages:not(.has-console *)", ".ring", ".console-field")
+PLACES = (*BEFORE_GOAL, ".puzzle", ".frame-panel > .frame-controls", ".frame-actions")
 IN_CLUSTER = ".node, .client, .stage-controls button"
 
 
@@ -27,9 +28,10 @@ def has_focus(place: Locator) -> bool:
 
 def check_goal_is_near_its_controls(page: Page) -> None:
     goal = page.locator(".frame-text .goal:visible")
+    controls = page.locator(":is(button, select, textarea, .node):visible")
     for selector in PLACES:
-        for place in page.locator(selector).filter(has=page.locator(":is(button, select, .node):visible")).all():
-            there, back = ("Shift+Tab", "Tab") if selector in (".stages", ".ring") else ("Tab", "Shift+Tab")
+        for place in page.locator(selector).filter(has=controls).all():
+            there, back = ("Shift+Tab", "Tab") if selector in BEFORE_GOAL else ("Tab", "Shift+Tab")
             goal.first.focus()
             assert presses(page, there, place) <= PRESSES_MAX, f"{page.url}: to {selector}"
             assert presses(page, back, goal) <= PRESSES_MAX, f"{page.url}: from {selector}"

@@ -63,6 +63,13 @@ test("a reply waits for the stage, and the past has the earlier transcript", asy
   await until(() => lastEntry(page).includes("UPDATE"));
 });
 
+test("a first read at ONE isn't compared with the write that set up the table", async () => {
+  const page = await openConsole();
+  await enter(page, READ);
+  await until(() => page.all("#stage .area[data-kind=read]").length);
+  assert.equal(page.all("#stage .area[data-kind=write]").length, 0);
+});
+
 test("a line that waits for its turn stays in sight", async () => {
   const page = await openConsole();
   await enter(page, "CONSISTENCY;");

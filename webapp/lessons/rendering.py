@@ -97,7 +97,9 @@ def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
     for value in translated.iter("q-value"):
         value.set("data-value", plain(value))
         # At the console, learners type the value.
-        if lesson.experiment.scenario.has_console is not True:
+        if lesson.experiment.scenario.has_console is True:
+            value.set("translate", "no")
+        else:
             value.text = sample_text(value.text or "", language)
     return translated
 

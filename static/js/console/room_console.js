@@ -27,6 +27,8 @@ export class RoomConsole {
     /** How many lines had begun in the last view. */
     this.count = 0;
     this.isUndoing = false;
+    // What's left in the input would hide the next step's suggestions.
+    document.addEventListener("lesson-step", () => this.terminal.fill(""));
   }
 
   /** Whether no lesson or class is in charge of the room. */

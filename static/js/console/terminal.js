@@ -173,7 +173,7 @@ export class Terminal {
           @keydown=${(/** @type {KeyboardEvent} */ event) => this.press(event)}></textarea></div>
         <button class="button small quiet square" type="button" aria-label=${t("terminal.clear")} data-line=""
           ?hidden=${!text}>×</button>
-        <button class="button small primary console-run" type="button" aria-disabled=${!text}
+        <button class="button small console-run ${text ? "primary" : ""}" type="button" aria-disabled=${!text}
           @click=${run}>${t("terminal.run")}</button>
       </div>
       <div class="console-suggestions" dir="ltr" translate="no" ?hidden=${!takesInput}>${buttons}</div>`,

@@ -122,6 +122,10 @@ function drawNode(node, drawing) {
       const place = /** @type {Place} */ (layout.places.get(node.id));
       const { radius } = sizesOf(layout);
       const isStatusCovered = columns || (hasButton && statusBox(layout, place));
+      // A foot says “down” or “frozen” itself. Without a foot or a status line, only “down” is clear from the card.
+      const isStatusInHeader = columns
+        ? node.state.status === "up"
+        : node.state.status === "frozen" && !layout.statusHeight && !layout.circle;
       const box = columns ? { ...place, height: layout.bottom - place.y } : place;
       const drawCard = () => [
         plate(box, radius, Math.min(4, layout.gap / 2)),
@@ -134,7 +138,7 @@ function drawNode(node, drawing) {
       aria-pressed=${isButton ? isSelected : nothing}
       .facts=${[...spokenFacts(node, [...tags, status]), ...footFacts(columns ?? [])]} aria-description=${description(node) || nothing}>
       ${layout.circle ? drawDisc(node, place, layout) : drawCard()}
-      ${columns ? drawStatusInHeader(node, status, place, layout, hasSwitch) : nothing}
+      ${isStatusInHeader ? drawStatusInHeader(node, status, place, layout, hasSwitch) : nothing}
       ${columns ? drawFoot(columns, footBox(layout, place), radius) : nothing}</g>`;
     },
   );
@@ -223,12 +227,12 @@ const flooded = (template, { before }, disk) =>
   svg`<g data-color=${colorOfAll(before)}>${rect("ebb", disk, 11)}</g><g class="flood">${template}</g>`;
 
 /**
- * A foot covers the status line. Draw a status that matters next to the node's name instead, if there's room.
+ * Draw a status that matters, but has no line, next to the node's name, if there's room.
  * @param {NodeCard} node @param {Tag} status @param {Place} place @param {Layout} layout @param {boolean} hasSwitch
  */
-function drawStatusInHeader({ id, state, isLeader, paxos }, status, place, layout, hasSwitch) {
+function drawStatusInHeader({ id, isLeader, paxos }, status, place, layout, hasSwitch) {
   const isHeaderFree = hasWideNodes(layout) && !isLeader && !paxos;
-  if (!isHeaderFree || state.status !== "up" || PLAIN_STATUSES.includes(status.name)) return nothing;
+  if (!isHeaderFree || PLAIN_STATUSES.includes(status.name)) return nothing;
   const room = besideName(id, place, layout, hasSwitch);
   return drawTag(status, place.y + sizesOf(layout).header / 2, room, layout);
 }

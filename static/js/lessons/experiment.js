@@ -306,6 +306,7 @@ export class StepView {
     this.view = view;
     if (place === this.place) return;
     this.place = place;
+    document.dispatchEvent(new CustomEvent("lesson-step"));
     const { selection, playhead } = this.app;
     selection.clear();
     // The learner may have looked at another key in the ring.

@@ -291,13 +291,15 @@ function showsQuorums({ scene, selection, hidesQuorums, hidesThreshold }, select
  * @param {OperationOf} operationOf @returns {Area[]}
  */
 function areasOf(shown, operation, cards, operationOf) {
-  const { key, cluster } = shown.scene;
+  const { key, cluster, session } = shown.scene;
   const { state } = operation;
   const hasQuorum = (uses(cluster, "w") || hasLevels(cluster)) && state.via === operation.by && !operation.isHinted;
   if (state.outcome !== "ok" || state.key !== key || !hasQuorum || state.applied === false) return [];
 
   const operations = writeAndRead(shown, operation, operationOf) ?? [operation];
-  return operations.map((marked) => ({
+  // A console writes its first row at ALL, before any line. That quorum would contradict the level in its header.
+  const ownOperations = operations.filter((marked) => !session || marked.state.invoked_us > 0);
+  return ownOperations.map((marked) => ({
     kind: writes(marked.state.type) ? "write" : "read",
     operation: marked,
     isOnCard: isCurrent(marked.id, cluster) && cards.some((card) => card.operation?.id === marked.id),

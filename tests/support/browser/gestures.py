@@ -115,10 +115,16 @@ class Mouse(InputDevice):
         radio.click()
 
 
+# Chromium joins taps that are up to 400 ms apart.
+DOUBLE_TAP_MS = 450
+
+
 class Finger(Mouse):
     """Taps, without a keyboard. It needs a touch screen."""
 
     def press(self, button: Locator) -> None:
+        # Two quick taps in one place are a double tap, and Next ignores the second one.
+        self.page.wait_for_timeout(DOUBLE_TAP_MS)
         button.tap()
 
     def check(self, radio: Locator) -> None:

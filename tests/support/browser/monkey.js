@@ -8,9 +8,9 @@
   const CODE = /\{[a-z_]{3,}\}|\b[a-z]{3,}\.[a-z_]{3,}\b|\b[a-z]+_[a-z_]+\b/;
   /** Addresses and the names of files look like codes. */
   const ADDRESS = /\S*:\/\/\S*|\S*\.(org|com|json|html|csv|svg|png|gif|yaml)\b\S*/g;
-  /** So do a set with one value of our examples, also in Spanish, and the option of Cassandra that we explain. */
+  /** So do a set with one value of our examples, also in Spanish, an option of Cassandra, and the console's table. */
   const INTENDED =
-    /\{(apple|cherry|grape|lemon|mango|peach|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds/g;
+    /\{(apple|cherry|grape|lemon|mango|peach|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds|shop\.orders/g;
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
