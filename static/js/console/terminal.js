@@ -151,6 +151,7 @@ export class Terminal {
     const { text } = this;
     const { lines, session, status, takesInput, waiting = [] } = this.screen;
     const isEmpty = takesInput && lines.length + waiting.length === 0;
+    // Enter does the same, so Run needs no tab stop between the input and a lesson's goal.
     const run = (/** @type {MouseEvent} */ event) => {
       this.submit();
       this.focusAfter(event);
@@ -174,7 +175,7 @@ export class Terminal {
         <button class="button small quiet square" type="button" aria-label=${t("terminal.clear")} data-line=""
           ?hidden=${!text}>×</button>
         <button class="button small console-run ${text ? "primary" : ""}" type="button" aria-disabled=${!text}
-          @click=${run}>${t("terminal.run")}</button>
+          tabindex="-1" @click=${run}>${t("terminal.run")}</button>
       </div>
       <div class="console-suggestions" dir="ltr" translate="no" ?hidden=${!takesInput}>${buttons}</div>`,
       this.box,

@@ -11,6 +11,8 @@
   /** So do a set with one value of our examples, also in Spanish, an option of Cassandra, and the console's table. */
   const INTENDED =
     /\{(apple|cherry|grape|lemon|mango|peach|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds|shop\.orders/g;
+  /** A console's replies have Cassandra's identifiers, also when they're announced. */
+  const WITH_CODE = "code, pre, textarea, body:has(.console) #announcer";
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
@@ -37,7 +39,7 @@
     const found = [];
     const check = (text, element) => {
       const looksLikeCode = CODE.test(text) && CODE.test(text.replace(ADDRESS, "").replace(INTENDED, ""));
-      const hasCode = looksLikeCode && !element.closest("code, pre, textarea");
+      const hasCode = looksLikeCode && !element.closest(WITH_CODE);
       if ((hasCode || MISSING.test(text)) && isShown(element))
         found.push(`"${text.trim().slice(0, 200)}" in ${nameOf(element)}`);
     };
