@@ -141,7 +141,8 @@ class Console:
         self._journal.show(self._schedule.now_us, f"line{self._line_count}", self.line)
 
     def _show(self) -> None:
-        state = ConsoleState(self._host, self._level, self._prompt, self.is_busy or bool(self._waiting))
+        is_busy = self.is_busy or bool(self._waiting)
+        state = ConsoleState(self._host, self._level, self._prompt, is_busy, self._is_connected)
         if state != self._journal.world.get("console", "console"):
             self._journal.show(self._schedule.now_us, "console", state)
 

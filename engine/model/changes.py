@@ -406,6 +406,7 @@ class ConsoleState(Struct, frozen=True, tag_field="kind", tag="console"):
     level: WriteLevel
     prompt: str
     is_busy: bool
+    is_connected: bool
 
 
 LineShape: TypeAlias = Literal[

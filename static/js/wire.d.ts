@@ -911,6 +911,7 @@ export interface ConsoleState {
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO";
   readonly prompt: string;
   readonly is_busy: boolean;
+  readonly is_connected: boolean;
 }
 
 /**

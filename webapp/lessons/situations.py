@@ -35,7 +35,7 @@ _DATA = {
     "operation": ("client", "type", "value", "have"),
 }
 _CONSOLE = {
-    "console": ("host", "level"),
+    "console": ("host", "level", "is_connected"),
     "cluster": ("n",),
     "node": ("id", "status", "stores_hints"),
 }
