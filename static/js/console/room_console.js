@@ -28,6 +28,8 @@ export class RoomConsole {
     /** How many lines had begun in the last view. */
     this.count = 0;
     this.isUndoing = false;
+    // What's left in the input would hide the next step's suggestions.
+    document.addEventListener("lesson-step", () => this.terminal.fill(""));
   }
 
   /** Whether there's a room, and no lesson or class is in charge of it. */
