@@ -91,14 +91,14 @@ test: $(TEST_READY) $(NODE_READY)
 	$(PYTEST) $(ARGS)
 
 test-deploy: $(TEST_READY) $(NODE_READY)
-	@$(PROVIDE) browser webkit services open-edx
+	@$(PROVIDE) browser webkit librsvg services open-edx
 	$(BUILD_DOCS)
 	$(BUILD_LAB)
 	$(PYTEST) -m '($(MARKERS)) and not (long or serial)' $(ARGS) $(MAY_SELECT_NONE)
 	$(BIN)/python -m pytest -m serial $(ARGS) $(MAY_SELECT_NONE)
 
 test-long: $(TEST_READY) $(NODE_READY) site
-	@$(PROVIDE) browser firefox webkit fonts services containers wine orca java
+	@$(PROVIDE) browser firefox webkit fonts services containers wine orca java librsvg libreoffice
 	TEST_SITE=dist/site $(PYTEST) -m '' $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
 	$(BIN)/python -m tests.webapp.server.security.fuzz --messages 100000
 	$(BIN)/python -m tests.deployment.sigkills --kills 100

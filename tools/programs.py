@@ -41,6 +41,8 @@ GROUPS = {
         "openssl": "openssl",
         "systemd-analyze": "systemd",
     },
+    "librsvg": {"rsvg-convert": "librsvg2-bin"},
+    "libreoffice": {"lodraw": "libreoffice-draw"},
     "java": {"javac": "openjdk-17-jdk-headless", "mvn": "maven"},
     "wine": {"wine": "wine", "wineserver": "wine"},
     "containers": {"git": "git", "mmdebstrap": "mmdebstrap", "systemd-nspawn": "systemd-container"},

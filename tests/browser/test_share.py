@@ -12,11 +12,10 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn
 from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
+from tests.support.portable_svg import check_portable, texts
 from tests.support.server import CONSOLE, Server
 
 pytestmark = pytest.mark.browser
-
-SVG = "{http://www.w3.org/2000/svg}"
 
 # The size of an image, its number of frames, and the number of colors in the first.
 INSPECT_PICTURE = """async ([bytes, type]) => {
@@ -55,10 +54,6 @@ def inspect_picture(page: Page, picture: bytes, kind: str) -> dict:
     return page.evaluate(INSPECT_PICTURE, [base64.b64encode(picture).decode(), f"image/{kind}"])
 
 
-def texts(svg: ElementTree.Element) -> set[str]:
-    return {"".join(text.itertext()) for text in svg.iter(f"{SVG}text")}
-
-
 @pytest.mark.parametrize("scheme", ["light", pytest.param("dark", marks=pytest.mark.long)])
 def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme: str) -> None:
     page = a_run(server, open_page, scheme)
@@ -68,12 +63,8 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     size = [round(float(svg.get(side, "0"))) for side in ("width", "height")]
     assert size == [940, 584]
     assert any(text.startswith("Ben reads apple v1") for text in texts(svg))
-    assert "data:font/woff2;base64,d09GMg" in svg.findtext(f"{SVG}style", "")
     assert {"n1", "n2", "n3", "n4", "n5"} <= texts(svg)
-    # The file needs no style sheet and contains nothing from the page.
-    assert not {
-        name for element in svg.iter() for name in element.attrib if name in ("class", "style", "tabindex", "role")
-    }
+    check_portable(svg)
     picture = inspect_picture(page, content(take(page, "[data-export=stage-png]")), "png")
     assert [picture["width"], picture["height"]] == [2 * side for side in size]
     assert picture["colours"] > 20
@@ -81,6 +72,7 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     svg = ElementTree.fromstring(content(take(page, "[data-export=spacetime-svg]")))
     assert {"Ada", "Ben", "n1", "n5"} <= texts(svg)
     assert {"write", "apple", "OK"} <= texts(svg)
+    check_portable(svg)
     picture = inspect_picture(page, content(take(page, "[data-export=spacetime-png]")), "png")
     assert picture["width"] == round(2 * float(svg.get("width", "0")))
     assert picture["colours"] > 20

@@ -20,7 +20,7 @@ function start() {
   const addresses = folderAddresses(home, root);
   // The sandbox changes the page's address. Relative links would then lead elsewhere.
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (
-    document.querySelectorAll(":is(a, [rel=icon], [rel=manifest], [as=font])[href^='.']")
+    document.querySelectorAll(":is(a, [rel=icon], [rel=manifest])[href^='.']")
   ))
     link.setAttribute("href", link.href);
   byId("boot", HTMLScriptElement).text = JSON.stringify(readQuery(readBoot(), addresses.current()));

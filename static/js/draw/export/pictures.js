@@ -11,51 +11,21 @@ import { loadStyles } from "../../lib/styles.js";
 import { captionOf, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
 import { sceneAt } from "../../model/scene.js";
-import { shortened, wrap } from "../labels.js";
+import { fitted, shortened, wrap } from "../labels.js";
 import { violationCaption } from "../spacetime/violation.js";
 import { loadMarks, Stage } from "../stage.js";
 import { mark, set } from "../svg.js";
-
-/** CSS properties that elements inherit. */
-const INHERITED = [
-  "visibility",
-  "fill",
-  "fill-opacity",
-  "stroke",
-  "stroke-width",
-  "stroke-opacity",
-  "stroke-dasharray",
-  "stroke-linecap",
-  "stroke-linejoin",
-  "paint-order",
-  "text-rendering",
-  "marker-end",
-  "font-family",
-  "font-size",
-  "font-weight",
-  "text-anchor",
-  "dominant-baseline",
-  "letter-spacing",
-];
-/** CSS properties that elements don't inherit, with their defaults. @type {Record<string, string>} */
-const OWN = { display: "inline", opacity: "1" };
-
-/** Elements that only catch clicks. */
-const NOT_SHOWN = "[data-hit], .hit";
+import { portableCopy } from "./portable.js";
 
 /** The height of a caption: a headline and two lines. It's fixed, because all frames of a GIF have the same size. */
 const CAPTION = 84;
+/** The space at both sides of a caption. */
+const MARGIN = 12;
 /** With more messages, the space-time diagram would be unreadable. */
 const MESSAGES_MAX = 150;
 
-/** The site's font as a CSS rule. Without it, a picture uses the viewer's fonts. */
-const FONT = await fetch(document.querySelector("link[as=font]")?.getAttribute("href") ?? "")
-  .then(async (answer) => btoa(String.fromCharCode(...new Uint8Array(await answer.arrayBuffer()))))
-  .then((data) => `@font-face { font-family: Inter; font-weight: 400 700; src: url(data:font/woff2;base64,${data}); }`)
-  .catch(() => "");
-
 // An export draws each picture only once.
-await loadMarks();
+await Promise.all([loadMarks(), document.fonts?.load("1em Inter").catch(() => {})]);
 
 /** @typedef {{ text: string, width: number, height: number }} SvgImage */
 
@@ -66,81 +36,40 @@ await loadMarks();
  * @returns {SvgImage}
  */
 function standalone(svg, caption) {
-  const { width } = svg.viewBox.baseVal;
-  const top = -CAPTION;
-  const height = svg.viewBox.baseVal.height - top;
-  const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
-  const copies = [...copy.querySelectorAll("*")];
-  inlineStyles(svg, copy, null);
-  for (const [i, original] of [...svg.querySelectorAll("*")].entries())
-    inlineStyles(original, /** @type {Element} */ (copies[i]), original.parentElement);
-  for (const element of copy.querySelectorAll(`${NOT_SHOWN}, [display="none"]`)) element.remove();
-  copy.prepend(
-    mark("title", {}, headlineText(caption)),
-    mark("style", {}, FONT),
-    mark("rect", { y: top, width, height, fill: computedColor("--surface"), stroke: "none" }),
-    ...captionLines(caption, width),
-  );
-  set(copy, { width, height, viewBox: `0 ${top} ${width} ${height}` });
+  const [width, height] = [svg.viewBox.baseVal.width, svg.viewBox.baseVal.height + CAPTION].map(Math.round);
+  const backdrop = mark("g");
+  backdrop.append(filled(mark("rect", { y: -CAPTION, width, height }), "--surface"), ...captionLines(caption, width));
+  // Only what's in the page has colors and positions to copy.
+  svg.prepend(backdrop);
+  const copy = portableCopy(svg);
+  backdrop.remove();
+  copy.prepend(mark("title", {}, headlineText(caption)), mark("desc", {}, caption.detail));
+  set(copy, { width, height, viewBox: `0 ${-CAPTION} ${width} ${height}` });
   return { text: new XMLSerializer().serializeToString(copy), width, height };
 }
 
 /** Return a caption as lines of text above the drawing. @param {Caption} caption @param {number} width */
 function captionLines(caption, width) {
+  const room = width - 2 * MARGIN;
   /** @param {string} text @param {number} y @param {number} size @param {number} weight @param {string} color */
-  const line = (text, y, size, weight, color) =>
-    mark(
-      "text",
-      {
-        x: width / 2,
-        y,
-        "text-anchor": "middle",
-        "font-size": size,
-        "font-weight": weight,
-        fill: computedColor(color),
-      },
-      shortened(text, width / size, weight),
-    );
-  const [first = "", rest = ""] = wrap(caption.detail, width / 14, 2);
+  const line = (text, y, size, weight, color) => {
+    const attributes = { x: width / 2, y, "text-anchor": "middle", "font-size": size, "font-weight": weight };
+    return filled(mark("text", attributes, shortened(text, room / size, weight)), color);
+  };
+  const headline = fitted(headlineText(caption), { size: 20, width: room, weight: 700 });
+  const isLong = wrap(caption.detail, room / 14).length > 2;
+  const { size, baselines } = isLong ? { size: 12, baselines: [-32, -18, -4] } : { size: 14, baselines: [-26, -8] };
+  const details = wrap(caption.detail, room / size, baselines.length);
   return [
-    line(headlineText(caption), -50, 20, 700, "--ink"),
-    line(first, -26, 14, 400, "--ink-soft"),
-    line(rest, -8, 14, 400, "--ink-soft"),
+    line(headline.text, -50, headline.size, 700, "--ink"),
+    ...details.map((text, i) => line(text, baselines[i], size, 400, "--ink-soft")),
   ];
 }
 
-/**
- * Copy the computed styles of an element, and remove what only the page needs.
- * @param {Element} original
- * @param {Element} copy
- * @param {Element | null} parent the original's parent
- */
-function inlineStyles(original, copy, parent) {
-  const style = getComputedStyle(original);
-  const parentStyle = parent && getComputedStyle(parent);
-  for (const { name } of [...copy.attributes]) {
-    if (/^(class|style|tabindex|role|aria-|data-(?!hit))/.test(name) && !copy.matches(NOT_SHOWN))
-      copy.removeAttribute(name);
-  }
-  for (const property of INHERITED) {
-    const value = style.getPropertyValue(property);
-    if (value !== parentStyle?.getPropertyValue(property)) copy.setAttribute(property, value.replaceAll('"', "'"));
-    else copy.removeAttribute(property);
-  }
-  for (const [property, defaultValue] of Object.entries(OWN)) {
-    const value = style.getPropertyValue(property);
-    if (parent && value !== defaultValue) copy.setAttribute(property, value);
-  }
-}
-
-/** Return a color of the theme, as the browser computes it. @param {string} token */
-function computedColor(token) {
-  const probe = document.createElement("div");
-  probe.style.color = `var(${token})`;
-  document.body.append(probe);
-  const color = getComputedStyle(probe).color;
-  probe.remove();
-  return color;
+/** @param {SVGElement} element @param {string} token a color of the theme */
+function filled(element, token) {
+  element.style.fill = `var(${token})`;
+  return element;
 }
 
 /**
@@ -150,13 +79,8 @@ function computedColor(token) {
  */
 export async function raster({ text, width, height }, scale = 2) {
   const image = new Image(width, height);
-  const address = URL.createObjectURL(new Blob([text], { type: "image/svg+xml" }));
-  try {
-    image.src = address;
-    await image.decode();
-  } finally {
-    URL.revokeObjectURL(address);
-  }
+  image.src = `data:image/svg+xml,${encodeURIComponent(text)}`;
+  await image.decode();
   const canvas = document.createElement("canvas");
   canvas.width = Math.round(width * scale);
   canvas.height = Math.round(height * scale);

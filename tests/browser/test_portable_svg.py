@@ -1,0 +1,105 @@
+"""In other programs, an exported SVG looks like the drawing in the page."""
+
+import subprocess
+from collections.abc import Callable
+from io import BytesIO
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+from PIL import Image, ImageChops, ImageFilter
+from playwright.sync_api import Page
+
+from engine import SCENARIOS
+from engine.model.units import MS
+from tests.support.browser.pages import Open, arrived, drawn
+from tests.support.browser.runs import SMALLEST_QUORUMS, Crash, Read, Write, link
+from tests.support.browser.sandbox import open_dialog, take
+from tests.support.portable_svg import check_portable
+from tests.support.server import Server
+from tools.programs import program
+
+pytestmark = pytest.mark.browser
+
+WINDOW = {"width": 1600, "height": 1000}
+CAPTION_HEIGHT = 84
+# Of 255, after blurring, since programs smooth edges differently.
+DIFFERENCE_MAX = 40
+
+KEEP_DRAWINGS = """() => new MutationObserver((changes) => {
+  const removed = changes.flatMap(({ removedNodes }) => [...removedNodes]);
+  window.drawing = removed.find((box) => box.matches(".offscreen")) ?? window.drawing;
+}).observe(document.body, { childList: true })"""
+SHOW_DRAWING = """() => {
+  document.querySelector("#share-dialog").close();
+  Object.assign(drawing.style, { left: 0, zIndex: 1000, background: "var(--surface)" });
+  document.body.append(drawing);
+}"""
+HIDE_DRAWING = """() => {
+  drawing.remove();
+  document.querySelector("#share-dialog").showModal();
+}"""
+
+
+def librsvg(svg: Path) -> None:
+    subprocess.run([program("rsvg-convert"), svg, "--output", svg.with_suffix(".png")], check=True)
+
+
+def libreoffice(svg: Path) -> None:
+    profile = f"-env:UserInstallation={svg.with_name('profile').as_uri()}"
+    subprocess.run([program("lodraw"), profile, "--convert-to", "png", "--outdir", svg.parent, svg], check=True)
+
+
+def export_views(page: Page, folder: Path) -> dict[Path, Image.Image]:
+    """Return the file of each view, with a screenshot of the drawing that it was copied from."""
+    arrived(page)
+    drawn(page)
+    open_dialog(page)
+    page.click("#share-dialog details:has([data-export=gif]) summary")
+    page.evaluate(KEEP_DRAWINGS)
+    screenshots = {}
+    for view in ("stage", "spacetime"):
+        file = folder / f"{view}.svg"
+        take(page, f"[data-export={view}-svg]").save_as(file)
+        check_portable(ElementTree.parse(file).getroot())
+        page.evaluate(SHOW_DRAWING)
+        screenshots[file] = Image.open(BytesIO(page.screenshot())).convert("RGB")
+        page.evaluate(HIDE_DRAWING)
+    return screenshots
+
+
+def difference(png: Path, screenshot: Image.Image) -> int:
+    """Return how much the two differ where they differ most."""
+    with Image.open(png) as converted:
+        # The last pixels are only partly covered.
+        width = min(converted.width, screenshot.width) - 2
+        height = min(converted.height - CAPTION_HEIGHT, screenshot.height) - 2
+        drawing = converted.convert("RGB").crop((0, CAPTION_HEIGHT, width, CAPTION_HEIGHT + height))
+    blur = ImageFilter.GaussianBlur(2)
+    return max(
+        ImageChops.difference(drawing.filter(blur), screenshot.crop((0, 0, width, height)).filter(blur)).tobytes()
+    )
+
+
+def check_views(page: Page, convert: Callable[[Path], None], folder: Path) -> None:
+    for file, screenshot in export_views(page, folder).items():
+        convert(file)
+        assert difference(file.with_suffix(".png"), screenshot) <= DIFFERENCE_MAX, file
+
+
+@pytest.mark.parametrize(
+    "convert", [pytest.param(librsvg, marks=pytest.mark.deploy), pytest.param(libreoffice, marks=pytest.mark.long)]
+)
+def test_both_views_look_as_in_the_page(
+    server: Server, open_page: Open, tmp_path: Path, convert: Callable[[Path], None]
+) -> None:
+    commands = (1, Write("A", "x", "piña")), (8, Crash("n2")), (9, Read("B", "x"))
+    page = open_page(link(server, *commands, until_ms=16, scenario=SMALLEST_QUORUMS), WINDOW)
+    check_views(page, convert, tmp_path)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", [name for name, scenario in SCENARIOS.items() if scenario.ends_us])
+def test_every_scenario_looks_as_in_the_page(server: Server, open_page: Open, tmp_path: Path, name: str) -> None:
+    page = open_page(link(server, until_ms=SCENARIOS[name].ends_us / MS, scenario=name), WINDOW, "dark")
+    check_views(page, librsvg, tmp_path)
