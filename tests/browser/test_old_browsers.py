@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 
 import pytest
+from PIL import ImageColor
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support.browser.learner import ready
@@ -85,7 +86,7 @@ def test_the_sandbox_works_and_looks_the_same(visit: Visit) -> None:
     open_dialog(old)
     old.locator("#share-dialog details:last-of-type > summary").click()
     picture = take(old, "[data-export=stage-svg]").path().read_text(encoding="utf-8")
-    assert INK["dark"] in picture and "var(" not in picture
+    assert f"#{bytes(ImageColor.getrgb(INK['dark'])).hex()}" in picture and "var(" not in picture
 
 
 def test_a_lesson_works_and_looks_the_same(visit: Visit) -> None:

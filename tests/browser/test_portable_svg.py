@@ -28,7 +28,7 @@ DIFFERENCE_MAX = 40
 
 KEEP_DRAWINGS = """() => new MutationObserver((changes) => {
   const removed = changes.flatMap(({ removedNodes }) => [...removedNodes]);
-  window.drawing = removed.find((box) => box.matches(".offscreen")) ?? window.drawing;
+  window.drawing = removed.find((box) => box.matches(".offscreen"))?.cloneNode(true) ?? window.drawing;
 }).observe(document.body, { childList: true })"""
 SHOW_DRAWING = """() => {
   document.querySelector("#share-dialog").close();
@@ -68,23 +68,21 @@ def export_views(page: Page, folder: Path) -> dict[Path, Image.Image]:
     return screenshots
 
 
-def difference(png: Path, screenshot: Image.Image) -> int:
-    """Return how much the two differ where they differ most."""
-    with Image.open(png) as converted:
-        # The last pixels are only partly covered.
-        width = min(converted.width, screenshot.width) - 2
-        height = min(converted.height - CAPTION_HEIGHT, screenshot.height) - 2
-        drawing = converted.convert("RGB").crop((0, CAPTION_HEIGHT, width, CAPTION_HEIGHT + height))
-    blur = ImageFilter.GaussianBlur(2)
-    return max(
-        ImageChops.difference(drawing.filter(blur), screenshot.crop((0, 0, width, height)).filter(blur)).tobytes()
-    )
+def difference(svg: Path, screenshot: Image.Image) -> int:
+    """Return how much a converted file differs from a screenshot, where it differs most."""
+    width, height = (int(ElementTree.parse(svg).getroot().attrib[side]) for side in ("width", "height"))
+    with Image.open(svg.with_suffix(".png")) as converted:
+        # LibreOffice may stretch it by a pixel, and leave its edge white.
+        drawing = converted.convert("RGB").resize((width, height)).crop((0, CAPTION_HEIGHT, width, height))
+    inside = (2, 2, min(drawing.width, screenshot.width) - 2, min(drawing.height, screenshot.height) - 2)
+    blurred = [image.crop(inside).filter(ImageFilter.GaussianBlur(2)) for image in (drawing, screenshot)]
+    return max(ImageChops.difference(*blurred).tobytes())
 
 
 def check_views(page: Page, convert: Callable[[Path], None], folder: Path) -> None:
     for file, screenshot in export_views(page, folder).items():
         convert(file)
-        assert difference(file.with_suffix(".png"), screenshot) <= DIFFERENCE_MAX, file
+        assert difference(file, screenshot) <= DIFFERENCE_MAX, file
 
 
 @pytest.mark.parametrize(
@@ -93,7 +91,7 @@ def check_views(page: Page, convert: Callable[[Path], None], folder: Path) -> No
 def test_both_views_look_as_in_the_page(
     server: Server, open_page: Open, tmp_path: Path, convert: Callable[[Path], None]
 ) -> None:
-    commands = (1, Write("A", "x", "piña")), (8, Crash("n2")), (9, Read("B", "x"))
+    commands = (1, Write("A", "x", "piña 😀")), (8, Crash("n2")), (9, Read("B", "x"))
     page = open_page(link(server, *commands, until_ms=16, scenario=SMALLEST_QUORUMS), WINDOW)
     check_views(page, convert, tmp_path)
 

@@ -16,36 +16,50 @@ const MARGIN_PX = 4;
 /** The alpha at a letter's edge. No pixel has exactly this value. */
 const EDGE_ALPHA = 127.5;
 
-/** @type {Map<string, { d: string, advance: number }>} */
+/** @type {Map<string, string>} */
 const outlines = new Map();
 document.fonts?.addEventListener("loadingdone", () => outlines.clear());
 
-/**
- * Return an SVG path whose origin is the start of the baseline, and the width that it takes in a line.
- * @param {string} letters @param {{ fontWeight: string, fontFamily: string }} style
- */
-export function outlineOf(letters, { fontWeight, fontFamily }) {
-  const font = `${fontWeight} ${TRACED_PX}px ${fontFamily}`;
-  const outline = outlines.get(font + letters) ?? trace(letters, font);
-  outlines.set(font + letters, outline);
+/** Return an SVG path whose origin is the start of the baseline. @param {string} letters @param {CSSStyleDeclaration} style */
+export function outlineOf(letters, style) {
+  const key = fontOf(style) + letters;
+  let outline = outlines.get(key);
+  if (outline === undefined) {
+    const { canvas, context, origin } = drawLarge(letters, fontOf(style), "black");
+    const contours = contoursOf(context.getImageData(0, 0, canvas.width, canvas.height));
+    outline = contours.map((contour) => pathOf(simplified(contour), origin)).join("");
+    outlines.set(key, outline);
+  }
   return outline;
 }
 
-/** @param {string} letters @param {string} font */
-function trace(letters, font) {
-  const canvas = document.createElement("canvas");
+/** Return a PNG, and its box in the units of an outline. @param {string} letters @param {CSSStyleDeclaration} style */
+export function bitmapOf(letters, style) {
+  const { canvas, origin } = drawLarge(letters, fontOf(style), style.fill);
+  const [x, y, width, height] = [-origin.x, -origin.y, canvas.width, canvas.height].map(units);
+  return { url: canvas.toDataURL(), box: { x, y, width, height } };
+}
+
+/** @param {CSSStyleDeclaration} style */
+function fontOf({ fontWeight, fontFamily }) {
+  return `${fontWeight} ${TRACED_PX}px ${fontFamily}`;
+}
+
+/** @param {string} letters @param {string} font @param {string} color */
+function drawLarge(letters, font, color) {
+  // In the page, a canvas has the page's language. Without it, Chinese characters may get their Japanese shapes.
+  const canvas = document.head.appendChild(document.createElement("canvas"));
   const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { willReadFrequently: true }));
-  const lettering = { font, direction: "ltr" };
+  const lettering = { font, fillStyle: color, direction: "ltr" };
   const metrics = Object.assign(context, lettering).measureText(letters);
-  const left = Math.ceil(metrics.actualBoundingBoxLeft) + MARGIN_PX;
-  const baseline = Math.ceil(metrics.actualBoundingBoxAscent) + MARGIN_PX;
-  canvas.width = left + metrics.actualBoundingBoxRight + MARGIN_PX;
-  canvas.height = baseline + metrics.actualBoundingBoxDescent + MARGIN_PX;
+  const x = Math.ceil(metrics.actualBoundingBoxLeft) + MARGIN_PX;
+  const y = Math.ceil(metrics.actualBoundingBoxAscent) + MARGIN_PX;
+  canvas.width = x + metrics.actualBoundingBoxRight + MARGIN_PX;
+  canvas.height = y + metrics.actualBoundingBoxDescent + MARGIN_PX;
   // A new size resets the context.
-  Object.assign(context, lettering).fillText(letters, left, baseline);
-  const contours = contoursOf(context.getImageData(0, 0, canvas.width, canvas.height));
-  const d = contours.map((contour) => pathOf(simplified(contour), { x: left, y: baseline })).join("");
-  return { d, advance: units(metrics.width) };
+  Object.assign(context, lettering).fillText(letters, x, y);
+  canvas.remove();
+  return { canvas, context, origin: { x, y } };
 }
 
 /**

@@ -5,7 +5,7 @@
  * Matplotlib. tests/support/portable_svg.py lists what a copy may contain.
  */
 import { mark, px, set } from "../svg.js";
-import { EM, outlineOf } from "./glyphs.js";
+import { bitmapOf, EM, outlineOf } from "./glyphs.js";
 
 /** The attributes that place each kind of shape. @type {Record<string, string[]>} */
 const GEOMETRY = {
@@ -67,10 +67,21 @@ function copyChildren(parent, definitions) {
     const style = getComputedStyle(original);
     if (original.matches(NOT_SHOWN) || style.display === "none" || style.opacity === "0") return [];
     const copies = copy(original, style, definitions);
+    if (style.opacity !== "1") fade(copies, Number(style.opacity));
     const transform = original.getAttribute("transform");
-    const effects = { ...(transform && { transform }), ...(style.opacity !== "1" && { opacity: style.opacity }) };
-    return copies.length && Object.keys(effects).length ? [group(effects, copies)] : copies;
+    return copies.length && transform ? [group({ transform }, copies)] : copies;
   });
+}
+
+/** Fade each paint, because LibreOffice gets a group's opacity wrong. @param {Element[]} copies @param {number} opacity */
+function fade(copies, opacity) {
+  for (const element of copies) {
+    for (const property of ["fill", "stroke"].filter((name) => element.hasAttribute(name))) {
+      const own = Number(element.getAttribute(`${property}-opacity`) ?? 1);
+      element.setAttribute(`${property}-opacity`, (own * opacity).toFixed(3));
+    }
+    fade([...element.children], opacity);
+  }
 }
 
 /** @param {Element} original @param {CSSStyleDeclaration} style @param {Definitions} definitions @returns {Element[]} */
@@ -104,7 +115,7 @@ function bareShape(original) {
 }
 
 /**
- * Cover a shape with the stripes of its pattern, which is one turned bar. Office programs turn patterns into pixels.
+ * Cover a shape with the stripes of its pattern, which is one turned bar. Not all programs can turn a pattern.
  * @param {Element} shape @param {string} fill the pattern's URL
  */
 function stripes(shape, fill) {
@@ -133,14 +144,8 @@ function copyText(text, style, definitions) {
   const glyphs = [...words.matchAll(GLYPH)].map(({ 0: letters, index }) => {
     const ends = [index, index + letters.length - 1].map((end) => text.getExtentOfChar(Math.min(end, count - 1)));
     const left = Math.min(...ends.map(({ x }) => x));
-    const x = Math.round((left - start.x) / scale);
-    if (EMOJI.test(letters)) return mark("text", { x, "font-size": EM }, letters);
-    const { d, advance } = outlineOf(letters, style);
-    // In the page, digits and their signs are tabular. A canvas only has the narrower ones.
-    const padding = /[\d:+=()-]/.test(letters) ? (ends[0].width / scale - advance) / 2 : 0;
-    const glyph = mark("use", { x: Math.round(x + padding) });
-    glyph.setAttributeNS(XLINK, "xlink:href", `#${definitions.add(mark("path", { d }))}`);
-    return glyph;
+    const glyph = EMOJI.test(letters) ? emoji(letters, style) : mark("path", { d: outlineOf(letters, style) });
+    return linked(mark("use", { x: Math.round((left - start.x) / scale) }), `#${definitions.add(glyph)}`);
   });
   const transform = `translate(${px(start.x)} ${px(start.y)}) scale(${Number(scale.toPrecision(4))})`;
   const line = group({ "aria-label": words, transform, ...paint("fill", style.fill, style.fillOpacity) }, glyphs);
@@ -149,6 +154,18 @@ function copyText(text, style, definitions) {
   // A text's stroke is a halo behind it, and SVG 1.1 has no paint-order.
   const halo = glyphs.map((glyph) => glyph.cloneNode(true));
   return [group({ transform, fill: "none", ...stroke, "stroke-linejoin": "round" }, halo), line];
+}
+
+/** @param {string} letters @param {CSSStyleDeclaration} style */
+function emoji(letters, style) {
+  const { url, box } = bitmapOf(letters, style);
+  return linked(mark("image", box), url);
+}
+
+/** @param {Element} element @param {string} url */
+function linked(element, url) {
+  element.setAttributeNS(XLINK, "xlink:href", url);
+  return element;
 }
 
 /** @param {CSSStyleDeclaration} style @param {number} [scale] that of the copy @returns {Attributes} */
