@@ -8,7 +8,7 @@ import sys
 from functools import partial
 from html import escape
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct, structs
 
@@ -17,24 +17,27 @@ from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_text
 from webapp.i18n.catalog import explain
+from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions, player_options
 from webapp.rooms.scenarios import entries_of, text_of
 from webapp.store.log_store import RoomRow
 
 if TYPE_CHECKING:
     from webapp.rooms.standalone import Playable, ShownVerdict
 
-# A notebook that doesn't trust an output removes its iframe, and then the table shows. A narrow player is upright.
+# A notebook that doesn't trust an output removes its iframe, and then the table shows.
 _OUTPUT = """\
-<div class="quorumscope-run tex2jax_ignore mathjax_ignore">
+<div class="quorumscope-run {kind} tex2jax_ignore mathjax_ignore">
 <style>
-.quorumscope-run {{ container-type: inline-size; width: 100% }}
-.quorumscope-run > iframe {{ display: block; box-sizing: border-box; border: 1px solid #8886 }}
+.quorumscope-run {{ width: 100% }}
+.quorumscope-run > iframe {{ display: block; box-sizing: border-box; max-width: 100%; max-height: none;
+  border: 1px solid #8886 }}
 .quorumscope-run > iframe + div {{ display: none }}
-@container (width < 680px) {{ .quorumscope-run > iframe {{ height: 700px }} }}
 </style>
-<iframe title="A run of Quorumscope" width="100%" height="480" srcdoc="{page}"></iframe>
-<div>{table}</div>
+<iframe title="A run of Quorumscope" width="{width}" height="{height}" srcdoc="{page}"></iframe>
+<div class="quorumscope-fallback">{table}</div>
 </div>"""
+# In pixels, as for <quorum-scope>.
+_HEIGHT_DEFAULT = 540
 
 
 class RunLog(Struct, frozen=True):
@@ -60,19 +63,23 @@ class ShowsRun:
     __slots__ = ()
 
     @explained()
-    def show(self) -> None:
+    def show(self, **options: Any) -> None:
         """Play the run in a notebook, or else in your browser. Verdicts and counterexamples can, too.
 
         Of a long run, you see a few hundred operations. Without a run or a browser, this prints a table.
+
+        Args:
+            options: from_ms, to_ms, view, theme, width, and height, as for an embedded cluster.
         """
+        player = player_options(**options)
         ipython = sys.modules.get("IPython")
         if ipython and hasattr(ipython.get_ipython(), "kernel"):
-            ipython.display.display({"text/html": self._output(), "text/plain": repr(self)}, raw=True)
-        elif not self._open_in_browser():
+            ipython.display.display({"text/html": self._output(player), "text/plain": repr(self)}, raw=True)
+        elif not self._open_in_browser(options):
             print(as_text(*self._description()))
 
     @explained('sim.save_html("run.html")')
-    def save_html(self, path: str | os.PathLike[str]) -> None:
+    def save_html(self, path: str | os.PathLike[str], **options: Any) -> None:
         """Save that player as one file, which works offline.
 
         This replaces the file.
@@ -83,7 +90,8 @@ class ShowsRun:
         """
         if Path(path).suffix.casefold() not in ("", ".html", ".htm"):
             raise ValueError(f"{path}: the name has to end in .html. For a picture, open link(), and click Share.")
-        Path(path).write_text(self._page(self._required_log()), encoding="utf-8", newline="\n")
+        page = self._page(self._required_log(), player_options(**options))
+        Path(path).write_text(page, encoding="utf-8", newline="\n")
 
     @explained()
     def link(self, site: str | None = None) -> str:
@@ -129,19 +137,32 @@ class ShowsRun:
     def _table(self) -> str:
         return as_html(*self._description())
 
-    def _page(self, log: RunLog) -> str:
+    def _page(self, log: RunLog, options: PlayerOptions) -> str:
         from webapp.rooms.standalone import standalone_page
 
         rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
         verdict = self._shown_verdict()
-        return standalone_page(log.playable().record_with(verdict), log.until_us, verdict, rows)
+        return standalone_page(log.playable().record_with(verdict, options), log.until_us, verdict, rows, options)
 
-    def _output(self) -> str:
-        """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs."""
+    def _output(self, options: PlayerOptions | None = None) -> str:
+        """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs.
+
+        Without options, it's a cell's result. That opens at its verdict or its end, unless it's on a slide.
+        """
         log = self._run_log()
-        return _OUTPUT.format(page=escape(self._page(log)), table=self._table()) if log else self._table()
+        if log is None:
+            return self._table()
+        kind = "quorumscope-shown" if options else "quorumscope-result"
+        options = options or DEFAULT_OPTIONS
+        return _OUTPUT.format(
+            kind=kind,
+            width=options.width or "100%",
+            height=options.height or _HEIGHT_DEFAULT,
+            page=escape(self._page(log, options)),
+            table=self._table(),
+        )
 
-    def _open_in_browser(self) -> bool:
+    def _open_in_browser(self, options: dict[str, Any]) -> bool:
         import tempfile
         import webbrowser
 
@@ -149,5 +170,5 @@ class ShowsRun:
             return False
         # The browser may read it after Python has ended, so it stays.
         path = Path(tempfile.mkdtemp(prefix="quorumscope-"), "run.html")
-        self.save_html(path)
+        self.save_html(path, **options)
         return webbrowser.open(path.as_uri())

@@ -140,7 +140,7 @@ def test_a_long_run_shows_a_part_and_says_so(monkeypatch: pytest.MonkeyPatch) ->
     content = content_of(sim)
     first, later = content["boot"]["part"], part_of(verdict)
     assert changes_max <= len(first["changes"]) < 1.1 * changes_max
-    assert "This shows only 0 ms to" in content["body"]
+    assert "This shows only 0 ms to" in content["boot"]["note"]
     assert first["to_us"] < later["from_us"] < sim.operations[verdict.witness[0]].responded_us <= later["to_us"]
 
     for number in range(LOG_MAX):
@@ -171,8 +171,41 @@ def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     sim.run_until(20 * qs.MS)
     page = path.read_text(encoding="utf-8")
     assert unpacked(page) == content_of(sim)
-    assert "write x = apple" in html.fromstring(page).find(".//noscript").text_content()
+    assert "write x = apple" in html.fromstring(page).get_element_by_id("fallback").text_content()
 
     CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])
     result = qs.find(w=1, r=1)
     assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"] == content_of(result)["boot"]["verdict"]
+
+
+def test_python_and_the_command_line_have_the_same_options(tmp_path: Path) -> None:
+    path = tmp_path / "run.html"
+    options = {"from": 1, "to": 5, "view": "both", "theme": "dark", "width": 800, "height": 400}
+    qs.find(w=1, r=1).save_html(path, from_ms=1, to_ms=5, view="both", theme="dark", width=800, height=400)
+    boot = unpacked(path.read_text(encoding="utf-8"))["boot"]
+    assert boot["options"] == options
+    assert (boot["part"]["from_us"], boot["part"]["to_us"]) == (1000, 5000)
+    # The verdict is about a later moment.
+    assert (boot["verdict"], boot["note"]) == (None, "")
+
+    path.unlink()
+    CliRunner().invoke(find, ["-w1", "-r1", f"--html={path}", *(f"--{name}={options[name]}" for name in options)])
+    assert unpacked(path.read_text(encoding="utf-8"))["boot"] == boot
+    assert "--view: This is for a saved run" in CliRunner().invoke(run, ["overlap", "--view=both"]).output
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"hieght": 400}, "Did you mean height"),
+        ({"view": "ring"}, "view: .*spacetime"),
+        ({"width": '"><b>'}, "width: "),
+        ({"from_ms": float("nan")}, "from_ms: "),
+        ({"from_ms": 5, "to_ms": 4}, "to_ms: That's before the start"),
+        ({"from_ms": 5000}, "from_ms: The run already ends at"),
+    ],
+)
+def test_a_wrong_option_is_named(tmp_path: Path, options: dict, message: str) -> None:
+    with pytest.raises(qs.Refused, match=message):
+        stale_read().save_html(tmp_path / "run.html", **options)
+    assert not list(tmp_path.iterdir())

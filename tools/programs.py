@@ -152,6 +152,27 @@ def garage(version: str) -> str:
     return installed
 
 
+def quarto() -> list[str]:
+    """Return the command for Quarto. Install it if it's missing, or fail the test."""
+    if in_path := find("quarto"):
+        return [in_path]
+    home = Path(sys.prefix) / "quarto"
+    if not (home / "bin" / "quarto").exists():
+        _create_from_conda_forge(home, "Quarto in PATH", "quarto")
+    # It only finds its tools in an activated environment.
+    return [str(_conda()), "run", "--prefix", str(home), "quarto"]
+
+
+def npm_package(name: str, version: str) -> Path:
+    """Return the folder of a package from npm. Install it if it's missing, or fail the test."""
+    home = Path(sys.prefix) / f"{name}-{version}"
+    installed = home / "node_modules" / name
+    npm = str(Path(sys.executable).with_name("npm"))
+    if not (installed.exists() or _run(npm, "install", "--ignore-scripts", "--prefix", str(home), f"{name}@{version}")):
+        pytest.fail(f"{MISSING}{name} {version}, and installing it failed. The output says why.", pytrace=False)
+    return installed
+
+
 def windows_python(version: str) -> Path:
     """Return the folder of a Python for Windows. Install it if it's missing, or fail the test."""
     # One folder higher, it would mistake itself for a part of this virtual environment.
@@ -164,8 +185,12 @@ def windows_python(version: str) -> Path:
     return home
 
 
+def _conda() -> str | None:
+    return find("micromamba") or find("mamba") or find("conda")
+
+
 def _create_from_conda_forge(home: Path, name: str, *arguments: str) -> None:
-    conda = find("micromamba") or find("mamba") or find("conda")
+    conda = _conda()
     channel = ("--override-channels", "--channel", "conda-forge")
     if not (conda and _run(conda, "create", "--yes", "--prefix", str(home), *channel, *arguments)):
         advice = f"{conda} couldn't install it" if conda else "Installing it needs micromamba, mamba, or conda"

@@ -28,17 +28,19 @@ OLDEST_BROWSERS: dict[str, str] = json.loads(BROWSERS.read_bytes())
 # Scripts that run on their own, besides those of the pages.
 _OTHERS = (
     "js/local/worker.js",
-    "js/rooms/standalone_loader.js",
+    "js/embed/standalone_loader.js",
     "js/search/results.js",
     "js/static_site/serverless.js",
 )
 _POLYFILLS = "js/compatibility/polyfills.js"
 # It tells a browser that it's too old, so it must run in all of them.
 _DETECTION = "js/compatibility/detect.js"
+# Other sites load it as a classic script.
+ELEMENT = "js/embed/element.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
 _SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
 # A notebook saves one of these with each output. So they leave out the parts that only a room can load.
-_STANDALONE = ("js/rooms/standalone_page.js", "js/rooms/standalone_console_page.js")
+_STANDALONE = ("js/embed/standalone_page.js", "js/embed/standalone_console_page.js")
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")
 
 _LIBRARIES = ("codemirror", "gifenc", "lit", "minisearch", "polyfills", "socket.io-client", "stemmer")
@@ -109,6 +111,7 @@ def _bundle(static: Path, work: Path) -> None:
     _run(work, ESBUILD, *_OPTIONS, *sorted(pages - {*_SPLIT, *_STANDALONE}), *_OTHERS, _POLYFILLS, *sheets)
     _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, *_STANDALONE)
     _run(work, ESBUILD, "--minify", "--target=es5", f"--outfile=bundles/{_DETECTION}", _DETECTION)
+    _run(work, ESBUILD, "--bundle", "--format=iife", f"--outfile=bundles/{ELEMENT}", ELEMENT)
     for page in _SPLIT:
         _load_words_with_parts(work / "js")
         _import_page_everywhere(work / page)

@@ -190,6 +190,8 @@ export class App {
     this.hidesThreshold = false;
     /** Whether it's why a goal can't be reached. */
     this.hidesRule = false;
+    /** Whether the slider and the diagram keep back what happens after the moment on screen. */
+    this.hidesFuture = false;
     /** What the class is voting on; "": nothing. */
     this.question = "";
     /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */

@@ -1179,21 +1179,22 @@ export interface EmbedEnd {
  * The attributes of `<quorum-scope>`, which are also the parameters of the player's address.
  */
 export interface EmbedOptions {
+  readonly from: number;
+  readonly to: number | null;
+  readonly view: "both" | "spacetime" | "stage";
+  readonly theme: "auto" | "dark" | "light";
+  readonly width: number | null;
+  readonly height: number | null;
   readonly scenario: string | null;
   readonly run: string | null;
   readonly seed: number;
   readonly settings: string;
-  readonly from: number;
-  readonly to: number | null;
   readonly speed: number;
   readonly paused: boolean;
   readonly loop: boolean;
-  readonly view: string;
   readonly controls: string;
   readonly task: string;
   readonly goal: string;
-  readonly theme: string;
-  readonly height: number | null;
 }
 
 /**

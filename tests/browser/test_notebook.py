@@ -1,6 +1,7 @@
 """Runs in a notebook: in JupyterLab, in its export, and in a file. No page here can reach a network."""
 
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -27,6 +28,7 @@ pytestmark = pytest.mark.browser
 EXAMPLE = ROOT / "examples" / "quorums.ipynb"
 # Each is short enough for a value.
 MARKUP = ("</script><img src=x onerror=f()>", "<!--<script>'\"&lt;")
+IS_PAGE_DOWN_FREE = "document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'PageDown', cancelable: true }))"
 
 
 @pytest.fixture
@@ -53,11 +55,17 @@ def player_at(page: Page, place: int) -> FrameLocator:
     return iframe.content_frame
 
 
+def open_operations(player: FrameLocator) -> None:
+    if player.locator("#details").is_hidden():
+        player.get_by_role("button", name="Operations").click()
+
+
 def check_one_plays_and_the_other_waits(page: Page) -> None:
     """The first two outputs must show runs with a stale read."""
     waiting_us = player_at(page, 1).get_by_role("slider").input_value()
     first = player_at(page, 0)
     first.get_by_role("slider").fill("0")
+    open_operations(first)
     expect(first.locator(".operation.stale")).to_have_count(0)
     first.get_by_role("button", name="Play").click()
     expect(first.locator(".operation.stale")).to_have_count(1)
@@ -70,6 +78,7 @@ def check_one_plays_and_the_other_waits(page: Page) -> None:
 
 def check_stays_text(player: FrameLocator, value: str) -> None:
     expect(player.locator("#verdict")).to_contain_text(value)
+    open_operations(player)
     expect(player.locator("#operations")).to_contain_text(value)
     expect(player.locator("img")).to_have_count(0)
 
@@ -84,6 +93,7 @@ def test_outputs_keep_to_themselves_and_follow_the_theme(page: Page, tmp_path: P
     for place in 0, 1:
         expect(page.frame_locator("iframe").nth(place).locator(".caption").first).to_contain_text("stale")
     assert page.evaluate("[scrollY, document.activeElement.tagName]") == [0, "BODY"]
+    assert page.evaluate(IS_PAGE_DOWN_FREE)
     expect(page.locator("table").first).to_be_hidden()
     expect(page.locator("img")).to_have_count(0)
     for place, value in enumerate(MARKUP):
@@ -97,21 +107,57 @@ def test_outputs_keep_to_themselves_and_follow_the_theme(page: Page, tmp_path: P
     expect(root).to_have_css("color-scheme", "dark")
 
 
-def test_a_saved_page_is_accessible_and_has_a_table_without_scripts(
+def test_a_saved_page_waits_at_its_start_is_accessible_and_has_a_table_without_scripts(
     page: Page, browser: Browser, tmp_path: Path
 ) -> None:
     path = tmp_path / "run.html"
     qs.check(stale_read()).save_html(path)
     page.goto(path.as_uri())
+    expect(page.locator("#clock")).to_have_text("0.00 ms")
+    expect(page.locator("#verdict")).to_be_hidden()
+    expect(page.locator("#marks .violated")).to_have_attribute("d", "")
+    page.keyboard.press("PageDown")
+    expect(page.locator("#clock")).to_have_text("5.00 ms")
+    page.keyboard.press("ArrowLeft")
+    expect(page.locator("#clock")).to_have_text("0.00 ms")
+    page.get_by_role("button", name="Go to verdict").click()
+    expect(page.locator("#verdict")).to_be_visible()
     expect(page.locator("#verdict")).to_contain_text("Ben read cart and got nothing")
     expect(page.locator("#verdict")).to_contain_text("Violated: linearizability")
-    expect(page.locator(".frame-title")).to_contain_text("3 nodes, client strategy n = 3, w = 1, r = 1")
+    expect(page.locator("#cluster")).to_contain_text("3 nodes, client strategy n = 3, w = 1, r = 1")
     expect(page.locator("g.node").first).to_contain_text("plum")
     check_accessible(page)
     with browser.new_context(java_script_enabled=False) as context:
         without_scripts = context.new_page()
         without_scripts.goto(path.as_uri())
         expect(without_scripts.get_by_role("cell", name="write cart = plum")).to_be_visible()
+
+
+def test_the_table_shows_until_the_player_has_started(page: Page) -> None:
+    output = stale_read()._repr_html_()
+    page.set_content(re.sub("<style>.*?</style>", "", output, flags=re.S))
+    expect(player_at(page, 0).locator("table")).to_have_count(0)
+    expect(page.locator("table")).to_be_hidden()
+
+    strict = page.context.new_page()
+    strict.set_content(f"""<meta http-equiv="Content-Security-Policy" content="script-src 'self'">{output}""")
+    expect(strict.frame_locator("iframe").get_by_role("cell", name="write cart = plum")).to_be_visible()
+
+
+def test_both_views_shrink_to_the_paper(page: Page, tmp_path: Path) -> None:
+    path = tmp_path / "run.html"
+    stale_read().save_html(path, view="both")
+    page.goto(path.as_uri())
+    expect(page.locator("g.node")).to_have_count(3)
+    page.emulate_media(media="print")
+    # As in printing, no script runs between the change of size and the result.
+    right_edges = page.evaluate("""() => {
+        dispatchEvent(new Event("beforeprint"));
+        document.body.style.width = "300px";
+        return [".stage > svg", ".printed-diagram > svg"].map(
+            (picture) => document.querySelector(picture).getBoundingClientRect().right);
+    }""")
+    assert all(0 < edge <= 300 for edge in right_edges)
 
 
 def test_the_link_opens_the_same_run_in_the_sandbox(server: Server, open_page: Open) -> None:

@@ -121,7 +121,7 @@ test("a player plays, pauses, and travels, and opens a copy", async () => {
   for (const key of ["ArrowRight", "ArrowLeft", "ArrowLeft"]) {
     player.document.activeElement.blur();
     const before = player.text("#clock");
-    player.key(key);
+    player.key(key, { shiftKey: true });
     await until(() => player.text("#clock") !== before);
     moments.push(parseFloat(player.text("#clock")));
   }

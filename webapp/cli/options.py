@@ -13,8 +13,9 @@ from engine.model.outcomes import Refused
 from engine.model.spelling import nearest
 from engine.simulation import SEED_MAX
 from webapp.arguments import checked, message_of
-from webapp.cli.console import fail
+from webapp.cli.console import OneOf, fail
 from webapp.rooms.embed import parse_settings
+from webapp.rooms.player_options import THEMES, VIEWS, PlayerOptions, player_options
 
 # These settings have their own options. --w 1 is short for --set w=1.
 _SHORTCUTS = ("n", "w", "r", "nodes", "latency")
@@ -30,6 +31,14 @@ _SETTING_OPTIONS = (
     click.option("--set", "pairs", metavar="NAME=VALUE", multiple=True, help="Change a setting. You can repeat this."),
 )
 
+_PLAYER_OPTIONS = (
+    click.option("--from", "from_ms", type=float, metavar="MS", help="Where the saved run starts."),
+    click.option("--to", "to_ms", type=float, metavar="MS", help="Where it ends."),
+    click.option("--view", type=OneOf(VIEWS), help="Its view. [default: stage]"),
+    click.option("--theme", type=OneOf(THEMES), help="Its colors. [default: auto]"),
+    click.option("--width", type=int, metavar="PIXELS", help="Its width."),
+    click.option("--height", type=int, metavar="PIXELS", help="Its height."),
+)
 
 seed_option = click.option("--seed", type=click.IntRange(0, SEED_MAX), help="The random seed. [default: 1]")
 
@@ -55,6 +64,26 @@ def takes_settings(command: Callable[..., None]) -> Callable[..., None]:
     for option in reversed(_SETTING_OPTIONS):
         option(with_settings)
     return with_settings
+
+
+def takes_player_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add the options for a saved run. The command gets them as ``player``."""
+
+    @wraps(command)
+    def with_player(**others: Any) -> None:
+        values = {name: others.pop(name) for name in PlayerOptions.__struct_fields__}
+        given = {name: value for name, value in values.items() if value is not None}
+        try:
+            if given and not others["html"]:
+                raise Refused("invalid", next(iter(given)), reason="This is for a saved run. Add --html FILE.")
+            player = player_options(**given)
+        except Refused as refused:
+            fail(refusal_of_option(refused))
+        command(player=player, **others)
+
+    for option in reversed(_PLAYER_OPTIONS):
+        option(with_player)
+    return with_player
 
 
 def _pairs_from(texts: Iterable[str]) -> dict[str, str]:

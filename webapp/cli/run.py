@@ -61,7 +61,13 @@ from webapp.cli.console import (
     settings_or_fail,
     warn,
 )
-from webapp.cli.options import neither_scenario_nor_file, refusal_of_option, seed_option, takes_settings
+from webapp.cli.options import (
+    neither_scenario_nor_file,
+    refusal_of_option,
+    seed_option,
+    takes_player_options,
+    takes_settings,
+)
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
@@ -71,6 +77,7 @@ from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.rooms import replay
+from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
@@ -98,6 +105,7 @@ html_option = click.option(
 @click.option("--edn", "export", flag_value="edn", help="Print the history of operations for Jepsen.")
 @click.option("--shiviz", "export", flag_value="shiviz", help="Print all messages for ShiViz.")
 @html_option
+@takes_player_options
 @loads_protocols
 def run(
     what: str,
@@ -109,6 +117,7 @@ def run(
     as_json: bool,
     export: str | None,
     html: Path | None,
+    player: PlayerOptions,
 ) -> None:
     """Run a scenario or a room's log.
 
@@ -151,7 +160,7 @@ def run(
             else:
                 print_run(changes)
         if html:
-            _save_page(html, Playable(row, entries, played.now_us, partial(Run, row, settings)))
+            _save_page(html, Playable(row, entries, played.now_us, partial(Run, row, settings)), player)
         for note in played.notes:
             warn(f"{what}: {note_sentence(note)}")
         played.raise_if_protocol_failed()
@@ -276,6 +285,7 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @seed_option
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
 @html_option
+@takes_player_options
 @json_option
 @old_exit_code_option
 @loads_protocols
@@ -291,6 +301,7 @@ def find(
     seed: int | None,
     log: Path | None,
     html: Path | None,
+    player: PlayerOptions,
     as_json: bool,
     **options: Any,
 ) -> None:
@@ -356,7 +367,7 @@ def find(
     if result.counterexample and log:
         _save_log(result.counterexample, log)
     if result.counterexample and html:
-        _save_counterexample_page(result.counterexample, space.guarantee, html)
+        _save_counterexample_page(result.counterexample, space.guarantee, html, player)
     sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
@@ -404,21 +415,26 @@ def _save_log(counterexample: Counterexample, path: Path) -> None:
         fail(f"Couldn't save the log: {error}", Status.VIOLATED)
 
 
-def _save_counterexample_page(counterexample: Counterexample, guarantee: str, path: Path) -> None:
+def _save_counterexample_page(
+    counterexample: Counterexample, guarantee: str, path: Path, player: PlayerOptions
+) -> None:
     row, entries = log_of(counterexample.scenario, counterexample.seed)
     verdict = shown_counterexample(counterexample, guarantee, from_changes(replay.stream(row, entries)), row.clock_us)
-    _save_page(path, Playable(row, entries, row.clock_us, partial(Run, row)), verdict)
+    _save_page(path, Playable(row, entries, row.clock_us, partial(Run, row)), player, verdict)
 
 
-def _save_page(path: Path, playable: Playable, verdict: ShownVerdict | None = None) -> None:
-    part = playable.record_with(verdict)
-    operations = list(operations_in(part.changes).values())
-    page = standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]))
+def _save_page(path: Path, playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None = None) -> None:
+    # As always, bad input doesn't hide a violation.
+    status = Status.VIOLATED if verdict else Status.BAD_INPUT
     try:
+        part = playable.record_with(verdict, player)
+        operations = list(operations_in([*part.keyframe, *part.changes]).values())
+        page = standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]), player)
         path.write_text(page, encoding="utf-8", newline="\n")
+    except Refused as refused:
+        fail(refusal_of_option(refused), status)
     except OSError as error:
-        # As always, bad input doesn't hide a violation.
-        fail(f"Couldn't save the page: {error}", Status.VIOLATED if verdict else Status.BAD_INPUT)
+        fail(f"Couldn't save the page: {error}", status)
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:

@@ -25,22 +25,20 @@ from webapp.arguments import checked_settings
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import mark_hidden
 from webapp.rooms.commands import SPEED_DEFAULT, Speed
+from webapp.rooms.player_options import THEMES, VIEWS, PlayerOptions
 from webapp.rooms.replay import adopted, pack, replay, replay_strictly, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import entries_of, is_from_other_engine, row_of, scenario_of, text_of, with_settings
 from webapp.store.log_store import Entry, RoomRow
 
 ACTIONS = ("write", "read", "crash", "partition", "gossip", "w", "r")
-CONTROLS = ("time", "open", *ACTIONS)
-VIEWS = ("stage", "spacetime", "both")
-THEMES = ("auto", "light", "dark")
+CONTROLS = ("time", "views", "operations", "open", *ACTIONS)
 
 # The ID of a task's last goal.
 TASK = "task"
 # In a goal, these count once they've happened. All other entities must match at the same time.
 _EVENTS = (*get_args(EventKind), "stale_read")
 
-_Ms: TypeAlias = Annotated[float, Meta(ge=0, le=3_600_000)]
 _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
 
 MOVES_MAX = 200
@@ -50,24 +48,19 @@ SETTLE_MOMENTS_MAX = 200
 _TIMEOUTS_PER_ELECTION = 3
 
 
-class EmbedOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to"}):
+class EmbedOptions(PlayerOptions, frozen=True):
     """The attributes of ``<quorum-scope>``, which are also the parameters of the player's address."""
 
     scenario: str | None = None
     run: str | None = None
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] = 1
     settings: _Text = ""
-    from_ms: _Ms = 0.0
-    to_ms: _Ms | None = None
     speed: Speed = SPEED_DEFAULT
     paused: bool = False
     loop: bool = False
-    view: str = "stage"
     controls: _Text = "time open"
     task: _Text = ""
     goal: _Text = ""
-    theme: str = "auto"
-    height: Annotated[int, Meta(ge=240, le=2_000)] | None = None
 
     @property
     def can_act(self) -> bool:
@@ -78,13 +71,13 @@ def parse_options(given: Mapping[str, str]) -> EmbedOptions:
     """Check the options, as far as that's possible without a run. Raises Refused("invalid") with the wrong one."""
     for name in given:
         _check_choice(name[:40], name, EmbedOptions.__struct_encode_fields__)
+    _check_choice("view", given.get("view", "stage"), VIEWS)
+    _check_choice("theme", given.get("theme", "auto"), THEMES)
     # In HTML, a switch is on if its attribute is empty, or repeats its name.
     switches = {name: "1" for name in ("paused", "loop") if given.get(name) in ("", name)}
     options = validated({**given, **switches}, EmbedOptions, strict=False)
     if options.scenario is not None:
         _check_choice("scenario", options.scenario, sorted(SCENARIOS))
-    _check_choice("view", options.view, VIEWS)
-    _check_choice("theme", options.theme, THEMES)
     for control in options.controls.split():
         _check_choice("controls", control, CONTROLS)
     # If readers can act, there doesn't have to be anything to watch first.
@@ -227,9 +220,7 @@ def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
         row = row_of(options.scenario, options.seed)
     else:
         raise Refused("invalid", "scenario", reason="choose either a scenario or a run")
-    end_us = max([row.clock_us, *(entry.at_us for entry in entries)])
-    if options.to_ms is not None:
-        end_us = min(end_us, round(options.to_ms * MS))
+    _, end_us = options.range_us(max([row.clock_us, *(entry.at_us for entry in entries)]))
     if options.can_act or options.settings or options.goal:
         scenario = scenario_of(row.scenario)
         scenario = structs.replace(

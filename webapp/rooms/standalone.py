@@ -22,11 +22,13 @@ from engine.checks.verdict import DISK_VIOLATIONS
 from engine.counterexamples import Counterexample
 from engine.counterexamples.space import FaultKind
 from engine.model.changes import Change
+from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
 from webapp.bundles import PREFIX_OF_CODE, bundles_of
 from webapp.i18n.catalog import ENGLISH, all_words, counted
 from webapp.paths import STATIC, TEMPLATES
+from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions
 from webapp.rooms.replay import replay, stream
 from webapp.rooms.run import Run
 from webapp.server.jobs.plugins import described_protocols
@@ -53,7 +55,7 @@ _FAULT_PHRASES: dict[FaultKind, str] = {
 
 
 class ShownVerdict(Struct, frozen=True):
-    """What a check has found. The page opens at its moment.
+    """What a check has found. The player shows it from its moment on.
 
     Attributes:
         headline: The verdict's word, and the guarantee.
@@ -150,38 +152,55 @@ class Playable(Struct, frozen=True):
             changes.append(change)
         return RunPart(keyframe, changes, from_us, run.now_us)
 
-    def record_with(self, verdict: ShownVerdict | None) -> RunPart:
-        """Return a part that has the verdict. If none has, return the first part.
+    def record_with(self, verdict: ShownVerdict | None, options: PlayerOptions = DEFAULT_OPTIONS) -> RunPart:
+        """Return the part that the options ask for. If that's too long and they name no start, prefer the verdict's.
 
         Raises:
-            Refused: The log can't be replayed.
+            Refused: The log can't be replayed, or it ends before that part.
         """
-        first_part = self.record()
-        if verdict is None or verdict.at_us <= first_part.to_us:
+        from_us, to_us = options.range_us(self.until_us)
+        if from_us > to_us:
+            raise Refused("invalid", "from_ms", reason=f"The run already ends at {to_us / MS:g} ms.")
+        shortened = structs.replace(self, until_us=to_us)
+        first_part = shortened.record(from_us)
+        if verdict is None or from_us or not first_part.to_us < verdict.at_us <= to_us:
             return first_part
         # If the run stays as busy as at its start, this puts the verdict in the middle.
         centered_us = verdict.at_us - first_part.to_us // 2
         for start_us in sorted({centered_us, *verdict.starts_us}):
-            part = self.record(max(0, start_us - 1))
+            part = shortened.record(max(0, start_us - 1))
             if verdict.at_us <= part.to_us:
                 return part
         return first_part
 
 
-def standalone_page(part: RunPart, until_us: Us, verdict: ShownVerdict | None, table: Iterable[Sequence[str]]) -> str:
+def standalone_page(
+    part: RunPart,
+    until_us: Us,
+    verdict: ShownVerdict | None,
+    table: Iterable[Sequence[str]],
+    options: PlayerOptions = DEFAULT_OPTIONS,
+) -> str:
     """Return the HTML of a page that plays a part of a run that ends at ``until_us``.
 
     Args:
-        table: The rows to show where scripts can't run.
+        table: The rows to show until the player has started.
     """
+    from_us, to_us = options.range_us(until_us)
+    # A run that stops early, such as for a prediction, keeps its ending to itself.
+    if verdict and verdict.at_us > to_us:
+        verdict = None
+    is_complete = (part.from_us, part.to_us) == (from_us, to_us)
     files = _files(has_console=any(change.kind == "console" for change in part.keyframe or part.changes))
     boot = {
         "part": part,
         "verdict": verdict,
+        "note": "" if is_complete else _note(part, until_us, verdict),
+        "options": options,
         "protocols": described_protocols(),
         "words": {code: text for code, text in all_words(ENGLISH).items() if code.startswith(files.code_prefixes)},
     }
-    body = _render("parts/standalone_player", note=_note(part, until_us, verdict))
+    body = _render("parts/standalone_body")
     content = {"body": body, "styles": files.styles, "script": files.script, "boot": boot}
     packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
     return _render(
@@ -195,8 +214,6 @@ def standalone_page(part: RunPart, until_us: Us, verdict: ShownVerdict | None, t
 
 def _note(part: RunPart, until_us: Us, verdict: ShownVerdict | None) -> str:
     """Say which part of a long run the page has."""
-    if (part.from_us, part.to_us) == (0, until_us):
-        return ""
     note = f"This shows only {_ms(part.from_us)} to {_ms(part.to_us)} of a run of {_ms(until_us)}."
     if verdict and verdict.at_us > part.to_us:
         note += f" The verdict is about a later moment, at {_ms(verdict.at_us)}."
@@ -220,7 +237,7 @@ class _Files(Struct, frozen=True):
 def _files(*, has_console: bool) -> _Files:
     bundles = bundles_of(STATIC)
     page = "standalone_console" if has_console else "standalone"
-    script = _source(bundles / f"js/rooms/{page}_page.js")
+    script = _source(bundles / f"js/embed/{page}_page.js")
     styles = _source(bundles / "css/standalone.css")
     if has_console:
         styles += _source(bundles / "css/console.css")
@@ -233,7 +250,7 @@ def _files(*, has_console: bool) -> _Files:
         return font_face[0].replace(url, f"data:font/woff2;base64,{font}")
 
     return _Files(
-        loader=_source(bundles / "js/rooms/standalone_loader.js"),
+        loader=_source(bundles / "js/embed/standalone_loader.js"),
         script=script,
         styles=_FONT_FACE.sub(inlined, styles),
         code_prefixes=tuple(set(PREFIX_OF_CODE.findall(script))),

@@ -22,7 +22,6 @@ from engine.scenarios import STARTS
 from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
-from webapp.paths import STATIC
 from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.rooms.endpoints import endpoints
@@ -34,6 +33,7 @@ from webapp.rooms.scenarios import RoomStart, built_in
 from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
 from webapp.server.http.responses import SERVERLESS, page
+from webapp.server.http.static_files import assets
 from webapp.server.limits.retention import RetentionRule
 from webapp.server.limits.scheduling import visitor_address, visitor_holder
 from webapp.server.site import Site, arguments, site
@@ -244,7 +244,7 @@ def embedded_scenario(name: str) -> str:
 
 @feature.get("/embed/quorum-scope.js")
 def element() -> Response:
-    script = (STATIC / "js" / "embed" / "element.js").read_bytes()
+    script = assets.element()
     return Response(script, mimetype="text/javascript", headers={"Cache-Control": f"max-age={SCRIPT_CACHE_S}"})
 
 

@@ -28,7 +28,6 @@ from webapp.static_site.runtime import LICENSES, build_runtime
 # The files of a build. The next one replaces only these.
 INVENTORY = "quorumscope-files.txt"
 
-_ELEMENT = STATIC / "js/embed/element.js"
 
 # What the pages need, and everything that they're allowed to do.
 _POLICY = (
@@ -79,7 +78,7 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
             for language in languages:
                 language_files = render_pages(site, language, runtime, settings.site)
                 language_files[language.folder + MANIFEST] = _manifest(language)
-                language_files[f"{language.folder}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
+                language_files[f"{language.folder}embed/quorum-scope.js"] = assets.element()
                 pages |= language_files
                 translated = [name for name in language_files if not name.startswith(_HINTS)]
                 language_of |= dict.fromkeys([*translated, runtime + language_file(language.code)], language.code)

@@ -5,7 +5,7 @@
  * @import { Action } from "../draw/stage_types.js"
  * @import { Scene } from "../model/scene.js"
  * @import { RoomCommand } from "../wire.js"
- * @import { Player } from "./player.js"
+ * @import { Player, Replay } from "./player.js"
  */
 import { html, live } from "lit";
 import { Actions } from "../actions.js";
@@ -23,15 +23,15 @@ const NODE_ACTIONS = { crash: "crash", restart: "crash", cut_off: "partition", r
 export class EmbedControls {
   everyMs = 0;
 
-  /** @param {App} app @param {Player} player */
-  constructor(app, player) {
+  /** @param {App} app @param {Player} player @param {Replay} replay */
+  constructor(app, player, replay) {
     this.app = app;
     this.enabled = player.controls;
     this.box = byId("controls", HTMLElement);
     app.actions = new Actions(app.connection, app.playhead);
     // A line across the stage is a command, too.
     app.actions.supervise = async (command) =>
-      command.type === "partition" && !this.enabled.has("partition") ? null : player.act(command);
+      command.type === "partition" && !this.enabled.has("partition") ? null : player.act(command, replay);
   }
 
   /** The first client writes, and the second one reads. @param {string} client @returns {Action[]} */

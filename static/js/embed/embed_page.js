@@ -12,49 +12,40 @@ import { readBoot } from "../lib/boot.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
-import { Playback } from "../rooms/playback.js";
 import { showRunNotes } from "../rooms/run_notes.js";
 import { togglePower } from "../rooms/views.js";
 import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
+import { Remote } from "./remote.js";
 
 /** @type {Boot & RunSource} */
 const boot = readBoot();
 followColors(givenOptions(boot).theme);
 addEventListener("hashchange", () => location.reload());
 startAnnouncer();
+const remote = new Remote();
 const main = byId("embed", HTMLElement);
 
 async function start() {
   await untilVisible();
   const embedded = await loadEmbeddedRun(boot, []);
   showRunNotes(embedded.ending.notes);
-  const { view } = embedded.options;
-  main.dataset.view = view;
-  byId("stages", HTMLElement).hidden = view === "spacetime";
-  byId("spacetime", HTMLElement).hidden = view === "stage";
   /** @type {EmbedControls | undefined} */
   let controls;
   const names = embedded.options.controls.split(/\s+/);
-  const canChangeCluster = names.some((name) => !["", "time", "open"].includes(name));
-  const [buttons, diagram] = await Promise.all([
-    canChangeCluster ? import("./controls.js") : null,
-    view === "stage" ? null : import("../rooms/time/spacetime.js"),
-  ]);
+  const canChangeCluster = names.some((name) => !["", "time", "views", "operations", "open"].includes(name));
+  const buttons = canChangeCluster ? await import("./controls.js") : null;
   /** @type {Handlers} */
   const handlers = { actionsOf: (client) => controls?.actionsOf(client) ?? [] };
-  if (names.includes("crash")) handlers.switchOf = (node) => () => togglePower(playback.app, node);
-  const playback = new Playback(main, { handlers, speed: embedded.options.speed });
-  const { app } = playback;
-  const player = new Player(playback, embedded, (moves) => loadEmbeddedRun(boot, moves));
-  app.add(player);
+  if (names.includes("crash")) handlers.switchOf = (node) => () => togglePower(player.app, node);
+  const player = new Player(embedded, embedded.options, remote, handlers);
+  const { app } = player;
   app.add(onFirstView(app, CONSOLE));
   if (buttons) {
-    controls = new buttons.EmbedControls(app, player);
+    controls = new buttons.EmbedControls(app, player, (moves) => loadEmbeddedRun(boot, moves));
     app.add(controls);
   }
-  if (diagram) app.add(new diagram.SpaceTime(app));
   notifyHost("ready");
 }
 

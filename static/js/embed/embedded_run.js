@@ -16,6 +16,7 @@
  * @property {TimedCommand[]} moves
  * @property {number} from_us
  * @property {number} to_us
+ * @property {string} title
  * @property {string} copy the path of a sandbox with this run
  */
 import { history } from "../model/history.js";
@@ -55,6 +56,7 @@ export async function loadEmbeddedRun(source, moves) {
     at_us,
     scenario,
     seed,
+    title,
     packed,
     options = source.embed,
   } = /** @type {HistoryEnd & { packed?: string | null, options?: EmbedOptions }} */ (run.ending);
@@ -62,5 +64,5 @@ export async function loadEmbeddedRun(source, moves) {
   let copy = `scenario/${scenario}?seed=${seed}`;
   if (source.room) copy = `run/${source.room}`;
   else if (packed) copy = `run#${packed}`;
-  return { ...run, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };
+  return { ...run, title, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };
 }

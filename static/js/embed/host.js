@@ -3,8 +3,8 @@ import { byId } from "../lib/dom.js";
 
 /**
  * Send an event to the page. Any site may listen.
- * @param {"hello" | "ready" | "done" | "error"} type
- * @param {string} [detail]
+ * @param {"hello" | "ready" | "done" | "error" | "steps" | "key"} type
+ * @param {unknown} [detail]
  */
 export function notifyHost(type, detail) {
   if (parent !== window) parent.postMessage({ quorumscope: type, detail }, "*");
@@ -27,6 +27,28 @@ export function followColors(theme = "auto") {
     root.dataset.hostScheme = lightness > 0.6 ? "dark" : "light";
   });
   notifyHost("hello");
+}
+
+/** Return the player's frame; null: there's none, or the page around it has another origin. */
+export function ownFrame() {
+  // Safari logs an error if a page from another origin even asks.
+  const isForeign = Object.getPrototypeOf(parent) === null;
+  return isForeign ? null : /** @type {HTMLElement | null} */ (window.frameElement);
+}
+
+/** Use a fixed theme, or else be dark if the text around the frame is light. @param {string} theme */
+export function followNotebookTheme(theme) {
+  const frame = ownFrame();
+  if (theme !== "auto" || !frame) return followColors(theme);
+  const follow = () => {
+    const { color } = getComputedStyle(frame);
+    const [red = 0, green = 0, blue = 0] = color.match(/[\d.]+/g)?.map(Number) ?? [];
+    document.documentElement.dataset.hostScheme = (red + green + blue) / 3 > 128 ? "dark" : "light";
+  };
+  follow();
+  // Notebooks name their theme in an attribute of one of these.
+  const { documentElement, body } = frame.ownerDocument;
+  for (const element of [documentElement, body]) new MutationObserver(follow).observe(element, { attributes: true });
 }
 
 /** Wait until any part of the player is on screen. @returns {Promise<void>} */

@@ -1,42 +1,63 @@
 /**
- * The player's time, caption, and task.
+ * The player of embeds, saved files, and notebooks (templates/rooms/parts/player.html).
  *
  * @import { Part, View } from "../app.js"
- * @import { Playback } from "../rooms/playback.js"
- * @import { RoomCommand } from "../wire.js"
+ * @import { Handlers } from "../draw/stage_types.js"
+ * @import { Range } from "../model/playhead.js"
+ * @import { FinishedRun } from "../rooms/playback.js"
+ * @import { EmbedOptions, RoomCommand } from "../wire.js"
+ * @import { Direction } from "./deck.js"
  * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
+ * @import { Remote } from "./remote.js"
+ *
+ * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy"> & { verdict_us?: number }} PlayedRun
+ * @typedef {(moves: TimedCommand[]) => Promise<PlayedRun>} Replay
  */
-import { byId, hasModifier, setText, toast } from "../lib/dom.js";
+import { byId, setText, toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { captionIn, drawCaption, SpokenCaption } from "../rooms/analysis/caption.js";
+import { PlaybackCaption } from "../rooms/analysis/caption.js";
+import { Playback } from "../rooms/playback.js";
 import { TimeControl, Travel } from "../rooms/time/time.js";
 import { notifyHost, onWatched } from "./host.js";
+import { PlayerViews } from "./player_views.js";
+import { stopsOf } from "./stops.js";
+
+/** A longer step plays faster. */
+const STEP_MAX_MS = 5000;
 
 /** @implements {Part} */
 export class Player {
   everyMs = 0;
 
   /**
-   * @param {Playback} playback
-   * @param {EmbeddedRun} embedded
-   * @param {(moves: TimedCommand[]) => Promise<EmbeddedRun>} replay
+   * @param {PlayedRun} embedded
+   * @param {Pick<EmbedOptions, "view" | "controls" | "paused" | "loop" | "task"> & { speed: number | null }} options
+   *   Without a speed, the pace, the slider, and the diagram are fitted to the run.
+   * @param {Remote} remote
+   * @param {Handlers} [handlers] the stage's buttons and switches
    */
-  constructor(playback, embedded, replay) {
-    const { app } = playback;
-    this.playback = playback;
+  constructor(embedded, options, remote, handlers) {
+    const root = byId("embed");
+    root.toggleAttribute("data-fitted", options.speed === null);
+    this.playback = new Playback(root, { handlers, speed: options.speed });
+    const { app } = this.playback;
     this.app = app;
     this.original = embedded;
     this.embedded = embedded;
-    this.replay = replay;
-    this.options = embedded.options;
+    this.options = options;
+    this.remote = remote;
+    /** @type {number[]} */
+    this.stops = [];
     this.controls = new Set(this.options.controls.split(/\s+/).filter(Boolean));
     this.from_us = embedded.from_us;
     this.travel = new Travel(app);
     this.time = new TimeControl(app, this.travel);
     app.add(this.time);
-    this.caption = byId("caption", HTMLElement);
-    this.spoken = new SpokenCaption(this.caption);
+    app.add(new PlaybackCaption(app, embedded.title));
+    app.add(new PlayerViews(app, options.view, this.controls));
+    app.add(this);
+    app.selection.onChange((thing) => this.useKeyOf(thing?.id));
     this.open = byId("open", HTMLAnchorElement);
     this.task = byId("task", HTMLElement);
     this.time.track.hidden = !this.controls.has("time");
@@ -47,22 +68,33 @@ export class Player {
     const again = byId("again", HTMLButtonElement);
     again.disabled = false;
     again.addEventListener("click", () => void this.enqueue(() => this.restart()));
-    document.addEventListener("keydown", (event) => this.key(event));
     /** Each change to the run waits for the one before it. @type {Promise<unknown>} */
     this.queue = Promise.resolve();
     this.wasMoving = false;
     this.isWatched = false;
     /** Whether to play from the next frame that someone watches, however late it's drawn. */
-    this.resumes = !app.reducedMotion.matches && !this.options.paused;
+    this.resumes = !app.reducedMotion.matches && !this.waits;
+    remote.player = this;
     this.show(embedded, this.from_us);
     onWatched((isWatched) => {
       this.isWatched = isWatched;
       if (!isWatched && app.playhead.isMoving) {
-        this.resumes = true;
-        app.playhead.pauseHere();
+        this.resumes = app.playhead.past?.until_us === undefined;
+        app.playhead.seek(this.target_us);
       }
       app.wake();
     });
+  }
+
+  /** Whether the run waits for its viewer, and doesn't give away what comes next. */
+  get waits() {
+    return this.options.paused || (this.remote.isOnSlide && !this.options.loop);
+  }
+
+  /** Where the step in progress ends, or else the moment on screen. */
+  get target_us() {
+    const { playhead } = this.app;
+    return playhead.past?.until_us ?? playhead.now();
   }
 
   get to_us() {
@@ -71,13 +103,17 @@ export class Player {
 
   /**
    * Switch to a run, paused at a moment.
-   *  @param {EmbeddedRun} embedded  @param {number} at_us
+   *  @param {PlayedRun} embedded  @param {number} at_us
    */
   show(embedded, at_us) {
     this.embedded = embedded;
-    this.playback.show(embedded, { from_us: this.from_us, to_us: this.to_us }, at_us);
+    const range = { from_us: this.from_us, to_us: this.to_us };
+    this.playback.show(embedded, range, at_us);
+    this.app.hidesFuture = this.waits;
+    this.stops = stopsOf(embedded.timeline, range, embedded.verdict_us);
+    this.remote.offerSteps();
     this.time.play.toggleAttribute("disabled", this.from_us === this.to_us);
-    this.open.href = urlOf(embedded.copy);
+    if (embedded.copy) this.open.href = urlOf(embedded.copy);
   }
 
   /** @param {() => unknown} change */
@@ -88,15 +124,16 @@ export class Player {
 
   restart() {
     this.show(this.original, this.from_us);
-    if (!this.options.paused) this.app.playhead.play();
+    if (!this.waits) this.app.playhead.play();
   }
 
   /**
    * Run a command at the moment on screen, in place of the reader's later ones, and play on unless they've paused.
    * @param {RoomCommand} command
+   * @param {Replay} replay
    * @returns {Promise<unknown>} an answer like a room's; null: it failed, and the reader has seen why
    */
-  act(command) {
+  act(command, replay) {
     const { playhead } = this.app;
     return this.enqueue(async () => {
       const { isMoving } = playhead;
@@ -105,7 +142,7 @@ export class Player {
       const at_us = Math.floor(playhead.now()) + 1;
       try {
         const earlierMoves = this.embedded.moves.filter((move) => move.at_us < at_us);
-        const embedded = await this.replay([...earlierMoves, { at_us, command }]);
+        const embedded = await replay([...earlierMoves, { at_us, command }]);
         this.show(embedded, at_us);
       } catch (error) {
         toast(/** @type {Error} */ (error).message);
@@ -118,27 +155,40 @@ export class Player {
     });
   }
 
-  /**
-   * Space plays or pauses, and the arrow keys move between events, unless the focused element uses these keys.
-   * @param {KeyboardEvent} event
-   */
-  key(event) {
-    const target = /** @type {HTMLElement} */ (event.target);
-    if (hasModifier(event) || target.closest("input, select, button, a, [role=button], .spacetime")) return;
-    if (event.key === " ") this.travel.toggle();
-    else if (event.key === "ArrowRight") this.travel.forward();
-    else if (event.key === "ArrowLeft") this.travel.back();
-    else return;
-    event.preventDefault();
+  /** Return where a step would end; undefined: there's none left. @param {Direction} direction */
+  nextStop(direction) {
+    const { stops, target_us } = this;
+    if (direction === "forward") return stops.find((at_us) => at_us > target_us);
+    return stops.findLast((at_us) => at_us < target_us);
+  }
+
+  /** Return where there are steps left. */
+  directions() {
+    return /** @type {Direction[]} */ (["forward", "back"]).filter((way) => this.nextStop(way) !== undefined);
+  }
+
+  /** Play the next step, or jump back by one. A step in progress counts as done. @param {Direction} direction */
+  step(direction) {
+    const until_us = this.nextStop(direction);
+    if (until_us === undefined) return;
+    this.resumes = false;
+    // After a click on the stage, the caption would stay with what was clicked.
+    this.app.selection.clear();
+    this.useKeyOf(this.embedded.timeline.operationsBy(until_us, 1)[0]?.[0]);
+    this.playback.play({ from_us: this.target_us, until_us, within_ms: STEP_MAX_MS });
+    this.remote.offerSteps();
+  }
+
+  /** Show an operation's key on the stage, unless the reader's buttons need theirs. @param {string} [operation] */
+  useKeyOf(operation = "") {
+    const key = this.embedded.timeline.at("operation", operation, Infinity)?.key;
+    if (!key || this.app.canAct) return;
+    this.app.key = key;
+    this.app.redraw();
   }
 
   /** @param {View} view */
-  draw(view) {
-    const { timeline, at_us } = view;
-    const { title } = this.embedded.ending;
-    const caption = captionIn(view, { start: title });
-    drawCaption(this.caption, caption);
-    this.spoken.follow(caption, view);
+  draw({ timeline, at_us }) {
     const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
     if (isDone && !this.task.classList.contains("done")) notifyHost("done");
     this.task.classList.toggle("done", isDone);
@@ -149,6 +199,7 @@ export class Player {
   move(view) {
     const { playhead } = this.app;
     const { at_us } = view;
+    this.remote.offerSteps();
     if (this.resumes && this.isWatched) {
       this.resumes = false;
       playhead.play();

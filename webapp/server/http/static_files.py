@@ -20,7 +20,7 @@ from flask_compress import Compress
 from markupsafe import Markup
 from werkzeug.http import parse_accept_header
 
-from webapp.bundles import OLDEST_BROWSERS, PREFIX_OF_CODE, CannotBundle, bundles_of
+from webapp.bundles import ELEMENT, OLDEST_BROWSERS, PREFIX_OF_CODE, CannotBundle, bundles_of
 from webapp.paths import BUNDLES, STATIC
 
 # Matches what a bundle imports at its start, and also what it loads on demand.
@@ -82,6 +82,10 @@ class Assets:
         """Return all files by the path that they're served at."""
         self._refresh()
         return self._files
+
+    def element(self) -> bytes:
+        """Return the script of ``<quorum-scope>``. Other sites link to it, so its address has no version."""
+        return self.files()[BUNDLED + ELEMENT].read_bytes()
 
     def modules(self, entry: str, imports: re.Pattern[str] = _IMPORT) -> list[str]:
         """Return the paths of a script's bundle, and of the files that it needs from the start."""

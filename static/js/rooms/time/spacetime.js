@@ -144,7 +144,7 @@ export class SpaceTime {
     this.fittedWidth = width;
     this.isTight = isTight;
     this.box.classList.toggle("tight", isTight);
-    this.isFramed = this.box.closest(".frame") !== null;
+    this.isFramed = this.box.closest(".frame, [data-fitted]") !== null;
     this.save.hidden = isTight || this.isFramed;
 
     const stretchMax = this.isFramed ? FRAMED_STRETCH_MAX : undefined;

@@ -46,7 +46,7 @@ export class TimeControl {
     this.track = app.element("track");
     this.scrub = /** @type {HTMLInputElement} */ (this.track.querySelector("input"));
     /** A frame's slider is about its moves. The sandbox's is about time, as in a workload. */
-    this.shortensWaits = this.track.closest(".frame") !== null;
+    this.shortensWaits = this.track.closest(".frame, [data-fitted]") !== null;
     this.scale = new SliderScale({ from_us: 0, to_us: 1 });
     this.now_us = -1;
     this.skipped_us = 0;
@@ -137,14 +137,15 @@ export class TimeControl {
     const { timeline } = this.app.run;
     const { from_us, to_us: end_us } = this.app.range;
     const to_us = Math.max(end_us, from_us + 1);
-    const signature = `${from_us} ${to_us} ${timeline.size}`;
+    const known_us = this.app.hidesFuture ? at_us : to_us;
+    const signature = `${from_us} ${to_us} ${known_us} ${timeline.size}`;
     const isNew = this.last_drawn.timeline !== timeline || this.last_drawn.signature !== signature;
     if (isNew) {
       this.last_drawn = { timeline, signature };
       const range = { from_us, to_us };
       this.scale = this.shortensWaits ? SliderScale.withShortWaits(range, timeline) : new SliderScale(range);
       Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
-      this.drawMarks(timeline, from_us, to_us);
+      this.drawMarks(timeline, from_us, to_us, known_us);
     }
     if (isLive || isNew) this.moveSlider(isLive ? to_us : at_us);
   }
@@ -173,8 +174,9 @@ export class TimeControl {
    * @param {Timeline} timeline
    * @param {number} from_us
    * @param {number} to_us
+   * @param {number} known_us later ticks would give away what happens
    */
-  drawMarks(timeline, from_us, to_us) {
+  drawMarks(timeline, from_us, to_us, known_us) {
     const xOf = (/** @type {number} */ at_us) =>
       (((this.scale.positionOf(at_us) - from_us) / (to_us - from_us)) * TRACK_WIDTH).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
@@ -184,7 +186,7 @@ export class TimeControl {
       .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
     violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
     const ticks = (/** @type {{ at_us: number }[]} */ events, top = 4) =>
-      events.map(({ at_us }) => `M${xOf(at_us)} ${top}V13`);
+      events.filter(({ at_us }) => at_us <= known_us).map(({ at_us }) => `M${xOf(at_us)} ${top}V13`);
     const endedWith = (/** @type {string} */ word) => endings.filter(({ outcome }) => outcome === word);
     this.drawPaths("fail", ticks(endedWith("fail")));
     this.drawPaths("unknown", ticks(endedWith("unknown"), 8));

@@ -1,12 +1,17 @@
 /** Unpack a standalone page (webapp/rooms/standalone.py). Compressed, it takes a third of the space in a notebook. */
 import { fromBase64 } from "../lib/base64.js";
 
+// Slides announce their start as soon as this page has loaded, which is before the player listens.
+/** @type {MessageEvent[]} */
+const messages = [];
+addEventListener("message", (event) => messages.push(event));
+
 const packed = new Blob([fromBase64(document.getElementById("packed")?.textContent ?? "")]);
 const unpacked = new Response(packed.stream().pipeThrough(new DecompressionStream("gzip")));
 const { body, styles, script, boot } = await unpacked.json();
 
 document.body.innerHTML = body;
-Object.assign(window, { quorumscopeBoot: boot });
+Object.assign(window, { quorumscopeBoot: { ...boot, messages } });
 document.head.append(
   Object.assign(document.createElement("style"), { id: "all-styles", textContent: styles }),
   Object.assign(document.createElement("script"), { type: "module", textContent: script }),
