@@ -137,12 +137,13 @@ class ShowsRun:
     def _table(self) -> str:
         return as_html(*self._description())
 
-    def _page(self, log: RunLog, options: PlayerOptions) -> str:
-        from webapp.rooms.standalone import standalone_page
+    def _page(self, log: RunLog, options: PlayerOptions, *, is_small: bool = False) -> str:
+        from webapp.rooms.player_files import standalone_page
 
         rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
         verdict = self._shown_verdict()
-        return standalone_page(log.playable().record_with(verdict, options), log.until_us, verdict, rows, options)
+        part = log.playable().record_with(verdict, options)
+        return standalone_page(part, log.until_us, verdict, rows, options, is_small=is_small)
 
     def _output(self, options: PlayerOptions | None = None) -> str:
         """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs.
@@ -158,7 +159,7 @@ class ShowsRun:
             kind=kind,
             width=options.width or "100%",
             height=options.height or _HEIGHT_DEFAULT,
-            page=escape(self._page(log, options)),
+            page=escape(self._page(log, options, is_small=True)),
             table=self._table(),
         )
 

@@ -1,7 +1,5 @@
 """What a run shows of itself. tests/browser/test_notebook.py plays these pages."""
 
-import base64
-import gzip
 import json
 import pickle
 from pathlib import Path
@@ -14,15 +12,11 @@ from lxml import html
 
 import quorumscope as qs
 from engine.counterexamples.space import FaultKind
-from tests.support.shown_runs import stale_read
+from tests.support.shown_runs import stale_read, unpacked
 from webapp.cli.run import find, run
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.standalone import _FAULT_PHRASES
-
-
-def unpacked(page: str) -> dict:
-    return json.loads(gzip.decompress(base64.b64decode(html.fromstring(page).get_element_by_id("packed").text)))
 
 
 def content_of(shown: object) -> dict:

@@ -40,7 +40,7 @@ ELEMENT = "js/embed/element.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
 _SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
 # A notebook saves one of these with each output. So they leave out the parts that only a room can load.
-_STANDALONE = ("js/embed/standalone_page.js", "js/embed/standalone_console_page.js")
+_STANDALONE = ("js/embed/standalone_page.js", "js/embed/standalone_full_page.js")
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")
 
 _LIBRARIES = ("codemirror", "gifenc", "lit", "minisearch", "polyfills", "socket.io-client", "stemmer")

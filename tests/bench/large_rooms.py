@@ -120,7 +120,10 @@ def events() -> dict[str, dict[str, object]]:
 
 INSIDE_THE_ROOM = ("resync", "digest", "share", "fork", "command")
 PATHS = (
-    *(f"r/{ROOM.id}/{path}" for path in ("log.jsonl", "history", "operations.jsonl", "inspect?node=n1&seq=1")),
+    *(
+        f"r/{ROOM.id}/{path}"
+        for path in ("log.jsonl", "history", "operations.jsonl", "player.html", "inspect?node=n1&seq=1")
+    ),
     f"r/{ROOM.id}/ring?key=x&at_us=0",
     f"staleness?room={ROOM.id}",
     "question?kind=newest_reply&seed=1",

@@ -90,6 +90,26 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     expect(page.locator(".offscreen")).to_have_count(0)
 
 
+@pytest.mark.slow
+def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
+    server: Server, open_page: Open, tmp_path: Path
+) -> None:
+    page = a_run(server, open_page)
+    open_dialog(page)
+    unfold(page, "Embed in a page or slide")
+    page.select_option("#embed-view", "both")
+    page.fill("#embed-from", "15")
+    take(page, "#export-player").save_as(tmp_path / "run.html")
+
+    page.goto((tmp_path / "run.html").as_uri())
+    expect(page.locator("#spacetime")).to_be_visible()
+    page.click("#details-toggle")
+    page.click("#downloads summary")
+    svg = ElementTree.fromstring(content(take(page, "[data-export=stage-svg]")))
+    assert {"apple", "down"} <= texts(svg)
+    assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
+
+
 @pytest.mark.long
 def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = a_run(server, open_page)

@@ -581,6 +581,15 @@ def test_it_works_in_a_frame_on_another_site(host: StaticHost, open_page: Open, 
 
 
 @pytest.mark.long
+def test_share_saves_the_player_in_the_readers_language(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
+    page = open_page(f"{host.address}es/sandbox/")
+    open_dialog(page)
+    page.click("details:has(#export-player) > summary")
+    take(page, "#export-player").save_as(tmp_path / "run.html")
+    page.goto((tmp_path / "run.html").as_uri())
+    expect(page.locator("#cluster")).to_contain_text("5 nodos")
+
+
 def test_the_worker_knows_the_hash_ring(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}scenario/three-of-eight/")
     reveal(page, "#views [value=ring]").check()

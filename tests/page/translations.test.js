@@ -12,7 +12,7 @@ import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "title", "placeholder", "alt"];
 /** Names and symbols that are the same in every language. */
-const SAME = /\b(?:n\d+|op\d+|m\d+|Mia|Lou|GIF|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
+const SAME = /\b(?:n\d+|op\d+|m\d+|Mia|Lou|GIF|HTML|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
 
 /** @param {string} path */
 const inTestLanguage = (path) => `en-XA/${path}`;

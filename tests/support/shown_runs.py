@@ -1,6 +1,16 @@
 """A run for the tests of notebooks and standalone pages."""
 
+import base64
+import gzip
+import json
+
+from lxml import html
+
 import quorumscope as qs
+
+
+def unpacked(page: str) -> dict:
+    return json.loads(gzip.decompress(base64.b64decode(html.fromstring(page).get_element_by_id("packed").text)))
 
 
 def stale_read(value: str = "plum") -> qs.Simulation:

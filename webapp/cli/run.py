@@ -77,11 +77,12 @@ from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.rooms import replay
+from webapp.rooms.player_files import standalone_page
 from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
-from webapp.rooms.standalone import Playable, ShownVerdict, shown_counterexample, standalone_page
+from webapp.rooms.standalone import Playable, ShownVerdict, shown_counterexample
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 

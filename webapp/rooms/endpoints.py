@@ -1,6 +1,7 @@
 """Endpoints about runs: their changes, logs, and histories, the data inside a node, and what can go wrong in them."""
 
 import json
+from collections.abc import Callable
 from typing import Annotated
 
 from msgspec import Meta, Struct, structs
@@ -16,8 +17,10 @@ from engine.model.settings import Count, Settings, named
 from engine.model.units import SECOND, Us
 from engine.model.values import Key
 from engine.simulation import SEED_MAX
+from webapp.i18n.catalog import Language
 from webapp.rooms import jobs
 from webapp.rooms.embed import EmbedRequest
+from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Moment
 from webapp.rooms.run import WORK_MAX
@@ -42,6 +45,12 @@ Copies = Annotated[int, Meta(ge=1, le=MAP_NODES_MAX)]
 endpoints = Endpoints()
 
 
+class BlankPlayers(Struct, frozen=True):
+    """The source of each language's ``BlankPlayer``. A server renders it, and a static site has it as a file."""
+
+    json_for: Callable[[Language], bytes]
+
+
 class HistoryArguments(Arguments, frozen=True):
     seq: Seq | None = None
     until: Moment | None = None
@@ -53,6 +62,10 @@ class ScenarioArguments(Arguments, frozen=True):
 
 
 class UntilArguments(Arguments, frozen=True):
+    until: Moment | None = None
+
+
+class PlayerArguments(PlayerOptions, frozen=True, forbid_unknown_fields=True):
     until: Moment | None = None
 
 
@@ -121,6 +134,18 @@ def operations_file(call: ApiCall, query: UntilArguments, room: str) -> Attachme
     is_short = _is_short(call, room)
     job = JobStream(lambda: jobs.ExportOperations(*_log(call, room, query.until, "download")), is_short)
     return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
+
+
+@endpoints.route("GET", "/r/<room>/player.html", PlayerArguments)
+def player_file(call: ApiCall, query: PlayerArguments, room: str) -> Attachment:
+    """Return a room's run as a page that plays offline."""
+
+    def job() -> jobs.ExportPlayer:
+        row, entries = _log(call, room, query.until, "download")
+        return jobs.ExportPlayer(row, entries, query, call.parts[BlankPlayers].json_for(call.language))
+
+    page = call.result(JobStream(job, _is_short(call, room)))["page"]
+    return Attachment(f"{room}.player.html", page.encode(), "text/html")
 
 
 @endpoints.route("GET", "/r/<room>/inspect", InspectArguments)

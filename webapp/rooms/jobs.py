@@ -1,8 +1,10 @@
 """The slow work about runs: replays, searches, and staleness predictions."""
 
 from collections.abc import Iterable, Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
+import msgspec
 from msgspec import Struct, structs
 
 from engine.checks import from_changes, to_json
@@ -17,6 +19,7 @@ from engine.pbs import QuorumStaleness, cells, checked, staleness
 from webapp.rooms import replay
 from webapp.rooms.commands import Pace
 from webapp.rooms.embed import EmbedOptions, EmbedRequest, embed_log, for_this_engine, parse_options
+from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.replay import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.searching import SearchProgress
@@ -141,6 +144,23 @@ class ExportOperations(Job, frozen=True):
     def run(self, emit: Emit) -> Answer:
         operations = from_changes(replay.stream(self.row, self.entries))
         return {"history": to_json(self.row.id, operations).decode()}
+
+
+class ExportPlayer(Job, frozen=True):
+    """Return a run as a standalone page. ``blank`` is a ``BlankPlayer`` as JSON."""
+
+    row: RoomRow
+    entries: list[Entry]
+    options: PlayerOptions
+    blank: bytes
+
+    def run(self, emit: Emit) -> Answer:
+        # Without a server, every import delays the first picture.
+        from webapp.rooms.standalone import BlankPlayer, Playable
+
+        until_us = self.row.clock_us
+        part = Playable(self.row, self.entries, until_us, partial(Run, self.row)).record_with(None, self.options)
+        return {"page": msgspec.json.decode(self.blank, type=BlankPlayer).page_of(part, until_us, None, self.options)}
 
 
 class InspectNode(Job, frozen=True):

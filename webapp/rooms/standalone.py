@@ -1,20 +1,14 @@
 """A finished run as a standalone page: one file that plays without a server or a network.
 
-Notebooks show this page, and `--html` saves it. Like Python and the command line, it's only in English.
+Notebooks show this page, and Python, the command line, and Share save it. Its markup comes from ``player_files``.
 """
 
 import base64
 import gzip
-import hashlib
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from functools import cache
-from pathlib import Path
 
-import jinja2
 import msgspec
-from markupsafe import Markup
 from msgspec import Struct, structs
 
 from engine.checks import Operation, Verdict
@@ -25,9 +19,7 @@ from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
-from webapp.bundles import PREFIX_OF_CODE, bundles_of
-from webapp.i18n.catalog import ENGLISH, all_words, counted
-from webapp.paths import STATIC, TEMPLATES
+from webapp.i18n.catalog import ENGLISH, counted
 from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions
 from webapp.rooms.replay import replay, stream
 from webapp.rooms.run import Run
@@ -37,9 +29,8 @@ from webapp.store.log_store import Entry, RoomRow
 # A page has about this many changes at most, since a notebook saves every output. That's a few hundred operations.
 CHANGES_MAX = 10_000
 
-_FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
-# Other alphabets use the system's font.
-_LATIN_FONT = "inter-latin-wght-normal.woff2"
+# Where a blank page gets its packed content.
+PLACEHOLDER = "@packed@"
 
 _FAULT_PHRASES: dict[FaultKind, str] = {
     "loss": "{messages} got lost",
@@ -174,100 +165,44 @@ class Playable(Struct, frozen=True):
         return first_part
 
 
-def standalone_page(
-    part: RunPart,
-    until_us: Us,
-    verdict: ShownVerdict | None,
-    table: Iterable[Sequence[str]],
-    options: PlayerOptions = DEFAULT_OPTIONS,
-) -> str:
-    """Return the HTML of a page that plays a part of a run that ends at ``until_us``.
+class BlankPlayer(Struct, frozen=True):
+    """A standalone page without a run. ``page`` is the HTML around the other parts, which get packed."""
 
-    Args:
-        table: The rows to show until the player has started.
-    """
-    from_us, to_us = options.range_us(until_us)
-    # A run that stops early, such as for a prediction, keeps its ending to itself.
-    if verdict and verdict.at_us > to_us:
-        verdict = None
-    is_complete = (part.from_us, part.to_us) == (from_us, to_us)
-    files = _files(has_console=any(change.kind == "console" for change in part.keyframe or part.changes))
-    boot = {
-        "part": part,
-        "verdict": verdict,
-        "note": "" if is_complete else _note(part, until_us, verdict),
-        "options": options,
-        "protocols": described_protocols(),
-        "words": {code: text for code, text in all_words(ENGLISH).items() if code.startswith(files.code_prefixes)},
-    }
-    body = _render("parts/standalone_body")
-    content = {"body": body, "styles": files.styles, "script": files.script, "boot": boot}
-    packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
-    return _render(
-        "standalone",
-        packed=base64.b64encode(packed).decode(),
-        loader=Markup(files.loader),
-        script_hashes=[_hash(files.loader), _hash(files.script)],
-        table=table,
-    )
+    page: str
+    body: str
+    styles: str
+    script: str
+    words: dict[str, str]
+    part_note: str
 
+    def page_of(self, part: RunPart, until_us: Us, verdict: ShownVerdict | None, options: PlayerOptions) -> str:
+        """Return the HTML that plays a part of a run that ends at ``until_us``."""
+        from_us, to_us = options.range_us(until_us)
+        # A run that stops early, such as for a prediction, keeps its ending to itself.
+        if verdict and verdict.at_us > to_us:
+            verdict = None
+        is_complete = (part.from_us, part.to_us) == (from_us, to_us)
+        boot = {
+            "part": part,
+            "verdict": verdict,
+            "note": "" if is_complete else self._note(part, until_us, verdict),
+            "options": options,
+            "protocols": described_protocols(),
+            "words": self.words,
+        }
+        content = {"body": self.body, "styles": self.styles, "script": self.script, "boot": boot}
+        packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
+        # The table comes first, and its values could be anything.
+        before, _, after = self.page.rpartition(PLACEHOLDER)
+        return before + base64.b64encode(packed).decode() + after
 
-def _note(part: RunPart, until_us: Us, verdict: ShownVerdict | None) -> str:
-    """Say which part of a long run the page has."""
-    note = f"This shows only {_ms(part.from_us)} to {_ms(part.to_us)} of a run of {_ms(until_us)}."
-    if verdict and verdict.at_us > part.to_us:
-        note += f" The verdict is about a later moment, at {_ms(verdict.at_us)}."
-    return note
+    def _note(self, part: RunPart, until_us: Us, verdict: ShownVerdict | None) -> str:
+        """Say which part of a long run the page has."""
+        note = self.part_note.format(start=_ms(part.from_us), end=_ms(part.to_us), length=_ms(until_us))
+        if verdict and verdict.at_us > part.to_us:
+            note += f" The verdict is about a later moment, at {_ms(verdict.at_us)}."
+        return note
 
 
 def _ms(at_us: Us) -> str:
     return f"{at_us / MS:,.0f} ms"
-
-
-class _Files(Struct, frozen=True):
-    """What a page has besides its run. ``code_prefixes`` select the texts that the script needs."""
-
-    loader: str
-    script: str
-    styles: str
-    code_prefixes: tuple[str, ...]
-
-
-@cache
-def _files(*, has_console: bool) -> _Files:
-    bundles = bundles_of(STATIC)
-    page = "standalone_console" if has_console else "standalone"
-    script = _source(bundles / f"js/embed/{page}_page.js")
-    styles = _source(bundles / "css/standalone.css")
-    if has_console:
-        styles += _source(bundles / "css/console.css")
-
-    def inlined(font_face: re.Match[str]) -> str:
-        url = font_face[1]
-        if not url.endswith(_LATIN_FONT):
-            return ""
-        font = base64.b64encode((bundles / "vendor" / _LATIN_FONT).read_bytes()).decode()
-        return font_face[0].replace(url, f"data:font/woff2;base64,{font}")
-
-    return _Files(
-        loader=_source(bundles / "js/embed/standalone_loader.js"),
-        script=script,
-        styles=_FONT_FACE.sub(inlined, styles),
-        code_prefixes=tuple(set(PREFIX_OF_CODE.findall(script))),
-    )
-
-
-def _source(bundle: Path) -> str:
-    """Return a bundle without its last line, which links to the source map."""
-    return bundle.read_text(encoding="utf-8").rstrip().rpartition("\n")[0]
-
-
-def _hash(script: str) -> str:
-    return base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
-
-
-_TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(TEMPLATES), autoescape=True)
-
-
-def _render(name: str, **values: object) -> str:
-    return _TEMPLATES.get_template(f"rooms/{name}.html").render(words=ENGLISH.words, **values)

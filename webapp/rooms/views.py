@@ -24,7 +24,8 @@ from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
 from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
-from webapp.rooms.endpoints import endpoints
+from webapp.rooms.endpoints import BlankPlayers, endpoints
+from webapp.rooms.player_files import blank_player_json
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.replay import first_frame
 from webapp.rooms.requests import ROOM_REQUESTS
@@ -66,6 +67,7 @@ def _set_up(site: Site) -> None:
         lock=site.lock,
     )
     site.add(rooms)
+    site.add(BlankPlayers(blank_player_json))
     site.add(RoomSockets(site, rooms, feeds))
 
     ticker = RoomTicker(rooms, settings.unload_after_s)

@@ -74,10 +74,11 @@ class JobStream(Struct, Generic[J], frozen=True):
 
 
 class Attachment(Struct, frozen=True):
-    """A file of JSON lines to save."""
+    """A file to save."""
 
     name: str
     content: bytes
+    media_type: str = NDJSON
 
 
 class ApiCall(Struct, frozen=True):

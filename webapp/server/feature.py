@@ -13,7 +13,7 @@ from webapp.i18n.languages import Languages, add_languages, current_language
 from webapp.i18n.translations import TRANSLATIONS
 from webapp.paths import TEMPLATES
 from webapp.server import DOCTOR, MONITORING, SOCKETS
-from webapp.server.endpoints import NDJSON, ApiCall, Attachment, Endpoints, JobStream, Route
+from webapp.server.endpoints import ApiCall, Attachment, Endpoints, JobStream, Route
 from webapp.server.http import docs, responses, views
 from webapp.server.http.request_limits import limit_requests
 from webapp.server.http.security import guard_all, guard_pages
@@ -62,8 +62,8 @@ def _serve(route: Route, **segments: str) -> Response:
     match route.answer(call, request.args, segments):
         case JobStream() as job:
             return responses.stream(site().pool.run(job.make_job, visitor.get(), is_short=job.is_short))
-        case Attachment(name, content):
-            return responses.download(Response(content, mimetype=NDJSON), name)
+        case Attachment(name, content, media_type):
+            return responses.download(Response(content, mimetype=media_type), name)
         case value:
             return responses.JsonResponse(value)
 

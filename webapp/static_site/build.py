@@ -14,6 +14,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.incidents.catalog import incident_runs
 from webapp.lessons.lesson import Library
 from webapp.paths import DOCS, STATIC
+from webapp.rooms.player_files import blank_player_json
 from webapp.server.feature import CreateApp
 from webapp.server.http.docs import INLINE_SCRIPT
 from webapp.server.http.responses import SERVERLESS
@@ -22,7 +23,7 @@ from webapp.server.http.static_files import assets
 from webapp.server.site import Site
 from webapp.settings import ServerSettings
 from webapp.static_site import CannotBuild, Files, below, content_hash, read_files, write_files
-from webapp.static_site.browser.content import CONTENTS, Phrasebook, language_file, lesson_file
+from webapp.static_site.browser.content import CONTENTS, Phrasebook, language_file, lesson_file, player_file
 from webapp.static_site.runtime import LICENSES, build_runtime
 
 # The files of a build. The next one replaces only these.
@@ -70,7 +71,8 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
         with closing(site):
             languages = list(app.extensions["languages"])
             content, translations = prepare_content(site[Library], languages)
-            python = build_runtime(content) | translations
+            players = {player_file(language.code): blank_player_json(language) for language in languages}
+            python = build_runtime(content) | translations | players
             # Each version has its own folders, so a page never gets the files of another one.
             runtime = f"python/{content_hash(python)}/"
             pages: Files = {}
@@ -81,7 +83,8 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
                 language_files[f"{language.folder}embed/quorum-scope.js"] = assets.element()
                 pages |= language_files
                 translated = [name for name in language_files if not name.startswith(_HINTS)]
-                language_of |= dict.fromkeys([*translated, runtime + language_file(language.code)], language.code)
+                translated += [runtime + file_of(language.code) for file_of in (language_file, player_file)]
+                language_of |= dict.fromkeys(translated, language.code)
     static = _static_files()
     folder = _static_folder()
     files = pages | below(folder, static) | below(runtime, python) | below(_DOCS, docs)

@@ -6,13 +6,10 @@
  * @import { Shared } from "../wire.js"
  */
 import { byId, copy, download, setText, toast } from "../lib/dom.js";
-import { engine } from "../lib/http.js";
+import { engine, fetchFrom } from "../lib/http.js";
 import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
-import { framesOf } from "../model/idle.js";
-
-/** The size of the stage in a picture, whatever the size of the screen. */
-const SIZE = { width: 940, height: 500 };
+import { ImageDownloads } from "./image_downloads.js";
 
 export class Share {
   /** @param {App} app */
@@ -23,14 +20,13 @@ export class Share {
     this.at_us = 0;
     /** @type {Shared | null} */
     this.shared = null;
-    /** Identifies the current GIF export. If it changes, the export stops. */
-    this.exportNumber = 0;
+    const downloads = new ImageDownloads(app, this.dialog);
     this.dialog.addEventListener("click", (event) => {
       const button = /** @type {HTMLElement} */ (event.target).closest("button");
       if (button?.dataset.copy) void copy(button);
-      if (button?.dataset.export) void this.export(button.dataset.export).catch(() => toast(t("share.failed")));
+      if (button?.id === "export-player") void this.savePlayer().catch(() => toast(t("share.failed")));
     });
-    this.dialog.addEventListener("close", () => (this.exportNumber += 1));
+    this.dialog.addEventListener("close", () => downloads.cancel());
     byId("share-remix", HTMLButtonElement).addEventListener("click", () => void this.remix());
     this.dialog.addEventListener("input", () => this.shared && this.show());
   }
@@ -80,56 +76,14 @@ export class Share {
     toast(t("share.remixed"));
   }
 
-  /** @param {string} what a view and a format, or "gif" */
-  async export(what) {
-    if (what === "gif") return this.exportGif();
-    const { save, spacetimePicture } = await import("../draw/export/pictures.js");
-    const [name = "", format = ""] = what.split("-");
-    const { view } = this.app;
-    if (!view) return;
-    const picture = name === "stage" ? await this.stagePicture() : await spacetimePicture(view);
-    await save(picture, name, format);
-  }
-
-  /** Return the stage as it looks now, with its caption. */
-  async stagePicture() {
-    const { OffscreenStage } = await import("../draw/export/pictures.js");
-    const { timeline, key, selection, playhead } = this.app;
-    const offscreen = new OffscreenStage(timeline, key, SIZE, selection);
-    const picture = offscreen.at(playhead.now(), false);
-    offscreen.close();
-    return picture;
-  }
-
-  /** Export the last events before the moment on screen as a GIF, and say which time it covers. */
-  async exportGif() {
-    const { gif } = await import("../draw/export/gif.js");
-    const { timeline, key, playhead } = this.app;
-    const frames = framesOf(timeline, playhead.now());
-    const bar = byId("gif-progress", HTMLProgressElement);
-    const state = byId("gif-state", HTMLElement);
-    const from_us = frames[0]?.at_us ?? 0;
-    const to_us = frames.at(-1)?.at_us ?? 0;
-    if (from_us === to_us) return setText(state, t("share.gif_empty"));
-    const current = ++this.exportNumber;
-    bar.hidden = false;
-    setText(state, t("share.gif_progress"));
-    let result = "";
-    try {
-      const blob = await gif(
-        timeline,
-        key,
-        frames,
-        (part) => (bar.value = part),
-        () => current === this.exportNumber,
-      );
-      if (!blob) return;
-      download(blob, "quorumscope.gif");
-      result = t("share.gif_covers", { from: milliseconds(from_us), to: milliseconds(to_us) });
-    } finally {
-      bar.hidden = true;
-      setText(state, result);
-    }
+  /** Download the player with the view and the part of the run that the embed code has. */
+  async savePlayer() {
+    const { room } = this.app.connection;
+    if (!this.shared) return toast(t("share.failed"));
+    const query = playerOptions({ until: String(this.at_us) });
+    const response = await fetchFrom(`r/${room}/player.html?${query}`);
+    if (response.ok) download(await response.blob(), "quorumscope.html");
+    else toast((await response.json()).error.sentence);
   }
 }
 
@@ -147,16 +101,19 @@ function embedCode(shared) {
 /** Return the player's address, with the options from the dialog. @param {Shared} shared */
 function playerUrl({ packed, run }) {
   const lasts_s = Math.min(10, Math.max(0.001, Number(field("embed-lasts").value) || 1));
-  const from = Number(field("embed-from").value);
-  const to = Number(field("embed-to").value);
-  const options = new URLSearchParams({
-    view: field("embed-view").value,
-    speed: String(Number((0.001 / lasts_s).toPrecision(3))),
-  });
-  if (from > 0) options.set("from", String(from));
-  if (to > from) options.set("to", String(to));
+  const options = playerOptions({ speed: String(Number((0.001 / lasts_s).toPrecision(3))) });
   if (field("embed-loop").checked) options.set("loop", "1");
   return sharedUrlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
+}
+
+/** Return the options that an embed and a saved file have in common. @param {Record<string, string>} more */
+function playerOptions(more) {
+  const from = Number(field("embed-from").value);
+  const to = Number(field("embed-to").value);
+  const options = new URLSearchParams({ view: field("embed-view").value, ...more });
+  if (from > 0) options.set("from", String(from));
+  if (to > from) options.set("to", String(to));
+  return options;
 }
 
 /** @param {string} id */

@@ -16,7 +16,7 @@ from webapp.settings import ServerSettings
 
 FILES = {
     *(f"GET /classes/<class_id>/{name}" for name in ("code.zip", "export", "members/<member>", "results.csv")),
-    *(f"GET /r/<room>/{name}" for name in ("log.jsonl", "operations.jsonl")),
+    *(f"GET /r/<room>/{name}" for name in ("log.jsonl", "operations.jsonl", "player.html")),
     "GET /docs/",
     "GET /docs/<path:path>",
     "GET /embed/quorum-scope.js",

@@ -20,6 +20,7 @@ from tests.support.clients import Client, apply_change, fold, lasting
 from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
+from tests.support.shown_runs import unpacked
 from tools.socket_events import ALL_REFUSALS
 from webapp.app import create_app
 from webapp.rooms import replay
@@ -150,6 +151,17 @@ def test_the_log_file_matches_the_export_and_can_be_replayed(server: Server, cli
     assert row.clock_us == entries[1].at_us
 
 
+def test_the_player_file_has_the_chosen_part_in_the_readers_language(server: Server, client: Make) -> None:
+    room = played(client())
+    answer = fetch(server, f"/r/{room}/player.html?from=1&until=2000&view=both&lang=es")
+    assert answer.headers["content-disposition"] == f"attachment; filename={room}.player.html"
+    assert '<html lang="es"' in answer.text
+    boot = unpacked(answer.text)["boot"]
+    assert (boot["part"]["from_us"], boot["part"]["to_us"], boot["options"]["view"]) == (1000, 2000, "both")
+    assert boot["words"]["share.failed"].startswith("No se")
+    assert fetch(server, f"/r/{room}/player.html?from=3&until=2000").status == 400
+
+
 def test_the_checker_can_read_the_operations(server: Server, client: Make) -> None:
     room = played(client())
     answer = fetch(server, f"/r/{room}/operations.jsonl")
@@ -187,6 +199,8 @@ def test_staleness_from_the_model_and_from_a_room(server: Server, client: Make) 
     [
         ("/r/none/history", 404, "unknown_room", "room"),
         ("/r/none/log.jsonl", 404, "unknown_room", "room"),
+        ("/r/none/player.html", 404, "unknown_room", "room"),
+        ("/r/none/player.html?view=ring", 400, "invalid", "view"),
         ("/r/none/operations.jsonl", 404, "unknown_room", "room"),
         ("/r/none/inspect?node=n1", 404, "unknown_room", "room"),
         ("/r/{room}/inspect?node=n9", 404, "unknown_node", "node"),

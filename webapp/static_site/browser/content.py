@@ -35,6 +35,11 @@ def language_file(code: str) -> str:
     return f"language-{code}.json"
 
 
+def player_file(code: str) -> str:
+    """Return the file that has a language's ``BlankPlayer``."""
+    return f"player-{code}.json"
+
+
 class PreparedContent:
     """The lessons and languages of a runtime. ``read`` returns one of its files."""
 

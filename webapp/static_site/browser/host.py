@@ -15,6 +15,7 @@ from msgspec import Struct, structs
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import Language
 from webapp.lessons.requests import LESSON_REQUESTS, OpenLesson
+from webapp.rooms.endpoints import BlankPlayers
 from webapp.rooms.endpoints import endpoints as room_endpoints
 from webapp.rooms.frames import Frame
 from webapp.rooms.jobs import StreamEmbed, StreamHistory, StreamPackedHistory
@@ -25,7 +26,7 @@ from webapp.server.endpoints import ApiCall, Attachment, JobStream, Parts, Route
 from webapp.server.jobs import Answer, last_line, refusal_in
 from webapp.server.policy import OpenPolicy
 from webapp.server.requests import http_status, parse, rejected
-from webapp.static_site.browser.content import PreparedContent
+from webapp.static_site.browser.content import PreparedContent, player_file
 from webapp.static_site.browser.memory_logs import MemoryLogStore, SavedRoom
 
 # No viewer falls behind here.
@@ -65,6 +66,7 @@ class BrowserHost(RoomRequests[_Viewer]):
         self.tick = RoomTicker(rooms).tick
         self.parts = Parts()
         self.parts.add(rooms)
+        self.parts.add(BlankPlayers(lambda language: read(player_file(language.code))))
 
     def on_request(self, number: int, language: str, event: str, request: str) -> str:
         """Answer a viewer's request (``webapp.rooms.requests``). A new number is a new viewer."""

@@ -141,7 +141,8 @@ function copyText(text, style, definitions) {
   if (!count) return [];
   const scale = Number.parseFloat(style.fontSize) / EM;
   const start = text.getStartPositionOfChar(0);
-  const glyphs = [...words.matchAll(GLYPH)].map(({ 0: letters, index }) => {
+  const matches = [...words.matchAll(GLYPH)];
+  const glyphs = matches.map(({ 0: letters, index }) => {
     const ends = [index, index + letters.length - 1].map((end) => text.getExtentOfChar(Math.min(end, count - 1)));
     const left = Math.min(...ends.map(({ x }) => x));
     const glyph = EMOJI.test(letters) ? emoji(letters, style) : mark("path", { d: outlineOf(letters, style) });
@@ -152,7 +153,7 @@ function copyText(text, style, definitions) {
   const stroke = strokeOf(style, scale);
   if (!stroke.stroke) return [line];
   // A text's stroke is a halo behind it, and SVG 1.1 has no paint-order.
-  const halo = glyphs.map((glyph) => glyph.cloneNode(true));
+  const halo = glyphs.filter((_, i) => !EMOJI.test(matches[i][0])).map((glyph) => glyph.cloneNode(true));
   return [group({ transform, fill: "none", ...stroke, "stroke-linejoin": "round" }, halo), line];
 }
 

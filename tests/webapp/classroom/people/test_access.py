@@ -22,6 +22,7 @@ TELLING = (
     "r/{room}/history",
     "r/{room}/log.jsonl",
     "r/{room}/operations.jsonl",
+    "r/{room}/player.html",
     "r/{room}/inspect?node=n1",
     "r/{room}/ring?key=x",
     "staleness?room={room}&trials=10",
@@ -218,6 +219,7 @@ PAGES = routes("GET", """
 
 OF_ROOMS = routes("GET", """
     /r/<room>/history /r/<room>/inspect /r/<room>/log.jsonl /r/<room>/operations.jsonl /r/<room>/ring /staleness
+    /r/<room>/player.html
 """)  # fmt: skip
 
 FOR_TEACHERS = routes("GET", """

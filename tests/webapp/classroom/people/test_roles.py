@@ -137,7 +137,7 @@ class Trial:
         for where, room in self.rooms.items():
             self.check("peek", person.ask("peek", {"room": room}), where=where)
             self.check("join", person.ask("join", {"room": room}), where=where)
-            for action, path in (("history", "history"), ("download", "log.jsonl")):
+            for action, path in (("history", "history"), ("download", "log.jsonl"), ("download", "player.html")):
                 answer = call(person.server, "GET", f"r/{room}/{path}", token=token)
                 received = {"accepted": answer.status == 200} | (
                     {} if answer.status == 200 else {"error": answer.error}
