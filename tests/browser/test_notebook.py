@@ -137,7 +137,7 @@ def test_the_table_shows_until_the_player_has_started(page: Page) -> None:
     output = stale_read()._repr_html_()
     page.set_content(re.sub("<style>.*?</style>", "", output, flags=re.S))
     expect(player_at(page, 0).locator("table")).to_have_count(0)
-    expect(page.locator("table")).to_be_hidden()
+    expect(page.locator("table:visible")).to_have_count(0)
 
     strict = page.context.new_page()
     strict.set_content(f"""<meta http-equiv="Content-Security-Policy" content="script-src 'self'">{output}""")

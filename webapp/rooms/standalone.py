@@ -38,6 +38,8 @@ from webapp.store.log_store import Entry, RoomRow
 CHANGES_MAX = 10_000
 
 _FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
+# The script's prefixes match these, too, but the player has no settings dialog, and reads no history files.
+_UNUSED_TEXT = re.compile(r"setting\..+\.means|check\.(refused|note)\.")
 # Other alphabets use the system's font.
 _LATIN_FONT = "inter-latin-wght-normal.woff2"
 
@@ -198,7 +200,11 @@ def standalone_page(
         "note": "" if is_complete else _note(part, until_us, verdict),
         "options": options,
         "protocols": described_protocols(),
-        "words": {code: text for code, text in all_words(ENGLISH).items() if code.startswith(files.code_prefixes)},
+        "words": {
+            code: text
+            for code, text in all_words(ENGLISH).items()
+            if code.startswith(files.code_prefixes) and not _UNUSED_TEXT.match(code)
+        },
     }
     body = _render("parts/standalone_body")
     content = {"body": body, "styles": files.styles, "script": files.script, "boot": boot}
