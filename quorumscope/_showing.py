@@ -24,20 +24,21 @@ from webapp.store.log_store import RoomRow
 if TYPE_CHECKING:
     from webapp.rooms.standalone import Playable, ShownVerdict
 
-# A notebook that doesn't trust an output removes its iframe, and then the table shows.
+# A notebook that doesn't trust an output removes its iframe, and then the table shows. A narrow player is upright.
 _OUTPUT = """\
 <div class="quorumscope-run {kind} tex2jax_ignore mathjax_ignore">
 <style>
-.quorumscope-run {{ width: 100% }}
+.quorumscope-run {{ container-type: inline-size; width: 100% }}
 .quorumscope-run > iframe {{ display: block; box-sizing: border-box; max-width: 100%; max-height: none;
   border: 1px solid #8886 }}
 .quorumscope-run > iframe + div {{ display: none }}
+@container (width < 544px) {{ .quorumscope-run > .auto-height {{ height: 660px }} }}
 </style>
-<iframe title="A run of Quorumscope" width="{width}" height="{height}" srcdoc="{page}"></iframe>
+<iframe title="A run of Quorumscope" class="{sizing}" width="{width}" height="{height}" srcdoc="{page}"></iframe>
 <div class="quorumscope-fallback">{table}</div>
 </div>"""
-# In pixels, as for <quorum-scope>.
-_HEIGHT_DEFAULT = 540
+# In pixels. It fits on a slide, below a title and a line of code.
+_HEIGHT_DEFAULT = 500
 
 
 class RunLog(Struct, frozen=True):
@@ -156,6 +157,7 @@ class ShowsRun:
         options = options or DEFAULT_OPTIONS
         return _OUTPUT.format(
             kind=kind,
+            sizing="" if options.height else "auto-height",
             width=options.width or "100%",
             height=options.height or _HEIGHT_DEFAULT,
             page=escape(self._page(log, options)),

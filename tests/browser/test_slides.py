@@ -90,9 +90,13 @@ def test_nbconvert(page: Page, tmp_path: Path) -> None:
 
 
 def test_quarto(page: Page, tmp_path: Path) -> None:
-    nbformat.write(lecture(qs.check(stale_read())._repr_html_()), tmp_path / "lecture.ipynb")
+    # Quarto makes a title slide from the first heading.
+    notebook = lecture(qs.check(stale_read())._repr_html_(), "Title", "Run 1", "Text", "Run 2")
+    nbformat.write(notebook, tmp_path / "lecture.ipynb")
     subprocess.run([*programs.quarto(), "render", "lecture.ipynb", "--to", "revealjs"], cwd=tmp_path, check=True)
     page.goto((tmp_path / "lecture.html").as_uri())
+    page.wait_for_selector(".reveal.ready")
+    page.keyboard.press("PageDown")
     check_remote(page)
 
 
@@ -112,7 +116,7 @@ def test_a_saved_file_in_a_frame_that_cannot_reach_the_slides(page: Page, tmp_pa
 
 
 def test_two_runs_on_one_slide_take_turns(page: Page, tmp_path: Path) -> None:
-    output = stale_read()._repr_html_().replace('height="540"', 'height="250"')
+    output = stale_read()._repr_html_().replace('height="500"', 'height="250"')
     open_with_nbconvert(page, lecture(output * 2, "Runs", "Text"), tmp_path)
     for stops in (0, 0), (1, 0), (2, 0), (2, 1), (2, 2):
         for place, stop in enumerate(stops):

@@ -82,3 +82,15 @@ test("a wrong option is named", async () => {
     /^Check this cluster’s “view”.*“ring” is unknown. Choose from stage, spacetime, both/,
   );
 });
+
+test("quick presses of a remote each count, and after the last step, the key is the page's again", async () => {
+  const page = await openEmbed({ scenario: "overlap", paused: "", speed: "0.0001" });
+  /** @param {string} key */
+  const countPresses = (key) => {
+    const press = () => new page.window.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true });
+    return Array.from({ length: 20 }, press).filter((event) => !page.document.body.dispatchEvent(event)).length;
+  };
+  const steps = countPresses("PageDown");
+  assert.ok(steps >= 2 && steps <= 6, String(steps));
+  assert.equal(countPresses("PageUp"), steps);
+});

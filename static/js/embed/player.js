@@ -10,7 +10,8 @@
  * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
  * @import { Remote } from "./remote.js"
  *
- * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy"> & { verdict_us?: number }} PlayedRun
+ * @typedef {{ at_us: number, operation: string | null }} Finding
+ * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy"> & { verdict?: Finding | null }} PlayedRun
  * @typedef {(moves: TimedCommand[]) => Promise<PlayedRun>} Replay
  */
 import { byId, setText, toast } from "../lib/dom.js";
@@ -110,7 +111,7 @@ export class Player {
     const range = { from_us: this.from_us, to_us: this.to_us };
     this.playback.show(embedded, range, at_us);
     this.app.hidesFuture = this.waits;
-    this.stops = stopsOf(embedded.timeline, range, embedded.verdict_us);
+    this.stops = stopsOf(embedded.timeline, range, embedded.verdict?.at_us);
     this.remote.offerSteps();
     this.time.play.toggleAttribute("disabled", this.from_us === this.to_us);
     if (embedded.copy) this.open.href = urlOf(embedded.copy);
@@ -174,8 +175,11 @@ export class Player {
     this.resumes = false;
     // After a click on the stage, the caption would stay with what was clicked.
     this.app.selection.clear();
-    this.useKeyOf(this.embedded.timeline.operationsBy(until_us, 1)[0]?.[0]);
-    this.playback.play({ from_us: this.target_us, until_us, within_ms: STEP_MAX_MS });
+    const { timeline, verdict } = this.embedded;
+    const showsVerdict = verdict && until_us === this.stops.find((at_us) => at_us >= verdict.at_us);
+    const operation = showsVerdict ? verdict.operation : null;
+    this.useKeyOf(operation ?? timeline.operationsBy(until_us, 1)[0]?.[0]);
+    this.playback.play({ from_us: this.target_us, until_us, operation, within_ms: STEP_MAX_MS });
     this.remote.offerSteps();
   }
 

@@ -42,7 +42,7 @@ timeline.begin(keyframe, from_us);
 timeline.append(changes);
 
 const player = new Player(
-  { timeline, from_us, to_us, title: t("lesson.quiet"), moves: [], copy: "", verdict_us: verdict?.at_us },
+  { timeline, from_us, to_us, title: t("lesson.quiet"), moves: [], copy: "", verdict },
   { ...options, controls: "time views operations", speed: null, paused: true, loop: false, task: "" },
   remote,
 );
