@@ -20,6 +20,8 @@ from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions
 from webapp.rooms.standalone import PLACEHOLDER, BlankPlayer, RunPart, ShownVerdict
 
 _FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
+# The script's prefixes match these, too, but the player has no settings dialog, and reads no history files.
+_UNUSED_TEXT = re.compile(r"setting\..+\.means|check\.(refused|note)\.")
 # Other alphabets use the system's font.
 _LATIN_FONT = "inter-latin-wght-normal.woff2"
 
@@ -59,7 +61,11 @@ def _blank_player(language: Language, table: Iterable[Sequence[str]], *, is_full
         body=_render("parts/standalone_body", language, is_full=is_full),
         styles=files.styles,
         script=files.script,
-        words={code: text for code, text in all_words(language).items() if code.startswith(files.code_prefixes)},
+        words={
+            code: text
+            for code, text in all_words(language).items()
+            if code.startswith(files.code_prefixes) and not _UNUSED_TEXT.match(code)
+        },
         part_note=language.words["saved.part"],
     )
 
