@@ -98,7 +98,7 @@ test-deploy: $(TEST_READY) $(NODE_READY)
 	$(BIN)/python -m pytest -m serial $(ARGS) $(MAY_SELECT_NONE)
 
 test-long: $(TEST_READY) $(NODE_READY) site
-	@$(PROVIDE) browser firefox webkit fonts services containers wine orca java librsvg libreoffice
+	@$(PROVIDE) browser firefox webkit fonts services containers wine orca latex java librsvg libreoffice
 	TEST_SITE=dist/site $(PYTEST) -m '' $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
 	$(BIN)/python -m tests.webapp.server.security.fuzz --messages 100000
 	$(BIN)/python -m tests.deployment.sigkills --kills 100

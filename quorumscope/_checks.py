@@ -71,8 +71,8 @@ class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
     def __str__(self) -> str:
         return as_text(*self._description())
 
-    def _repr_html_(self) -> str:
-        return self._output() if self.word == "violated" else self._table()
+    def _plays_as_result(self) -> bool:
+        return self.word == "violated"
 
     def _run_log(self) -> RunLog | None:
         return self._log

@@ -5,6 +5,7 @@ Rooms, templates, and browsers are only imported then. Most programs never need 
 
 import os
 import sys
+import warnings
 from functools import partial
 from html import escape
 from pathlib import Path
@@ -15,7 +16,7 @@ from msgspec import Struct, structs
 from engine import ENGINE_VERSION, Refused, Scenario, Scripted
 from engine.model.units import Us
 from quorumscope._errors import explained
-from quorumscope._text import Table, as_html, as_text
+from quorumscope._text import Table, as_html, as_markdown, as_text
 from webapp.i18n.catalog import explain
 from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions, player_options
 from webapp.rooms.scenarios import entries_of, text_of
@@ -24,7 +25,7 @@ from webapp.store.log_store import RoomRow
 if TYPE_CHECKING:
     from webapp.rooms.standalone import Playable, ShownVerdict
 
-# A notebook that doesn't trust an output removes its iframe, and then the table shows.
+# A notebook that doesn't trust an output removes its iframe, and then the fallback shows.
 _OUTPUT = """\
 <div class="quorumscope-run {kind} tex2jax_ignore mathjax_ignore">
 <style>
@@ -34,8 +35,10 @@ _OUTPUT = """\
 .quorumscope-run > iframe + div {{ display: none }}
 </style>
 <iframe title="A run of Quorumscope" width="{width}" height="{height}" srcdoc="{page}"></iframe>
-<div class="quorumscope-fallback">{table}</div>
+<div class="quorumscope-fallback">{still}{table}
+<p>To play this run, open it in Jupyter, and trust the notebook.</p></div>
 </div>"""
+_STILL = '<img src="{url}" width="700" alt="A picture of the run that is described below">'
 # In pixels, as for <quorum-scope>.
 _HEIGHT_DEFAULT = 540
 
@@ -57,6 +60,11 @@ class RunLog(Struct, frozen=True):
         return Playable(row, entries_of(self.commands), self.until_us, partial(Run, row, scenario=self.scenario))
 
 
+def _is_in_notebook() -> bool:
+    ipython = sys.modules.get("IPython")
+    return ipython is not None and hasattr(ipython.get_ipython(), "kernel")
+
+
 class ShowsRun:
     """The ways to look at the run of a simulation, a verdict, or a counterexample."""
 
@@ -72,9 +80,8 @@ class ShowsRun:
             options: from_ms, to_ms, view, theme, width, and height, as for an embedded cluster.
         """
         player = player_options(**options)
-        ipython = sys.modules.get("IPython")
-        if ipython and hasattr(ipython.get_ipython(), "kernel"):
-            ipython.display.display({"text/html": self._output(player), "text/plain": repr(self)}, raw=True)
+        if _is_in_notebook():
+            sys.modules["IPython"].display.display(self._formats(player), raw=True)
         elif not self._open_in_browser(options):
             print(as_text(*self._description()))
 
@@ -89,9 +96,40 @@ class ShowsRun:
             OSError: The file can't be written.
         """
         if Path(path).suffix.casefold() not in ("", ".html", ".htm"):
-            raise ValueError(f"{path}: the name has to end in .html. For a picture, open link(), and click Share.")
+            raise ValueError(f'{path}: the name has to end in .html. For an image, write save("run.png").')
         page = self._page(self._required_log(), player_options(**options))
         Path(path).write_text(page, encoding="utf-8", newline="\n")
+
+    @explained('sim.save("run.png")')
+    def save(self, path: str | os.PathLike[str], **options: Any) -> None:
+        """Save a .png, .svg, .gif, or .html file.
+
+        An image shows the moment ``to_ms``, or else the verdict's, or else the last. A GIF leads up to it. Images need
+        the extra ``images``, and Chrome, Edge, or Chromium. This replaces the file.
+
+        Args:
+            options: As for ``show``. An image is scaled to fit ``width`` and ``height``.
+
+        Raises:
+            ValueError: The name has another ending, or there is no run, as in the verdict of a history file.
+            RuntimeError: Something has to be installed first. The message says how.
+            OSError: The file can't be written.
+        """
+        from webapp.rooms import images
+
+        suffix = Path(path).suffix.casefold()
+        if suffix in images.PAGE_SUFFIXES:
+            self.save_html(path, **options)
+            return
+        if suffix not in images.IMAGE_SUFFIXES:
+            raise ValueError(f"{path}: {images.WRONG_SUFFIX}")
+        playable = self._required_log().playable()
+        try:
+            warning = images.save_image(Path(path), playable, self._shown_verdict(), player_options(**options))
+        except images.CannotDraw as error:
+            raise RuntimeError(str(error)) from None
+        if warning:
+            warnings.warn(f"{warning} To choose a part, use from_ms and to_ms.", stacklevel=3)
 
     @explained()
     def link(self, site: str | None = None) -> str:
@@ -116,7 +154,16 @@ class ShowsRun:
             raise ValueError(f"This run doesn't fit into a link. {reason} Use save_html(path) instead.") from None
 
     def _repr_html_(self) -> str:
-        return self._output()
+        return self._output() if self._plays_as_result() else self._table()
+
+    def _repr_mimebundle_(self, include: object = None, exclude: object = None) -> dict[str, str]:
+        if self._plays_as_result():
+            return self._formats()
+        return {"text/html": self._table(), "text/markdown": as_markdown(*self._description())}
+
+    def _plays_as_result(self) -> bool:
+        """Return whether a cell that ends with this shows its run."""
+        return True
 
     def _run_log(self) -> RunLog | None:
         raise NotImplementedError
@@ -144,7 +191,21 @@ class ShowsRun:
         verdict = self._shown_verdict()
         return standalone_page(log.playable().record_with(verdict, options), log.until_us, verdict, rows, options)
 
-    def _output(self, options: PlayerOptions | None = None) -> str:
+    def _formats(self, options: PlayerOptions | None = None) -> dict[str, str]:
+        """Return a notebook's output by media type. Each converter picks one, so each has the verdict."""
+        from webapp.rooms.images import notebook_still
+
+        log = self._run_log()
+        still = None
+        if log and _is_in_notebook():
+            still = notebook_still(log.playable(), self._shown_verdict(), options or DEFAULT_OPTIONS)
+        formats = {"text/plain": repr(self), "text/html": self._output(options, still.small_url if still else "")}
+        # Never both, because Quarto prefers Markdown to an image.
+        if still:
+            return formats | {"image/png": still.in_base64}
+        return formats | {"text/markdown": as_markdown(*self._description())}
+
+    def _output(self, options: PlayerOptions | None = None, still_url: str = "") -> str:
         """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs.
 
         Without options, it's a cell's result. That opens at its verdict or its end, unless it's on a slide.
@@ -159,6 +220,7 @@ class ShowsRun:
             width=options.width or "100%",
             height=options.height or _HEIGHT_DEFAULT,
             page=escape(self._page(log, options)),
+            still=_STILL.format(url=still_url) if still_url else "",
             table=self._table(),
         )
 

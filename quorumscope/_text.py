@@ -1,5 +1,6 @@
-"""Turn rows into tables for terminals and notebooks."""
+"""Turn rows into tables for terminals, notebooks, and documents."""
 
+import re
 from collections.abc import Sequence
 from html import escape
 
@@ -26,6 +27,22 @@ def as_text(*parts: str | Table) -> str:
 def as_html(*parts: str | Table) -> str:
     """Return paragraphs and tables as HTML. It has no colors, so it fits light and dark notebooks."""
     return "".join(f"<p>{escape(part)}</p>" if isinstance(part, str) else _html_table(part) for part in parts)
+
+
+def as_markdown(*parts: str | Table) -> str:
+    """Return paragraphs and tables as Markdown, which converters turn into slides or LaTeX."""
+    blocks = [_escape_markdown(part) if isinstance(part, str) else _markdown_table(part) for part in parts]
+    return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def _escape_markdown(text: str) -> str:
+    # With a backslash before it, a bracket would start a formula.
+    return re.sub(r"[\\`*_{}\[\]<>|$&~^@#\r\n]", lambda match: f"&#{ord(match[0])};", text)
+
+
+def _markdown_table(table: Table) -> str:
+    rows = [table.headings, [":--"] * len(table.headings), *table.rows] if table.rows else []
+    return "\n".join(f"| {' | '.join(map(_escape_markdown, cells))} |" for cells in rows)
 
 
 def _html_table(table: Table) -> str:

@@ -159,7 +159,9 @@ def browser() -> Iterator[Browser]:
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright, suppress(chromium.NoChromium):
-        browser, _ = chromium.launch(playwright.chromium)
+        browser, program = chromium.launch(playwright.chromium)
+        # Images from Python use the same one.
+        os.environ["BROWSER_PATH"] = program or ""
         yield browser
         browser.close()
         return

@@ -4,6 +4,8 @@ import base64
 import gzip
 import json
 import pickle
+import sys
+from html import unescape
 from pathlib import Path
 from typing import get_args
 
@@ -75,6 +77,25 @@ def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
         assert "<iframe" not in shown._repr_html_()
     with pytest.raises(ValueError, match="no run"):
         of_history.save_html(tmp_path / "run.html")
+
+
+def test_without_playwright_an_image_says_what_to_install(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setitem(sys.modules, "playwright", None)
+    with pytest.raises(RuntimeError, match=r"-m pip install playwright$"):
+        stale_read().save(tmp_path / "run.png")
+    result = CliRunner().invoke(run, ["leader-dies", "-o", str(tmp_path / "run.svg")])
+    assert result.exit_code == 2
+    assert "-m pip install playwright" in result.stderr
+    stale_read().save(tmp_path / "run.html")
+    assert [path.name for path in tmp_path.iterdir()] == ["run.html"]
+
+
+def test_without_a_still_every_verdict_has_its_sentence_in_markdown() -> None:
+    violated = qs.check(stale_read("*a*|$b$ <i>"))
+    for verdict in violated, qs.check(violated.history), qs.check(qs.Simulation(), "convergence"):
+        markdown = verdict._repr_mimebundle_()["text/markdown"]
+        assert verdict.sentence in unescape(markdown)
+        assert not {*"*$<"} & {*markdown}
 
 
 def test_a_search_result_shows_its_counterexample() -> None:

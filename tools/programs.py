@@ -43,10 +43,17 @@ GROUPS = {
     },
     "librsvg": {"rsvg-convert": "librsvg2-bin"},
     "libreoffice": {"lodraw": "libreoffice-draw"},
+    "latex": {
+        "pandoc": "pandoc",
+        "pdfimages": "poppler-utils",
+        "pdftotext": "poppler-utils",
+        "xelatex": "texlive-xetex",
+    },
     "java": {"javac": "openjdk-17-jdk-headless", "mvn": "maven"},
     "wine": {"wine": "wine", "wineserver": "wine"},
     "containers": {"git": "git", "mmdebstrap": "mmdebstrap", "systemd-nspawn": "systemd-container"},
 }
+_WITHOUT_PROGRAMS = {"latex": ("lmodern", "texlive-fonts-recommended", "texlive-plain-generic")}
 _PACKAGES = {name: package for group in GROUPS.values() for name, package in group.items()} | {
     "createdb": "postgresql",
     "initdb": "postgresql",
@@ -222,7 +229,7 @@ def provide_packages(group: str) -> None:
         return [package for name, package in GROUPS[group].items() if not find(name)]
 
     if missing() and _may_install():
-        _install(*missing())
+        _install(*missing(), *_WITHOUT_PROGRAMS.get(group, ()))
     if missing():
         print(f"These packages are missing, so their tests won't run: {' '.join(missing())}", flush=True)
 

@@ -178,12 +178,17 @@ def test_the_example_runs_in_a_kernel_and_its_export_plays(page: Page, tmp_path:
     notebook.cells += [nbformat.v4.new_code_cell(source) for source in (claims, "broken.show()")]
     ExecutePreprocessor(timeout=120).preprocess(notebook, {"metadata": {"path": tmp_path}})
     outputs = [output for cell in notebook.cells for output in cell.get("outputs", ())]
-    assert any("image/png" in output.get("data", ()) for output in outputs)
+    # The plot, and a still of each run. Quarto would prefer Markdown to those.
+    assert sum("image/png" in output.get("data", ()) for output in outputs) == 5
+    assert not any("text/markdown" in output.get("data", ()) for output in outputs)
 
     path = tmp_path / "export.html"
     path.write_text(HTMLExporter().from_notebook_node(notebook)[0], encoding="utf-8")
     page.goto(path.as_uri())
     expect(page.locator(".quorumscope-run > iframe")).to_have_count(4)
+    stills = page.locator(".quorumscope-fallback > img")
+    assert stills.evaluate_all("(images) => images.map((image) => image.naturalWidth)") == [1400] * 4
+    expect(stills.first).to_be_hidden()
     check_one_plays_and_the_other_waits(page)
 
 
@@ -228,7 +233,7 @@ def test_runs_play_in_jupyterlab(page: Page, tmp_path: Path) -> None:
         execute("notebook:run-all-cells")
         for place, value in enumerate(MARKUP):
             check_stays_text(player_at(page, place), value)
-        expect(page.locator(".jp-OutputArea img")).to_have_count(0)
+        expect(page.locator(".jp-OutputArea img:not([src^='data:image/jpeg'])")).to_have_count(0)
         expect(page.locator(".jp-OutputArea table").first).to_be_hidden()
         check_one_plays_and_the_other_waits(page)
 

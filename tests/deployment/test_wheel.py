@@ -270,7 +270,8 @@ def test_every_imported_package_is_declared() -> None:
     names_of = packages_distributions()
     for folders, groups in (PACKAGES, ()), (("tests",), ("test",)):
         declared = {
-            canonicalize_name(requirement.name) for requirement in _declared("all", "build-site", groups=groups)
+            canonicalize_name(requirement.name)
+            for requirement in _declared("all", "build-site", "images", groups=groups)
         }
         for package in _imported(*folders):
             assert declared & set(map(canonicalize_name, names_of[package])), f"{package} isn't in pyproject.toml"
@@ -278,7 +279,11 @@ def test_every_imported_package_is_declared() -> None:
 
 @pytest.mark.parametrize(
     ("file", "extras", "groups"),
-    [("site", ["all"], ()), ("run", ["build-site"], ("build",)), ("test", ["all", "build-site"], ("build", "test"))],
+    [
+        ("site", ["all"], ()),
+        ("run", ["build-site"], ("build",)),
+        ("test", ["all", "build-site", "images"], ("build", "test")),
+    ],
 )
 def test_the_locks_match_what_is_declared_and_tested(file: str, extras: list[str], groups: tuple[str, ...]) -> None:
     """``make lock`` updates them."""

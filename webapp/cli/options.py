@@ -74,8 +74,10 @@ def takes_player_options(command: Callable[..., None]) -> Callable[..., None]:
         values = {name: others.pop(name) for name in PlayerOptions.__struct_fields__}
         given = {name: value for name, value in values.items() if value is not None}
         try:
-            if given and not others["html"]:
-                raise Refused("invalid", next(iter(given)), reason="This is for a saved run. Add --html FILE.")
+            if given and not (others["html"] or others["output"]):
+                raise Refused(
+                    "invalid", next(iter(given)), reason="This is for a saved run. Add --html FILE, or -o FILE."
+                )
             player = player_options(**given)
         except Refused as refused:
             fail(refusal_of_option(refused))

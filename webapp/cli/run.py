@@ -76,7 +76,7 @@ from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
-from webapp.rooms import replay
+from webapp.rooms import images, replay
 from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.remedies import Database, remedies
 from webapp.rooms.run import Run
@@ -93,6 +93,21 @@ html_option = click.option(
 )
 
 
+def _checked_output(_context: click.Context, _option: click.Parameter, path: Path | None) -> Path | None:
+    if path and path.suffix.casefold() not in (*images.IMAGE_SUFFIXES, *images.PAGE_SUFFIXES):
+        raise click.BadParameter(images.WRONG_SUFFIX)
+    return path
+
+
+output_option = click.option(
+    "-o",
+    "--output",
+    type=click.Path(dir_okay=False, path_type=Path),
+    callback=_checked_output,
+    help="Also save the run as .png, .svg, .gif, or .html. Images need Playwright, and Chrome, Edge, or Chromium.",
+)
+
+
 @click.command(
     epilog=status_help(ok="it has run. For a verdict, use `quorumscope check`", cannot_run="your --protocol crashed")
 )
@@ -105,6 +120,7 @@ html_option = click.option(
 @click.option("--edn", "export", flag_value="edn", help="Print the history of operations for Jepsen.")
 @click.option("--shiviz", "export", flag_value="shiviz", help="Print all messages for ShiViz.")
 @html_option
+@output_option
 @takes_player_options
 @loads_protocols
 def run(
@@ -117,6 +133,7 @@ def run(
     as_json: bool,
     export: str | None,
     html: Path | None,
+    output: Path | None,
     player: PlayerOptions,
 ) -> None:
     """Run a scenario or a room's log.
@@ -133,14 +150,16 @@ def run(
       quorumscope run sleeping-node
       quorumscope run sleeping-node --w 1 --r 1 --set read_repair=off --seed 7
       quorumscope run sleeping-node --html slide.html
+      quorumscope run sleeping-node -o figure.svg --view spacetime
       quorumscope export ROOM > room.jsonl; quorumscope run room.jsonl --json
       quorumscope run sleeping-node --edn | quorumscope check -
     """
     if sum(map(bool, (digest, as_json, export))) > 1:
         fail("Use only one of --digest, --json, --edn, and --shiviz.")
     row, entries = _source(what, seed, nodes)
-    if html and what not in SCENARIOS and html.resolve() == Path(what).resolve():
-        fail("--html would overwrite the log. Choose another file.")
+    for option, path in ("--html", html), ("--output", output):
+        if path and what not in SCENARIOS and path.resolve() == Path(what).resolve():
+            fail(f"{option} would overwrite the log. Choose another file.")
     if until is not None and math.isnan(until):
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
     until_us = None if until is None else round(until * 1000)
@@ -159,8 +178,8 @@ def run(
                 _print_changes(changes)
             else:
                 print_run(changes)
-        if html:
-            _save_page(html, Playable(row, entries, played.now_us, partial(Run, row, settings)), player)
+        for path in filter(None, (html, output)):
+            _save_run(path, Playable(row, entries, played.now_us, partial(Run, row, settings)), player)
         for note in played.notes:
             warn(f"{what}: {note_sentence(note)}")
         played.raise_if_protocol_failed()
@@ -285,6 +304,7 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @seed_option
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
 @html_option
+@output_option
 @takes_player_options
 @json_option
 @old_exit_code_option
@@ -301,6 +321,7 @@ def find(
     seed: int | None,
     log: Path | None,
     html: Path | None,
+    output: Path | None,
     player: PlayerOptions,
     as_json: bool,
     **options: Any,
@@ -366,8 +387,9 @@ def find(
     _print_result(space, result, site, assessment, as_json)
     if result.counterexample and log:
         _save_log(result.counterexample, log)
-    if result.counterexample and html:
-        _save_counterexample_page(result.counterexample, space.guarantee, html, player)
+    if result.counterexample:
+        for path in filter(None, (html, output)):
+            _save_counterexample(result.counterexample, space.guarantee, path, player)
     sys.exit({"found": Status.VIOLATED, "out_of_runs": Status.UNKNOWN}.get(result.status, Status.OK))
 
 
@@ -415,26 +437,32 @@ def _save_log(counterexample: Counterexample, path: Path) -> None:
         fail(f"Couldn't save the log: {error}", Status.VIOLATED)
 
 
-def _save_counterexample_page(
-    counterexample: Counterexample, guarantee: str, path: Path, player: PlayerOptions
-) -> None:
+def _save_counterexample(counterexample: Counterexample, guarantee: str, path: Path, player: PlayerOptions) -> None:
     row, entries = log_of(counterexample.scenario, counterexample.seed)
     verdict = shown_counterexample(counterexample, guarantee, from_changes(replay.stream(row, entries)), row.clock_us)
-    _save_page(path, Playable(row, entries, row.clock_us, partial(Run, row)), player, verdict)
+    _save_run(path, Playable(row, entries, row.clock_us, partial(Run, row)), player, verdict)
 
 
-def _save_page(path: Path, playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None = None) -> None:
+def _save_run(path: Path, playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None = None) -> None:
     # As always, bad input doesn't hide a violation.
     status = Status.VIOLATED if verdict else Status.BAD_INPUT
     try:
-        part = playable.record_with(verdict, player)
-        operations = list(operations_in([*part.keyframe, *part.changes]).values())
-        page = standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]), player)
-        path.write_text(page, encoding="utf-8", newline="\n")
+        if path.suffix.casefold() not in images.IMAGE_SUFFIXES:
+            path.write_text(_page_of(playable, player, verdict), encoding="utf-8", newline="\n")
+        elif warning := images.save_image(path, playable, verdict, player):
+            warn(f"{warning} To choose a part, use --from and --to.")
+    except images.CannotDraw as error:
+        fail(str(error), status)
     except Refused as refused:
         fail(refusal_of_option(refused), status)
     except OSError as error:
-        fail(f"Couldn't save the page: {error}", status)
+        fail(f"Couldn't save the run: {error}", status)
+
+
+def _page_of(playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None) -> str:
+    part = playable.record_with(verdict, player)
+    operations = list(operations_in([*part.keyframe, *part.changes]).values())
+    return standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]), player)
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:

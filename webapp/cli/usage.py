@@ -67,6 +67,9 @@ def _options_of(context: click.Context) -> list[str]:
 
 def _instead_of_option(name: str, context: click.Context) -> str:
     options = _options_of(context)
+    if name in ("--svg", "--png", "--gif"):
+        command = "add" if "--output" in options else "write: quorumscope run SCENARIO|LOG"
+        return f"For an image of a run, {command} -o run.{name.removeprefix('--')}"
     if options == ["--help"]:
         return "This command has no options. To see what it does, add --help."
     if "--set" in options:

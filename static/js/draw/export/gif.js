@@ -4,6 +4,7 @@
  *
  * @import { AnimationFrame } from "../../model/idle.js"
  * @import { Timeline } from "../../model/timeline.js"
+ * @import { SvgImage } from "./pictures.js"
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
 import { Selection } from "../../model/selection.js";
@@ -26,30 +27,40 @@ const HOLD_MS = 2000;
 export async function gif(timeline, key, frames, onProgress, shouldContinue) {
   const offscreen = new OffscreenStage(timeline, key, SIZE, new Selection());
   try {
-    const encoder = GIFEncoder();
-    let previousPixels = new Uint32Array();
-    for (const [frameIndex, { at_us, isStill }] of frames.entries()) {
-      if (!shouldContinue()) return null;
-      const canvas = await raster(offscreen.at(at_us, !isStill), 1);
-      const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
-      const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
-      const palette = quantize(data, COLORS);
-      const delay = isStill || frameIndex === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
-      // Pixels that haven't changed are transparent, which makes the file many times smaller.
-      const pixels = new Uint32Array(data.buffer);
-      const transparentIndex = palette.length;
-      const indexes = applyPalette(data, palette).map((index, i) =>
-        pixels[i] === previousPixels[i] ? transparentIndex : index,
-      );
-      previousPixels = pixels;
-      const options = { palette: [...palette, [0, 0, 0]], delay, transparent: true, transparentIndex, dispose: 1 };
-      encoder.writeFrame(indexes, canvas.width, canvas.height, options);
-      onProgress(frameIndex / frames.length);
-      await new Promise((resolve) => setTimeout(resolve));
-    }
-    encoder.finish();
-    return new Blob([encoder.bytes()], { type: "image/gif" });
+    return await animation(frames, ({ at_us, isStill }) => offscreen.at(at_us, !isStill), onProgress, shouldContinue);
   } finally {
     offscreen.close();
   }
+}
+
+/**
+ * Return a GIF of any pictures that have the same size.
+ * @param {AnimationFrame[]} frames
+ * @param {(frame: AnimationFrame) => SvgImage | Promise<SvgImage>} draw
+ * @param {(part: number) => void} onProgress
+ */
+export async function animation(frames, draw, onProgress = () => {}, shouldContinue = () => true) {
+  const encoder = GIFEncoder();
+  let previousPixels = new Uint32Array();
+  for (const [frameIndex, frame] of frames.entries()) {
+    if (!shouldContinue()) return null;
+    const canvas = await raster(await draw(frame), 1);
+    const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+    const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
+    const palette = quantize(data, COLORS);
+    const delay = frame.isStill || frameIndex === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
+    // Pixels that haven't changed are transparent, which makes the file many times smaller.
+    const pixels = new Uint32Array(data.buffer);
+    const transparentIndex = palette.length;
+    const indexes = applyPalette(data, palette).map((index, i) =>
+      pixels[i] === previousPixels[i] ? transparentIndex : index,
+    );
+    previousPixels = pixels;
+    const options = { palette: [...palette, [0, 0, 0]], delay, transparent: true, transparentIndex, dispose: 1 };
+    encoder.writeFrame(indexes, canvas.width, canvas.height, options);
+    onProgress(frameIndex / frames.length);
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+  encoder.finish();
+  return new Blob([encoder.bytes()], { type: "image/gif" });
 }

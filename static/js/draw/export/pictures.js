@@ -67,7 +67,7 @@ function captionLines(caption, width) {
 }
 
 /** @param {SVGElement} element @param {string} token a color of the theme */
-function filled(element, token) {
+export function filled(element, token) {
   element.style.fill = `var(${token})`;
   return element;
 }
@@ -123,12 +123,17 @@ export class OffscreenStage {
     this.stage = new Stage(this.box, null);
   }
 
-  /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
-  at(at_us, isMoving) {
+  /** @param {number} at_us @param {boolean} isMoving @returns {Shown} */
+  shownAt(at_us, isMoving) {
     const { timeline, selection } = this;
     const scene = sceneAt(timeline, at_us, this.key);
     if (!scene) throw new Error("nothing to draw");
-    const shown = { scene, timeline, at_us, isMoving, selection };
+    return { scene, timeline, at_us, isMoving, selection };
+  }
+
+  /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
+  at(at_us, isMoving) {
+    const shown = this.shownAt(at_us, isMoving);
     this.stage.draw(shown);
     this.stage.move(shown);
     return standalone(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), captionOf(pictureOf(shown)));
@@ -140,11 +145,10 @@ export class OffscreenStage {
 }
 
 /** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<SvgImage>} */
-export async function spacetimePicture(shown) {
+export async function spacetimePicture(shown, caption = violationCaption(shown) ?? captionOf(pictureOf(shown))) {
   const [{ drawAll }] = await Promise.all([import("../spacetime/diagram.js"), loadStyles("spacetime")]);
   const { timeline, at_us } = shown;
   const from_us = timeline.flightsBetween(timeline.from_us, at_us).at(-MESSAGES_MAX)?.from_us;
-  const caption = violationCaption(shown) ?? captionOf(pictureOf(shown));
   const box = offscreenBox("spacetime");
   try {
     return standalone(box.appendChild(drawAll(shown, from_us ?? timeline.from_us)), caption);
