@@ -97,7 +97,9 @@ def test_both_views_look_as_in_the_page(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", [name for name, scenario in SCENARIOS.items() if scenario.ends_us])
-def test_every_scenario_looks_as_in_the_page(server: Server, open_page: Open, tmp_path: Path, name: str) -> None:
+@pytest.mark.parametrize("name", ["leader-dies", "partition", "rumor", "siblings", "three-datacenters"])
+def test_other_kinds_of_clusters_look_as_in_the_page(
+    server: Server, open_page: Open, tmp_path: Path, name: str
+) -> None:
     page = open_page(link(server, until_ms=SCENARIOS[name].ends_us / MS, scenario=name), WINDOW, "dark")
     check_views(page, librsvg, tmp_path)

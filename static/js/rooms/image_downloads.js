@@ -51,7 +51,9 @@ export class ImageDownloads {
   async exportGif() {
     const { gif } = await import("../draw/export/gif.js");
     const { timeline, key, playhead } = this.app;
-    const frames = framesOf(timeline, playhead.now());
+    // A saved run opens at its start, where nothing leads up to the moment yet.
+    const isAtStart = playhead.now() <= timeline.from_us;
+    const frames = framesOf(timeline, isAtStart ? playhead.present() : playhead.now());
     const bar = byId("gif-progress", HTMLProgressElement);
     const state = byId("gif-state", HTMLElement);
     const from_us = frames[0]?.at_us ?? 0;
