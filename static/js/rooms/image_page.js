@@ -14,7 +14,7 @@
  * @property {{ view: string, theme: string, width: number | null, height: number | null }} options
  * @property {Protocol[]} protocols
  */
-import { extended, resized, row, withText } from "../draw/export/figure.js";
+import { padded, resized, row, withText } from "../draw/export/figure.js";
 import { animation } from "../draw/export/gif.js";
 import { OffscreenStage, raster, spacetimePicture } from "../draw/export/pictures.js";
 import { useProtocols } from "../lib/protocols.js";
@@ -70,12 +70,11 @@ export async function drawImage(order) {
 async function drawGif(stage, order) {
   const frames = framesOf(stage.timeline, order.part.to_us);
   // All frames have the size of the last, but only that gives away the verdict.
-  const lastViews = await viewsAt(stage, order, order.part.to_us, false);
-  const last = withText(lastViews, paragraphsOf(order));
+  const last = withText(await viewsAt(stage, order, order.part.to_us, false), paragraphsOf(order));
   const blob = await animation(frames, async (frame) => {
     if (frame === frames.at(-1)) return resized(last, order.options);
     const views = await viewsAt(stage, order, frame.at_us, !frame.isStill);
-    return resized(extended(resized(views, lastViews), last.height), order.options);
+    return resized(padded(views, last), order.options);
   });
   return { url: await dataUrl(/** @type {Blob} */ (blob)), from_us: frames[0].at_us };
 }

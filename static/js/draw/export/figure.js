@@ -62,8 +62,11 @@ export function resized(picture, { width, height }) {
   return assembled({ width, height }, [placed(picture, x, y, scale)]);
 }
 
-/** Return a picture with empty space below it. @param {SvgImage} picture @param {number} height */
-export const extended = (picture, height) => assembled({ width: picture.width, height }, [placed(picture, 0, 0)]);
+/** Return a picture in the top left corner of a size, and smaller if necessary. @param {SvgImage} picture @param {Size} size */
+export function padded(picture, size) {
+  const scale = Math.min(1, size.width / picture.width, size.height / picture.height);
+  return assembled(size, [placed(picture, 0, 0, scale)]);
+}
 
 /** Return a picture as a group. Office programs misplace an SVG inside another. @param {SvgImage} picture @param {number} x @param {number} y */
 function placed({ text }, x, y, scale = 1) {
