@@ -25,22 +25,23 @@ from webapp.store.log_store import RoomRow
 if TYPE_CHECKING:
     from webapp.rooms.standalone import Playable, ShownVerdict
 
-# A notebook that doesn't trust an output removes its iframe, and then the fallback shows.
+# A notebook that doesn't trust an output removes its iframe, and then the fallback shows. A narrow player is upright.
 _OUTPUT = """\
 <div class="quorumscope-run {kind} tex2jax_ignore mathjax_ignore">
 <style>
-.quorumscope-run {{ width: 100% }}
+.quorumscope-run {{ container-type: inline-size; width: 100% }}
 .quorumscope-run > iframe {{ display: block; box-sizing: border-box; max-width: 100%; max-height: none;
   border: 1px solid #8886 }}
 .quorumscope-run > iframe + div {{ display: none }}
+@container (width < 544px) {{ .quorumscope-run > .auto-height {{ height: 660px }} }}
 </style>
-<iframe title="A run of Quorumscope" width="{width}" height="{height}" srcdoc="{page}"></iframe>
+<iframe title="A run of Quorumscope" class="{sizing}" width="{width}" height="{height}" srcdoc="{page}"></iframe>
 <div class="quorumscope-fallback">{still}{table}
 <p>To play this run, open it in Jupyter, and trust the notebook.</p></div>
 </div>"""
 _STILL = '<img src="{url}" width="700" alt="A picture of the run that is described below">'
-# In pixels, as for <quorum-scope>.
-_HEIGHT_DEFAULT = 540
+# In pixels. It fits on a slide, below a title and a line of code.
+_HEIGHT_DEFAULT = 500
 
 
 class RunLog(Struct, frozen=True):
@@ -184,12 +185,13 @@ class ShowsRun:
     def _table(self) -> str:
         return as_html(*self._description())
 
-    def _page(self, log: RunLog, options: PlayerOptions) -> str:
-        from webapp.rooms.standalone import standalone_page
+    def _page(self, log: RunLog, options: PlayerOptions, *, is_small: bool = False) -> str:
+        from webapp.rooms.player_files import standalone_page
 
         rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
         verdict = self._shown_verdict()
-        return standalone_page(log.playable().record_with(verdict, options), log.until_us, verdict, rows, options)
+        part = log.playable().record_with(verdict, options)
+        return standalone_page(part, log.until_us, verdict, rows, options, is_small=is_small)
 
     def _formats(self, options: PlayerOptions | None = None) -> dict[str, str]:
         """Return a notebook's output by media type. Each converter picks one, so each has the verdict."""
@@ -217,9 +219,10 @@ class ShowsRun:
         options = options or DEFAULT_OPTIONS
         return _OUTPUT.format(
             kind=kind,
+            sizing="" if options.height else "auto-height",
             width=options.width or "100%",
             height=options.height or _HEIGHT_DEFAULT,
-            page=escape(self._page(log, options)),
+            page=escape(self._page(log, options, is_small=True)),
             still=_STILL.format(url=still_url) if still_url else "",
             table=self._table(),
         )
