@@ -51,7 +51,7 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
 
 
 def test_an_earlier_moment_does_not_give_away_the_verdict(tmp_path: Path) -> None:
-    qs.check(stale_read()).save(tmp_path / "run.svg", to_ms=1, view="spacetime")
+    qs.check(stale_read()).save(tmp_path / "run.svg", to_ms=3, view="spacetime")
     lines = texts(ElementTree.parse(tmp_path / "run.svg").getroot())
     assert "n1" in lines
     assert HEADLINE not in lines
@@ -68,7 +68,7 @@ def test_a_command_saves_a_png_in_a_size_and_a_theme(tmp_path: Path) -> None:
 
 @pytest.mark.filterwarnings("error::UserWarning")
 def test_a_gif_has_the_chosen_part(tmp_path: Path) -> None:
-    stale_read().save(tmp_path / "run.gif", from_ms=0.5, to_ms=0.8, width=400)
+    stale_read().save(tmp_path / "run.gif", from_ms=1.5, to_ms=1.8, width=400)
     with Image.open(tmp_path / "run.gif") as image:
         assert (image.width, image.n_frames) == (400, 4)
 
@@ -114,7 +114,7 @@ def test_the_example_keeps_its_pictures_and_verdicts_in_powerpoint_and_pdf(
         markup = "".join(slides.read(name).decode() for name in slides.namelist() if "slides/slide" in name)
     documents = [re.sub("<[^>]*>", "", markup)]
     for pdf in "quorums.pdf", "nbconvert.pdf":
-        assert output_of(program("pdfimages"), "-list", pdf).count(" image ") == len(pictures)
+        assert output_of(program("pdfimages"), "-list", pdf).count(" rgb ") == len(pictures)
         documents.append(output_of(program("pdftotext"), pdf, "-"))
     for document in documents:
         for sentence in sentences:
