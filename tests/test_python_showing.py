@@ -185,7 +185,9 @@ def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     sim = qs.Simulation("leader-dies", w=2)
     sim.run_until(20 * qs.MS)
     page = path.read_text(encoding="utf-8")
-    assert unpacked(page) == content_of(sim)
+    sim.save_html(path)
+    assert unpacked(page) == unpacked(path.read_text(encoding="utf-8"))
+    assert unpacked(page)["boot"]["part"] == part_of(sim)
     assert "write x = apple" in html.fromstring(page).get_element_by_id("fallback").text_content()
 
     CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])

@@ -41,8 +41,8 @@ export function bitmapOf(letters, style) {
 }
 
 /** @param {CSSStyleDeclaration} style */
-function fontOf({ fontWeight, fontFamily }) {
-  return `${fontWeight} ${TRACED_PX}px ${fontFamily}`;
+function fontOf(style) {
+  return `${style.getPropertyValue("font-weight")} ${TRACED_PX}px ${style.fontFamily}`;
 }
 
 /** @param {string} letters @param {string} font @param {string} color */

@@ -65,9 +65,10 @@ class Definitions {
 function copyChildren(parent, definitions) {
   return [...parent.children].flatMap((original) => {
     const style = getComputedStyle(original);
-    if (original.matches(NOT_SHOWN) || style.display === "none" || style.opacity === "0") return [];
+    const opacity = Number(style.getPropertyValue("opacity"));
+    if (original.matches(NOT_SHOWN) || style.display === "none" || opacity === 0) return [];
     const copies = copy(original, style, definitions);
-    if (style.opacity !== "1") fade(copies, Number(style.opacity));
+    if (opacity < 1) fade(copies, opacity);
     const transform = original.getAttribute("transform");
     return copies.length && transform ? [group({ transform }, copies)] : copies;
   });
@@ -127,7 +128,7 @@ function stripes(shape, fill) {
   for (let left = x - ((x + y) % period); left < x + width + height; left += period)
     d += `M${px(left)} ${px(y)}h${px(thickness)}l${px(-height)} ${px(height)}h${px(-thickness)}Z`;
   const style = getComputedStyle(bar);
-  return mark("path", { d, ...paint("fill", style.fill, style.opacity) });
+  return mark("path", { d, ...paint("fill", style.fill, style.getPropertyValue("opacity")) });
 }
 
 /**
