@@ -1,9 +1,9 @@
 """What a run shows of itself. tests/browser/test_notebook.py plays these pages."""
 
-import base64
-import gzip
 import json
 import pickle
+import sys
+from html import unescape
 from pathlib import Path
 from typing import get_args
 
@@ -14,15 +14,11 @@ from lxml import html
 
 import quorumscope as qs
 from engine.counterexamples.space import FaultKind
-from tests.support.shown_runs import stale_read
+from tests.support.shown_runs import stale_read, unpacked
 from webapp.cli.run import find, run
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.standalone import _FAULT_PHRASES
-
-
-def unpacked(page: str) -> dict:
-    return json.loads(gzip.decompress(base64.b64decode(html.fromstring(page).get_element_by_id("packed").text)))
 
 
 def content_of(shown: object) -> dict:
@@ -75,6 +71,25 @@ def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
         assert "<iframe" not in shown._repr_html_()
     with pytest.raises(ValueError, match="no run"):
         of_history.save_html(tmp_path / "run.html")
+
+
+def test_without_playwright_an_image_says_what_to_install(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setitem(sys.modules, "playwright", None)
+    with pytest.raises(RuntimeError, match=r"-m pip install playwright$"):
+        stale_read().save(tmp_path / "run.png")
+    result = CliRunner().invoke(run, ["leader-dies", "-o", str(tmp_path / "run.svg")])
+    assert result.exit_code == 2
+    assert "-m pip install playwright" in result.stderr
+    stale_read().save(tmp_path / "run.html")
+    assert [path.name for path in tmp_path.iterdir()] == ["run.html"]
+
+
+def test_without_a_still_every_verdict_has_its_sentence_in_markdown() -> None:
+    violated = qs.check(stale_read("*a*|$b$ <i>"))
+    for verdict in violated, qs.check(violated.history), qs.check(qs.Simulation(), "convergence"):
+        markdown = verdict._repr_mimebundle_()["text/markdown"]
+        assert verdict.sentence in unescape(markdown)
+        assert not {*"*$<"} & {*markdown}
 
 
 def test_a_search_result_shows_its_counterexample() -> None:
@@ -140,7 +155,7 @@ def test_a_long_run_shows_a_part_and_says_so(monkeypatch: pytest.MonkeyPatch) ->
     content = content_of(sim)
     first, later = content["boot"]["part"], part_of(verdict)
     assert changes_max <= len(first["changes"]) < 1.1 * changes_max
-    assert "This shows only 0 ms to" in content["body"]
+    assert "This shows only 0 ms to" in content["boot"]["note"]
     assert first["to_us"] < later["from_us"] < sim.operations[verdict.witness[0]].responded_us <= later["to_us"]
 
     for number in range(LOG_MAX):
@@ -170,9 +185,44 @@ def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     sim = qs.Simulation("leader-dies", w=2)
     sim.run_until(20 * qs.MS)
     page = path.read_text(encoding="utf-8")
-    assert unpacked(page) == content_of(sim)
-    assert "write x = apple" in html.fromstring(page).find(".//noscript").text_content()
+    sim.save_html(path)
+    assert unpacked(page) == unpacked(path.read_text(encoding="utf-8"))
+    assert unpacked(page)["boot"]["part"] == part_of(sim)
+    assert "write x = apple" in html.fromstring(page).get_element_by_id("fallback").text_content()
 
     CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])
     result = qs.find(w=1, r=1)
     assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"] == content_of(result)["boot"]["verdict"]
+
+
+def test_python_and_the_command_line_have_the_same_options(tmp_path: Path) -> None:
+    path = tmp_path / "run.html"
+    options = {"from": 1, "to": 5, "view": "both", "theme": "dark", "width": 800, "height": 400}
+    qs.find(w=1, r=1).save_html(path, from_ms=1, to_ms=5, view="both", theme="dark", width=800, height=400)
+    boot = unpacked(path.read_text(encoding="utf-8"))["boot"]
+    assert boot["options"] == options
+    assert (boot["part"]["from_us"], boot["part"]["to_us"]) == (1000, 5000)
+    # The verdict is about a later moment.
+    assert (boot["verdict"], boot["note"]) == (None, "")
+
+    path.unlink()
+    CliRunner().invoke(find, ["-w1", "-r1", f"--html={path}", *(f"--{name}={options[name]}" for name in options)])
+    assert unpacked(path.read_text(encoding="utf-8"))["boot"] == boot
+    assert "--view: This is for a saved run" in CliRunner().invoke(run, ["overlap", "--view=both"]).output
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"hieght": 400}, "Did you mean height"),
+        ({"view": "ring"}, "view: .*spacetime"),
+        ({"width": '"><b>'}, "width: "),
+        ({"from_ms": float("nan")}, "from_ms: "),
+        ({"from_ms": 5, "to_ms": 4}, "to_ms: That's before the start"),
+        ({"from_ms": 5000}, "from_ms: The run already ends at"),
+    ],
+)
+def test_a_wrong_option_is_named(tmp_path: Path, options: dict, message: str) -> None:
+    with pytest.raises(qs.Refused, match=message):
+        stale_read().save_html(tmp_path / "run.html", **options)
+    assert not list(tmp_path.iterdir())
