@@ -299,6 +299,7 @@ export interface AssignedTicket {
  *     can_confirm: Whether that student's first link still works, so that their old device can confirm it.
  *     claimants: The others who claim to be this student.
  *     is_taught: Whether the class is live now.
+ *     lectures: Those in which they voted.
  */
 export interface AssignmentSheet {
   readonly title: string;
@@ -311,6 +312,7 @@ export interface AssignmentSheet {
   readonly is_taught: boolean;
   readonly now_ms: number;
   readonly assignments: AssignedChapter[];
+  readonly lectures: ListedLecture[];
 }
 
 /**
@@ -634,6 +636,7 @@ export interface ClassSummary {
   readonly deleted_chapters: Record<string, string>;
   readonly kept_days: number;
   readonly chapters: ChapterSummary[];
+  readonly lectures: ListedLecture[];
 }
 
 /**
@@ -649,6 +652,7 @@ export interface ClassToken {
  *
  * - `code`: The join code, or empty while the door is closed.
  * - `is_taught`: Whether the class is live, and a teacher is connected.
+ * - `ended`: The latest lecture, unless the class is live.
  * - `stage`: The room of the class cluster.
  * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
  * - `members` and `here`: The number of students, and how many of them are connected.
@@ -664,6 +668,7 @@ export interface ClassView {
   readonly has_assignments: boolean;
   readonly is_live: boolean;
   readonly is_taught: boolean;
+  readonly ended: EndedLecture | null;
   readonly stage: string;
   readonly chapter: string | null;
   readonly item: ItemView | null;
@@ -1206,6 +1211,15 @@ export interface EndLive {
 }
 
 /**
+ * A lecture that ended at `at_ms`, and the deadlines of its assigned chapters. Get its summary with HTTP.
+ */
+export interface EndedLecture {
+  readonly id: string;
+  readonly at_ms: number;
+  readonly deadlines_ms: number[];
+}
+
+/**
  * Enter a line of cqlsh, nodetool, or Docker, if the scenario `has_console`. A `line` entity shows the reply.
  *
  * It waits until the earlier lines are finished. An unknown line isn't refused: it gets the shape `not_run`.
@@ -1702,6 +1716,55 @@ export interface Latency {
 }
 
 /**
+ * A chapter of a lecture. Its `number` and `due_ms` are as in `ChapterSummary`.
+ */
+export interface LectureChapter {
+  readonly id: string;
+  readonly title: string;
+  readonly number: number | null;
+  readonly can_be_assigned: boolean;
+  readonly due_ms: number | null;
+}
+
+/**
+ * A question of a lecture. Teachers get its `tally`, and a student their own `choice` and `first_choice`.
+ *
+ * Attributes:
+ *     topic: The title of the item during which it was asked, or "".
+ *     story: The paragraphs that lead to a lesson's prediction.
+ *     choices: Their labels, unless there's a `card`, which has them.
+ *     is_secret: Whether it has a right answer that wasn't shown live, or that an assignment hides. Then only teachers
+ *         get `right`, `why`, and `possible`.
+ */
+export interface LectureQuestion {
+  readonly asked_ms: number;
+  readonly topic: string;
+  readonly text: string;
+  readonly story: string[];
+  readonly picture: QuestionPicture | null;
+  readonly card: QuestionCard | null;
+  readonly choices: string[];
+  readonly is_secret: boolean;
+  readonly right: number | null;
+  readonly why: Sentence | null;
+  readonly possible: readonly Sentence[];
+  readonly tally: VoteCounts | null;
+  readonly choice: number | null;
+  readonly first_choice: number | null;
+}
+
+/**
+ * A lecture of the class with this `title`.
+ */
+export interface LectureSummary {
+  readonly title: string;
+  readonly began_ms: number;
+  readonly now_ms: number;
+  readonly chapters: LectureChapter[];
+  readonly questions: LectureQuestion[];
+}
+
+/**
  * The two files of a teacher's own lesson.
  */
 export interface LessonFiles {
@@ -1827,6 +1890,15 @@ export interface ListedClass {
   readonly id: string;
   readonly title: string;
   readonly members: number;
+}
+
+/**
+ * A lecture, with the IDs of its chapters.
+ */
+export interface ListedLecture {
+  readonly id: string;
+  readonly began_ms: number;
+  readonly chapters: string[];
 }
 
 /**
@@ -2194,6 +2266,7 @@ export interface OperationType {
  * - `mode`: What the student can do with a cluster of the class. In a challenge, that is `watch`.
  * - `room`: Where the student is. If it is null, ask for a place with `request_place`.
  * - `choice` and `first_choice`: Their choice in the latest vote on the current question, and in its first.
+ * - `was_member`: Whether a lecture has ended, and they had joined the class by then.
  */
 export interface OwnView {
   readonly role: "student" | "teacher" | "viewer";
@@ -2206,6 +2279,7 @@ export interface OwnView {
   readonly choice: number | null;
   readonly first_choice: number | null;
   readonly node: NodeView | null;
+  readonly was_member: boolean;
 }
 
 /**
@@ -3598,12 +3672,14 @@ export interface States {
 /** The JSON that answers a request such as "GET guarantees?n=3", or each line of its stream. */
 export type HttpAnswer<Request extends string> =
   Request extends `${infer WithoutQuery}?${string}` ? HttpAnswer<WithoutQuery> :
+  Request extends `GET classes/${string}/lectures/${string}/answers` ? LectureSummary :
   Request extends `GET classes/${string}/members/${string}/results` ? StudentDetails :
   Request extends `GET classes/${string}/assignments/${string}/${string}` ? AssignedQuestion :
   Request extends `POST classes/${string}/assignments/${string}/${string}` ? HandInReceipt :
   Request extends `POST classes/${string}/tickets/${string}/${string}` ? AssignedTicket :
   Request extends `DELETE classes/${string}/members/${string}` ? Deleted :
   Request extends `GET classes/${string}/chapters/${string}` ? ClassChapter :
+  Request extends `GET classes/${string}/lectures/${string}` ? LectureSummary :
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
   Request extends `POST classes/${string}/solutions/${string}` ? JudgedSolution :
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :

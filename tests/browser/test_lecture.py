@@ -180,6 +180,13 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         expect(projector.locator("g.client[data-client=B][data-outcome=ok]")).to_contain_text("apple")
         check_pages(subtests, "answer", *hall.pages)
 
+        teacher.click("#live-outline > summary")
+        press(teacher, "End the live class")
+        expect(teacher.locator(".lecture-result")).to_have_text("2 of 2 right")
+        expect(phone.locator(".lecture-result")).to_have_text("You called it.")
+        expect(phone.locator(".lecture .votes em", has_text="Your first vote")).to_be_visible()
+        check_pages(subtests, "summary", teacher, phone)
+
 
 def test_students_follow_the_teacher_then_try_on_their_own_and_together(
     server: Server, open_page: Open, subtests: pytest.Subtests
@@ -311,7 +318,9 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     offers(page, "Let students try the puzzle")
     page.click("#live-outline > summary")
     press(page, "End the live class")
-    expect(page.locator(".class-grid")).to_contain_text("Started")
+    expect(page.locator("#lecture")).to_contain_text("This lecture had no questions")
+    page.get_by_role("link", name="Back to the class").click()
+    expect(page.locator(".class-grid a[href$='/lectures/1']")).to_contain_text("Started")
     page.get_by_role("button", name="Teach live").first.click()
     offers(page, "Continue:")
     expect(page.locator("#live-other")).to_have_text("Start from the beginning")

@@ -30,10 +30,30 @@ test("a student who inspects something during a vote is led back to its choices"
   await until(() => frame.dataset.pane === "text");
 });
 
-test("students are told that the live class has ended, but those who come later are welcomed", async () => {
+test("a lecture ends with its summary, and students who come later are welcomed", async () => {
   const anna = await week.student("Anna");
-  await does(teacher, "end_live");
-  await anna.shows("#cover", "The live class has ended");
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await does(anna, "vote", { number: anna.app.classroom.classView.poll.number, choice: 1 });
+  await teacher.press("#live-end button");
+  await teacher.shows(".lecture-questions", "Which one?");
+  await projector.shows("#cover", "That’s it for today");
+  await anna.shows(".lecture h1", "The live class has ended");
+  await anna.shows(".lecture [data-own]", "B Your vote");
+  await anna.shows(".lecture-next", "Practice this chapter");
   const ben = await week.student("Ben");
   await ben.shows("#cover", "You’re in, Ben");
+
+  await teacher.press(".lecture-next button", "Assign this chapter");
+  await teacher.shows(".lecture-next", "✓ Assigned");
+  await anna.shows(".lecture-next", "Open your assignment");
+  await projector.shows("#cover", "Your assignment is due");
+
+  await teacher.goto(`teach/${week.id}`, () => true);
+  await teacher.press(".class-top button", "Lecture summaries…");
+  await teacher.shows("#class-dialog li", "Chapter 1");
+  await teacher.press(".class-grid button", "Teach live");
+  await anna.gone(".lecture");
+  await anna.goto(`class/${week.id}`, () => anna.one("a[href$='/lectures/1']"));
+  await anna.goto(`class/${week.id}/lectures/1`, () => true);
+  await anna.shows(".lecture [data-own]", "B Your vote");
 });

@@ -54,6 +54,7 @@ def test_the_term_goes_on(upgraded: Server, platform: str) -> None:
     check_results(known)
     check_links(known)
     check_pictures(known)
+    check_lecture(known)
     # Ben's second point arrives without another launch.
     until(lambda: grades(platform, "Ben Okri") == [1, 2])
 
@@ -70,6 +71,12 @@ def test_the_term_goes_on(upgraded: Server, platform: str) -> None:
 
 def check_results(known: Class) -> None:
     assert known.call("GET", "results.csv").content == (CONNECTED_TERM / "results.csv").read_bytes()
+
+
+def check_lecture(known: Class) -> None:
+    (lecture,) = known.ask("GET")["lectures"]
+    (poll,) = known.ask("GET", f"lectures/{lecture['id']}")["questions"]
+    assert (COLORS[poll["picture"]["url"]], sum(poll["tally"]["counts"])) == ("blue", 1)
 
 
 def check_links(known: Class) -> None:

@@ -59,7 +59,7 @@ _FIELDS: dict[str, Any] = {
 FOR_STUDENTS = {
     "GET /classes/<class_id>/assignments", "GET /classes/<class_id>/assignments/<chapter>/<key>",
     "POST /classes/<class_id>/assignments/<chapter>/<key>", "POST /classes/<class_id>/solutions/<key>",
-    "POST /classes/<class_id>/tickets/<chapter>/<key>",
+    "POST /classes/<class_id>/tickets/<chapter>/<key>", "GET /classes/<class_id>/lectures/<lecture>/answers",
     "set_student_id", "request_place", "vote", "raise_hand", "answer_message",
 }  # fmt: skip
 
@@ -190,6 +190,7 @@ class FullClass:
             "code": self.known.code,
             "member": member,
             "slug": self.slug,
+            "lecture": "1",
             "key": TICKETS if "/tickets/" in rule else key,
             **dict.fromkeys(("chapter", "chapter_id"), CHAPTER),
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),

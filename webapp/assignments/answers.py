@@ -3,7 +3,10 @@
 from msgspec import Struct
 
 from engine.checks.history import Note
+from engine.model.sentence import Sentence
 from webapp.assignments.results import ItemResult, Lateness
+from webapp.classroom.answers import ListedLecture
+from webapp.classroom.lecture.projections import VoteCounts
 from webapp.classroom.model.chapters import QuestionPicture
 from webapp.course.on_call import TicketView
 from webapp.lessons.question import QuestionCard, RightAnswer
@@ -46,6 +49,7 @@ class AssignmentSheet(Struct, frozen=True):
         can_confirm: Whether that student's first link still works, so that their old device can confirm it.
         claimants: The others who claim to be this student.
         is_taught: Whether the class is live now.
+        lectures: Those in which they voted.
     """
 
     title: str
@@ -58,6 +62,7 @@ class AssignmentSheet(Struct, frozen=True):
     is_taught: bool
     now_ms: int
     assignments: list[AssignedChapter]
+    lectures: list[ListedLecture]
 
 
 class AssignedQuestion(Struct, frozen=True):
@@ -142,6 +147,53 @@ class StudentDetails(Struct, frozen=True):
 
     answers: list[LiveAnswer]
     token: str
+
+
+class LectureChapter(Struct, frozen=True):
+    """A chapter of a lecture. Its ``number`` and ``due_ms`` are as in ``ChapterSummary``."""
+
+    id: str
+    title: str
+    number: int | None
+    can_be_assigned: bool
+    due_ms: int | None
+
+
+class LectureQuestion(Struct, frozen=True):
+    """A question of a lecture. Teachers get its ``tally``, and a student their own ``choice`` and ``first_choice``.
+
+    Attributes:
+        topic: The title of the item during which it was asked, or "".
+        story: The paragraphs that lead to a lesson's prediction.
+        choices: Their labels, unless there's a ``card``, which has them.
+        is_secret: Whether it has a right answer that wasn't shown live, or that an assignment hides. Then only teachers
+            get ``right``, ``why``, and ``possible``.
+    """
+
+    asked_ms: int
+    topic: str
+    text: str
+    story: list[str]
+    picture: QuestionPicture | None
+    card: QuestionCard | None
+    choices: list[str]
+    is_secret: bool
+    right: int | None
+    why: Sentence | None
+    possible: tuple[Sentence, ...]
+    tally: VoteCounts | None = None
+    choice: int | None = None
+    first_choice: int | None = None
+
+
+class LectureSummary(Struct, frozen=True):
+    """A lecture of the class with this ``title``."""
+
+    title: str
+    began_ms: int
+    now_ms: int
+    chapters: list[LectureChapter]
+    questions: list[LectureQuestion]
 
 
 class PlatformOffer(Struct, frozen=True):

@@ -178,8 +178,7 @@ def live_answers(state: ClassState, yield_control: Callable[[], None]) -> Iterat
     for poll in list(state.lectures.polls):
         yield_control()
         right = poll.asked.right if poll.is_answered else None
-        choices = {state.people.merged(member): choice for member, choice in poll.choices.items()}
-        for member, choice in choices.items():
+        for member, choice in state.people.by_student(poll.choices).items():
             yield member, poll, None if right is None else choice == right
 
 

@@ -1,20 +1,29 @@
 """A class's page for teachers and for students, and their requests. Those need an access token, as in the classroom."""
 
 from functools import partial
+from typing import Any
 
 from flask import Response
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
-from webapp.assignments import answers, results
+from webapp.assignments import answers, lectures, results
 from webapp.assignments.hand_ins import HandIns, Proof, TicketWork
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.model.state import ReadState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
-from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
+from webapp.classroom.views import (
+    allowed,
+    chapter_title,
+    class_page,
+    item_title,
+    keep_private,
+    listed_lectures,
+    refused,
+)
 from webapp.course.views import reviews
 from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
@@ -28,7 +37,7 @@ from webapp.server.pieces import lazy
 from webapp.server.requests import register_status
 from webapp.server.site import Site, arguments, body, site
 
-register_status(404, "not_assigned")
+register_status(404, "not_assigned", "unknown_lecture")
 register_status(409, "already_answered")
 
 feature = Feature("assignments")
@@ -94,6 +103,7 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
             is_taught=classroom.is_taught,
             now_ms=now_ms,
             assignments=lazy(map(describe, list(state.coursework.chapters))),
+            lectures=listed_lectures(classes.reader(class_id), member.id),
         )
     )
 
@@ -194,6 +204,25 @@ def solve(class_id: str, key: str) -> JsonResponse[answers.JudgedSolution]:
     return JsonResponse(answers.JudgedSolution(stored.receipt if stored else None, best, won=stored is not None))
 
 
+@feature.get("/class/<class_id>/lectures/<lecture>")
+def student_lecture_page(class_id: str, lecture: str) -> str:
+    return _lecture_page(class_id, lecture, {"role": "student"}, home="assignments.student_page")
+
+
+def _lecture_page(class_id: str, lecture: str, boot: dict[str, Any], home: str) -> str:
+    # The script puts it into the path of a request with a token.
+    if not lecture.isdecimal():
+        raise Refused("unknown_lecture", "lecture")
+    return class_page("assignments/lecture", class_id, boot | {"lecture": lecture}, home=home)
+
+
+@feature.get("/classes/<class_id>/lectures/<lecture>/answers")
+def own_answers(class_id: str, lecture: str) -> JsonResponse[answers.LectureSummary]:
+    """Return a student's votes in a lecture, with the right answers that they may know."""
+    access = allowed(class_id, "hand_in")
+    return responses.large_json(lectures.for_student(class_id, lecture, access.actor))
+
+
 # Teachers
 
 
@@ -201,6 +230,19 @@ def solve(class_id: str, key: str) -> JsonResponse[answers.JudgedSolution]:
 def teacher_page(class_id: str) -> str:
     boot = with_account({"has_lti": bool(site().settings.lti)})
     return class_page("assignments/class", class_id, boot, chapters=BUILT_IN)
+
+
+@feature.get("/teach/<class_id>/lectures/<lecture>")
+def teacher_lecture_page(class_id: str, lecture: str) -> str:
+    return _lecture_page(class_id, lecture, with_account({"role": "teacher"}), home="assignments.teacher_page")
+
+
+@feature.get("/classes/<class_id>/lectures/<lecture>")
+@costs(Cost.LONG)
+def lecture_summary(class_id: str, lecture: str) -> JsonResponse[answers.LectureSummary]:
+    """Return a lecture's questions with their votes, the hardest first."""
+    allowed(class_id, "manage")
+    return responses.large_json(lectures.for_teacher(class_id, lecture))
 
 
 @feature.get("/classes/<class_id>/results")

@@ -79,6 +79,14 @@ class ChapterSummary(Struct, frozen=True):
     due_ms: int | None
 
 
+class ListedLecture(Struct, frozen=True):
+    """A lecture, with the IDs of its chapters."""
+
+    id: str
+    began_ms: int
+    chapters: list[str]
+
+
 class ClassSummary(Struct, frozen=True):
     """A class, for its teachers.
 
@@ -108,6 +116,7 @@ class ClassSummary(Struct, frozen=True):
     deleted_chapters: dict[str, str]
     kept_days: int
     chapters: list[ChapterSummary]
+    lectures: list[ListedLecture]
 
 
 class LiveItem(Struct, frozen=True):

@@ -307,6 +307,25 @@ def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
     return chapter.title or current_language().words.get(f"chapter.{chapter_id}.topic", chapter_id)
 
 
+def chapter_number(chapter_id: str) -> int | None:
+    """Return a chapter's place in the course, from 1, or None for a teacher's own."""
+    return [*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None
+
+
+def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list[answers.ListedLecture]:
+    """Return a lazy list of a class's lectures, the latest first. A student only gets those in which they voted."""
+    own_ids = read_state().people.identities(member_id) if member_id else None
+
+    def described(number: int) -> answers.ListedLecture | None:
+        site()[Rooms].yield_control()
+        lecture = read_state().lectures.lecture(str(number))
+        if own_ids and not any(poll.has_vote_of(own_ids) for poll in lecture.polls):
+            return None
+        return answers.ListedLecture(lecture.id, lecture.began_ms, lecture.chapters)
+
+    return lazy(map(described, range(len(read_state().lectures.history), 0, -1)))
+
+
 def item_title(item: Item) -> str:
     """Return an item's own title, or else the site's in the language of the request."""
     language = current_language()
@@ -512,6 +531,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             deleted_chapters=deleted_titles,
             kept_days=min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
             chapters=lazy(map(describe, list(state.coursework.chapters))),
+            lectures=listed_lectures(classes.reader(class_id)),
         )
     )
 
@@ -543,7 +563,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
     return answers.ChapterSummary(
         id=chapter_id,
         title=chapter_title(chapter_id, chapter),
-        number=[*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None,
+        number=chapter_number(chapter_id),
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
         extras=lazy(map(described_by_key, extra_keys)),

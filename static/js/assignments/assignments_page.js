@@ -63,7 +63,8 @@ function draw(sheet) {
   show(
     html`${identity(sheet)}
       ${sheet.is_taught ? html`<p class="card small accent row notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
-      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
+      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}
+      ${lectureList(sheet)}${about(sheet)}`,
     byId("assignments"),
   );
 }
@@ -140,6 +141,15 @@ function resultBadge(result) {
 /** @param {ItemResult} result */
 function receiptText({ receipt, at_ms }) {
   return t("assignment.receipt", { receipt, at: moment(at_ms) });
+}
+
+/** Return the card that leads to the student's answers in each lecture. @param {AssignmentSheet} sheet */
+function lectureList({ lectures }) {
+  if (!lectures.length) return nothing;
+  const rows = lectures.map(
+    (lecture) => html`<li><a href=${urlOf(`class/${id}/lectures/${lecture.id}`)}>${moment(lecture.began_ms)}</a></li>`,
+  );
+  return html`<section class="card form"><h2>${t("lecture.own_list")}</h2><ul class="people">${rows}</ul></section>`;
 }
 
 /** Return the card with the student's ID, their own link, and their receipts. @param {AssignmentSheet} sheet */

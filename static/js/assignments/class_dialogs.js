@@ -13,7 +13,7 @@ import { button, checkbox, copyField, Dialog, onFields } from "../classroom/form
 import { signOutLink } from "../classroom/sign_in.js";
 import { createClass, isLinkSaved, noteLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
-import { day, fileName, moment } from "../lib/class_requests.js";
+import { chapterName, day, fileName, moment } from "../lib/class_requests.js";
 import { download, oneAtATime } from "../lib/dom.js";
 import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
@@ -93,6 +93,16 @@ export class ClassDialogs {
         ? waitingList(page.summary.waiting, (command) => page.send(command))
         : html`<p>${t("door.no_one")}</p>`,
     );
+  }
+
+  lectures() {
+    const { summary, requests } = this.page;
+    const rows = summary.lectures.map(({ id, began_ms, chapters }) => {
+      const names = summary.chapters.filter((chapter) => chapters.includes(chapter.id)).map(chapterName);
+      return html`<li><span><a href=${urlOf(`teach/${requests.id}/lectures/${id}`)}>${moment(began_ms)}</a>
+        <small>${chapters.length ? names.join(" · ") : t("item.sandbox")}</small></span></li>`;
+    });
+    this.dialog.open(t("lecture.list"), () => html`<ul class="people">${rows}</ul>`);
   }
 
   get teacherLink() {

@@ -11,7 +11,7 @@ import { button } from "../classroom/forms.js";
 import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
-import { day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
+import { assignForWeek, day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { classesAs, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
@@ -24,7 +24,6 @@ import { ClassDialogs } from "./class_dialogs.js";
 const DOOR_MS = 3000;
 const RESULTS_MS = 6000;
 const LECTURE_MS = 2 * 3_600_000;
-const WEEK_MS = 7 * 86_400_000;
 /** How many students to list before the teacher asks for all. */
 const ROWS_SHOWN = 50;
 /** Spreadsheets read a table in the way in which their language writes numbers. */
@@ -100,6 +99,7 @@ class ClassPage {
       html`<div class="class-top">
           <div><h1>${title}</h1>
             <p>${t("class.students", {}, students.length)} · ${button(t("class.settings"), () => dialogs.settings(), "link-button")}
+              ${summary.lectures.length ? html`· ${button(`${t("lecture.list")}…`, () => dialogs.lectures(), "link-button")}` : nothing}
               · ${signOutLink()}${rememberButton(this.requests.token, () => this.draw())}
               ${summary.has_live_sandbox ? html`· <a href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>` : nothing}</p></div>
           ${this.door()}
@@ -213,19 +213,21 @@ class ClassPage {
     if (chapter.is_live && progress && this.summary.now_ms - progress.at_ms < LECTURE_MS)
       return html`<a class="button primary" href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>`;
     return html`${button(t("class.teach_live"), () => this.goLive({ type: "start_live", chapter: chapter.id }), isNext ? "primary" : "")}
-      ${progress ? html`<small>${t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })}</small>` : nothing}`;
+      ${progress ? this.lectureLink(chapter, t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })) : nothing}`;
+  }
+
+  /** Link to the summary of a chapter's latest lecture. @param {ChapterSummary} chapter @param {string} label */
+  lectureLink({ id }, label) {
+    const lecture = this.summary.lectures.find(({ chapters }) => chapters.includes(id));
+    const address = lecture ? urlOf(`teach/${this.requests.id}/lectures/${lecture.id}`) : nothing;
+    return html`<small><a href=${address} title=${t("lecture.title")}>${label}</a></small>`;
   }
 
   /** @param {ChapterSummary} chapter */
   assignmentCell(chapter) {
     const { id, due_ms } = chapter;
-    const inWeek = () => new Date(this.summary.now_ms + WEEK_MS).setHours(23, 59, 59, 999);
     if (due_ms === null)
-      return button(
-        t("assignment.assign"),
-        () => this.send({ type: "assign", chapter: id, due_ms: inWeek() }),
-        "small wraps",
-      );
+      return button(t("assignment.assign"), () => this.send(assignForWeek(id, this.summary.now_ms)), "small wraps");
     const isOver = due_ms < this.summary.now_ms;
     const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
     return button(label, () => this.dialogs.assignment(chapter), isOver ? "small wraps" : "small wraps tinted");

@@ -18,7 +18,7 @@ export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_a
 
 /**
  * Return a question's words. A lesson's are in its prose: the step's heading, and the labels of the radio buttons.
- * @param {PollView} poll
+ * @param {Pick<PollView, "card" | "step" | "text" | "choices">} poll
  * @param {ParentNode | null} prose an element that contains the lesson's prose, if it's loaded
  */
 export function pollTexts({ card, step, text, choices }, prose) {
@@ -51,8 +51,11 @@ export function setting({ card, text }, { classView, item }) {
   const picture = classView?.item?.kind === "question" && item?.picture;
   return html`${card && text ? html`<p>${text}</p>` : nothing}
     ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
-    ${card ? html`<div class="poll-story">${story(card)}${foldedFinePrint(card)}</div>` : nothing}`;
+    ${card ? cardStory(card) : nothing}`;
 }
+
+/** @param {QuestionCard} card */
+export const cardStory = (card) => html`<div class="poll-story">${story(card)}${foldedFinePrint(card)}</div>`;
 
 /** @param {QuestionCard} card */
 function foldedFinePrint(card) {

@@ -14,7 +14,6 @@ import { reason } from "../course/story.js";
 import { announceChanges } from "../lib/announcer.js";
 import { TEMPORARY } from "../lib/class_requests.js";
 import { byId, createElement, setText, toast } from "../lib/dom.js";
-import { readStored, writeStored } from "../lib/storage.js";
 import { loadStyles } from "../lib/styles.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
@@ -26,6 +25,7 @@ import {
   hasNoCluster,
   hasOwnPage,
   isBeforeStart,
+  justEnded,
   ownPageText,
   questionCover,
   scoreBars,
@@ -33,6 +33,7 @@ import {
 import { button } from "./forms.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { Following } from "./shared_view.js";
+import { StudentEnding } from "./student_ending.js";
 
 /** @param {string} title @param {unknown} story */
 const frameText = (title, story) => html`<h2>${title}</h2><div class="frame-story">${story}</div>`;
@@ -62,8 +63,8 @@ export class StudentScreen {
     this.announced = "";
     /** The challenge's board. It keeps the student's attempts while they watch. */
     this.game = { started: 0, root: createElement("main") };
-    /** Stores that this tab has seen the class live. The end of a lesson loads another page. */
-    this.wasLiveKey = `quorumscope.was-live.${classroom.id}`;
+    /** The end of a lesson loads another page. */
+    this.ending = app.boot.lesson ? null : new StudentEnding(classroom, this.main);
     this.isNew = location.hash === "#joined";
     if (this.isNew) history.replaceState(null, "", location.pathname + location.search);
     classroom.on(["class", "own_view", "item"], () => this.show());
@@ -92,7 +93,6 @@ export class StudentScreen {
     // Most of the week, students come for their assignments.
     if (this.isNew && !view.is_taught && view.has_assignments) return location.replace(this.home);
     this.isNew = false;
-    if (view.is_live) writeStored(this.wasLiveKey, "yes", true);
     if (this.unsent?.number !== view.poll?.number || this.unsent?.choice === own.choice) this.unsent = null;
     setText(byId("class-title"), view.title);
     this.hand.ariaPressed = String(own.hand);
@@ -102,6 +102,7 @@ export class StudentScreen {
     show(this.actions(view, own), byId("live-actions"));
     this.frame?.showButtons(own.mode !== "watch");
     this.showChallenge(view);
+    this.ending?.show();
     askOnStage(this.app, view.poll, document.getElementById("prose"));
     this.announce(view.poll);
   }
@@ -143,7 +144,7 @@ export class StudentScreen {
     const { item } = classroom;
     if (isBeforeStart(view)) {
       const text = html`<p>${t(view.is_live ? "student.soon" : "student.not_live")}</p>`;
-      const hasEnded = !view.is_live && readStored(this.wasLiveKey, true) !== null;
+      const hasEnded = own.was_member && justEnded(view) !== null;
       return { picture: coverText(hasEnded ? t("student.ended") : t("student.welcome", { name: own.name })), text };
     }
     if (view.poll)
@@ -166,7 +167,9 @@ export class StudentScreen {
   actions(view, own) {
     const { poll, item } = view;
     if (isBeforeStart(view))
-      return view.has_assignments ? html`<a class="button" href=${this.home}>${t("student.assignments")}</a>` : nothing;
+      return view.has_assignments || own.was_member
+        ? html`<a class="button" href=${this.home}>${t("student.assignments")}</a>`
+        : nothing;
     if (this.following.isExploring && poll && isVoting(poll))
       return button(t("student.back_to_vote"), () => this.showVote(), "primary wraps");
     if (this.following.isExploring) return button(t("student.back"), () => this.following.back(), "primary wraps");

@@ -47,6 +47,7 @@ export class TeacherScreen {
     /** Called after each update. @type {(() => void)[]} */
     this.listeners = [];
     this.hasBegun = false;
+    this.isLeaving = false;
     this.loadedFor = "";
     /** The room that was on screen at the last update. */
     this.room = "";
@@ -98,12 +99,16 @@ export class TeacherScreen {
     this.show();
   }
 
-  async end() {
-    if ((await this.send({ type: "end_live" }))?.accepted) this.leave();
+  end() {
+    return this.send({ type: "end_live" });
   }
 
+  /** Go to the summary of the lecture, or else to the class's page. More updates must not restart that. */
   leave() {
-    location.replace(urlOf(`teach/${this.classroom.id}`));
+    if (this.isLeaving) return;
+    this.isLeaving = true;
+    const { id, classView } = this.classroom;
+    location.replace(urlOf(classView?.ended ? `teach/${id}/lectures/${classView.ended.id}` : `teach/${id}`));
   }
 
   /** @param {boolean} on */

@@ -136,7 +136,14 @@ export function day(ms) {
   return new Date(ms).toLocaleDateString(document.documentElement.lang, { month: "short", day: "numeric" });
 }
 
-/** @param {ChapterSummary} chapter */
+const WEEK_MS = 7 * 86_400_000;
+
+/** @param {string} chapter @param {number} now_ms the server's time @returns {ClassCommand} */
+export function assignForWeek(chapter, now_ms) {
+  return { type: "assign", chapter, due_ms: new Date(now_ms + WEEK_MS).setHours(23, 59, 59, 999) };
+}
+
+/** @param {Pick<ChapterSummary, "number" | "title">} chapter */
 export function chapterName({ number, title }) {
   return number ? t("class.chapter", { number, title }) : title;
 }

@@ -69,11 +69,20 @@ class ItemView(Struct, frozen=True):
     is_detour: bool
 
 
+class EndedLecture(Struct, frozen=True):
+    """A lecture that ended at `at_ms`, and the deadlines of its assigned chapters. Get its summary with HTTP."""
+
+    id: str
+    at_ms: int
+    deadlines_ms: list[int]
+
+
 class ClassView(Struct, frozen=True):
     """Event `class`: what everyone in the class sees. Each event replaces the one before.
 
     - `code`: The join code, or empty while the door is closed.
     - `is_taught`: Whether the class is live, and a teacher is connected.
+    - `ended`: The latest lecture, unless the class is live.
     - `stage`: The room of the class cluster.
     - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
     - `members` and `here`: The number of students, and how many of them are connected.
@@ -89,6 +98,7 @@ class ClassView(Struct, frozen=True):
     has_assignments: bool
     is_live: bool
     is_taught: bool
+    ended: EndedLecture | None
     stage: str
     chapter: str | None
     item: ItemView | None
@@ -109,6 +119,7 @@ class OwnView(Struct, frozen=True):
     - `mode`: What the student can do with a cluster of the class. In a challenge, that is `watch`.
     - `room`: Where the student is. If it is null, ask for a place with `request_place`.
     - `choice` and `first_choice`: Their choice in the latest vote on the current question, and in its first.
+    - `was_member`: Whether a lecture has ended, and they had joined the class by then.
     """
 
     role: Role
@@ -121,6 +132,7 @@ class OwnView(Struct, frozen=True):
     choice: int | None = None
     first_choice: int | None = None
     node: NodeView | None = None
+    was_member: bool = False
 
 
 class RosterRow(Struct, frozen=True):
@@ -160,6 +172,7 @@ class TeacherView(Struct, frozen=True):
 CLASS_VIEWS: tuple[type[Struct], ...] = (
     ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
     RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, Lie, ShownSolution,
+    EndedLecture,
 )  # fmt: skip
 
 
@@ -176,6 +189,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         has_assignments=bool(state.coursework.assignments),
         is_live=live.is_on,
         is_taught=live.is_on and has_teacher,
+        ended=_ended_lecture(state),
         stage=state.lectures.stage,
         chapter=live.chapter,
         item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour)
@@ -193,6 +207,14 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
     )
 
 
+def _ended_lecture(state: ClassState) -> EndedLecture | None:
+    if (lecture := state.lectures.ended) is None:
+        return None
+    assignments = state.coursework.assignments
+    deadlines_ms = [assignments[chapter_id].due_ms for chapter_id in lecture.chapters if chapter_id in assignments]
+    return EndedLecture(lecture.id, lecture.latest_ms, deadlines_ms)
+
+
 def _poll_view(poll: Poll) -> PollView:
     """Return a question as students see it: its counts only after the vote, and its answer only once that's shown."""
     question = poll.asked
@@ -206,13 +228,13 @@ def _poll_view(poll: Poll) -> PollView:
         card=question.card,
         choices=question.choices,
         votes=len(poll.votes[-1]),
-        tally=None if poll.is_voting else _vote_counts(poll, right),
+        tally=None if poll.is_voting else vote_counts(poll, right),
         why=question.why if shows_answer else None,
         possible=question.possible if shows_answer else (),
     )
 
 
-def _vote_counts(poll: Poll, right: int | None) -> VoteCounts:
+def vote_counts(poll: Poll, right: int | None) -> VoteCounts:
     def counts(vote: dict[str, int]) -> list[int]:
         by_choice = Counter(vote.values())
         return [by_choice[choice] for choice in range(len(poll.asked.choices))]
@@ -225,6 +247,7 @@ def own_view(state: ClassState, role: Role, member: str | None, raised_hands: Co
     live = state.live
     if member is None:
         return OwnView(role, live.cluster_mode, state.lectures.stage)
+    ended = state.lectures.ended
     return OwnView(
         role=role,
         mode=live.cluster_mode,
@@ -236,6 +259,7 @@ def own_view(state: ClassState, role: Role, member: str | None, raised_hands: Co
         choice=live.poll.votes[-1].get(member) if live.poll else None,
         first_choice=live.poll.votes[0].get(member) if live.poll else None,
         node=_node_view(state, member),
+        was_member=ended is not None and state.people.members[member].joined_ms <= ended.latest_ms,
     )
 
 
@@ -274,5 +298,5 @@ def roster(state: ClassState, here: set[str], raised_hands: Sequence[str], waiti
 
     best_id = min(scores, key=lambda member: scores[member], default=None)
     best_name = state.people.members[best_id].name if best_id else None
-    vote_counts = _vote_counts(live.poll, live.poll.asked.right) if live.poll else None
-    return Roster(rows, vote_counts, best_name, waiting)
+    tally = vote_counts(live.poll, live.poll.asked.right) if live.poll else None
+    return Roster(rows, tally, best_name, waiting)

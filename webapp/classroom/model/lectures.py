@@ -3,7 +3,7 @@
 The *stage* is the room of the class cluster, which everyone watches.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from sys import intern
 
@@ -14,6 +14,10 @@ from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
 from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem, ClassChapter, Item, QuestionItem, SandboxItem
 from webapp.classroom.model.events import Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
+from webapp.classroom.model.people import LECTURE_MS
+
+# The events that begin or continue a lecture.
+_TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | QuestionAsked
 
 
 class Poll(Struct):
@@ -35,6 +39,9 @@ class Poll(Struct):
     @property
     def is_voting(self) -> bool:
         return self.phase in ("voting", "voting_again")
+
+    def has_vote_of(self, member_ids: Collection[str]) -> bool:
+        return any(member_id in vote for vote in self.votes for member_id in member_ids)
 
 
 class Live(Struct):
@@ -107,8 +114,31 @@ class Bookmark(Struct, frozen=True):
     at_ms: int
 
 
+class Lecture(Struct):
+    """The time from going live until the end. If no one ends it, the next one begins after hours without teaching.
+
+    Attributes:
+        id: Its number in the class, from 1.
+        latest_ms: When the class last moved on, or when it ended.
+        opened: The chapter that it went live with.
+        taught: The chapters of its items, apart from detours.
+    """
+
+    id: str
+    began_ms: int
+    latest_ms: int
+    opened: str | None
+    taught: list[str] = []
+    polls: list[Poll] = []
+    has_ended: bool = False
+
+    @property
+    def chapters(self) -> list[str]:
+        return self.taught or ([self.opened] if self.opened else [])
+
+
 class Lectures:
-    """The live lecture, where the class stopped in each chapter, and all questions so far."""
+    """The live lecture, where the class stopped in each chapter, and all lectures and questions so far."""
 
     def __init__(self, chapters: Mapping[str, ClassChapter]) -> None:
         # Not a copy, because a teacher can edit a chapter during a lecture.
@@ -117,6 +147,19 @@ class Lectures:
         self.live = Live()
         self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
+        self.history: dict[str, Lecture] = {}
+        self.latest: Lecture | None = None
+
+    @property
+    def ended(self) -> Lecture | None:
+        """The latest lecture, unless the class is live."""
+        return None if self.live.is_on else self.latest
+
+    def lecture(self, lecture_id: str) -> Lecture:
+        """Return a lecture. Raises Refused("unknown_lecture")."""
+        if lecture_id not in self.history:
+            raise Refused("unknown_lecture", "lecture")
+        return self.history[lecture_id]
 
     def room_of(self, member_id: str) -> str | None:
         """Return the room where a student is, or None if they still need a place."""
@@ -179,6 +222,28 @@ class Lectures:
                 live.solutions[member_id] = event
             case events.ActivityAdvanced() | events.GroupJoined() | events.MessageAnswered() if live.activity:
                 live.activity.apply(event)
+        if isinstance(event, _TEACHING):
+            self._add_to_history(event, wall_ms)
+
+    def _add_to_history(self, event: Event, wall_ms: int) -> None:
+        """Begin, continue, or end a lecture, after an event has changed what's live."""
+        live = self.live
+        lecture = self.latest
+        if not live.is_on:
+            if lecture and not lecture.has_ended:
+                lecture.has_ended = True
+                lecture.latest_ms = wall_ms
+            return
+
+        if lecture is None or lecture.has_ended or wall_ms - lecture.latest_ms > LECTURE_MS:
+            lecture = Lecture(str(len(self.history) + 1), wall_ms, wall_ms, live.chapter)
+            self.latest = self.history[lecture.id] = lecture
+        lecture.latest_ms = wall_ms
+        is_in_chapter = live.item is not None and not live.is_detour
+        if is_in_chapter and live.chapter and live.chapter not in lecture.taught:
+            lecture.taught.append(intern(live.chapter))
+        if isinstance(event, QuestionAsked):
+            lecture.polls.append(self.polls[-1])
 
     def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
         item = self._chapters[event.chapter].find(event.key, event.place)

@@ -24,7 +24,8 @@ PICTURE_BYTES = 200
 _MEMBER_BYTES = 700
 _VERSION_BYTES = 400
 _ITEM_BYTES = 500
-_POLL_BYTES = 500
+_POLL_BYTES = 510
+_LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
 # An entry of a dictionary or a set, or a number in a list.
 _ENTRY_BYTES = 40
@@ -39,7 +40,7 @@ _VALUE_BYTES = 64
 # These replace something that's already counted with the class, a student, an item, a poll, or a group.
 _REPLACING = (
     events.ClassNamed | events.DoorSet | events.LinkReplaced | events.MemberLinkReplaced | events.ClaimChanged
-    | events.LiveChanged | events.ItemStarted | events.StepChanged | events.StageChanged | events.ModeChanged
+    | events.LiveChanged | events.StepChanged | events.StageChanged | events.ModeChanged
     | events.MemberPlaced | events.QuestionAdvanced | events.ActivityAdvanced | events.GroupJoined
     | events.MessageAnswered
 )  # fmt: skip
@@ -52,6 +53,10 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return _ENTRY_BYTES
         case HandedIn():
             return _hand_in_bytes(state, event)
+        case events.LiveChanged(is_on=True) | events.ItemStarted() if not state.live.is_on:
+            return _LECTURE_BYTES
+        case events.ItemStarted():
+            return _POINTER_BYTES
         case _ if isinstance(event, _REPLACING):
             return 0
         case events.MemberJoined():

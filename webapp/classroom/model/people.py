@@ -4,7 +4,7 @@ A student who joins again on another device becomes a new member with a *claim* 
 one member, and gives their work to the other. It can be undone.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from sys import intern
 
 from msgspec import Struct, json, structs
@@ -148,6 +148,10 @@ class People:
         while member.merge:
             member = self.members[member.merge.into]
         return member.id
+
+    def by_student(self, choices: Mapping[str, int]) -> dict[str, int]:
+        """Return a vote with one choice for each student, by their ID after all merges."""
+        return {self.merged(member_id): choice for member_id, choice in choices.items()}
 
     def named(self, name: str) -> Member | None:
         """Return the student with this name, or with one that looks the same."""

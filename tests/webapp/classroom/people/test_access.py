@@ -214,6 +214,7 @@ PAGES = routes("GET", """
     /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
     /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
+    /teach/<class_id>/lectures/<lecture> /class/<class_id>/lectures/<lecture>
 """)  # fmt: skip
 
 OF_ROOMS = routes("GET", """
@@ -224,6 +225,7 @@ FOR_TEACHERS = routes("GET", """
     /classes/<class_id> /classes/<class_id>/chapters/<chapter_id> /classes/<class_id>/code.zip
     /classes/<class_id>/export /classes/<class_id>/lti /classes/<class_id>/members/<member>
     /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
+    /classes/<class_id>/lectures/<lecture>
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
     /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/question

@@ -39,6 +39,7 @@ PAGES = (
 OF_A_CLASS = (
     *("teach/{}", "teach/{}/live", "teach/{}/live/one-leader", "teach/{}/chapter"),
     *("class/{}", "class/{}/live", "class/{}/projector", "class/{}/questions/replication"),
+    *("teach/{}/lectures/1", "class/{}/lectures/1"),
 )
 EMBEDDED = ("embed", "embed/scenario/sleeping-node", "embed/lessons/one-leader", "embed/nosuchroom")
 FAILED = (

@@ -1,0 +1,43 @@
+/** The summary of a lecture, for a teacher or a student. */
+import { nothing } from "lit";
+import { studentSummary, teacherSummary } from "../classroom/lecture_summary.js";
+import { entrance } from "../classroom/sign_in.js";
+import { assignForWeek, mayRetry, reasonOf } from "../lib/class_requests.js";
+import { byId, setText } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+
+/** How often to ask whether the chapter has been assigned. */
+const REFRESH_MS = 20_000;
+
+const { class_id: id, lecture, role, accounts } = startReadingPage();
+const isTeacher = role === "teacher";
+const requests = await entrance.enterClass(id, role, Boolean(accounts?.signed_in));
+let latestRequest = 0;
+
+async function load() {
+  latestRequest += 1;
+  const request = latestRequest;
+  const summary = await (isTeacher ? requests.ask(`lectures/${lecture}`) : requests.ask(`lectures/${lecture}/answers`));
+  if (request !== latestRequest) return;
+  setText(byId("class-problem"), "error" in summary ? reasonOf(summary) : "");
+  if ("error" in summary) {
+    // The page may be open on a computer whose access has ended.
+    if (!mayRetry(summary, 0)) show(nothing, byId("lecture"));
+    return;
+  }
+  const assign = (/** @type {string} */ chapter) => requests.do(assignForWeek(chapter, summary.now_ms)).then(load);
+  show(isTeacher ? teacherSummary(summary, assign) : studentSummary(summary, id, t("lecture.title")), byId("lecture"));
+}
+
+if (requests.token) {
+  void load();
+  addEventListener("pageshow", ({ persisted }) => persisted && load());
+  addEventListener("focus", load);
+  setInterval(() => document.hidden || load(), REFRESH_MS);
+} else {
+  // That page says how to get in.
+  location.replace(urlOf(isTeacher ? `teach/${id}` : `class/${id}`));
+}

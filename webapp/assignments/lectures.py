@@ -1,0 +1,173 @@
+"""The summary of a lecture. Teachers get everyone's votes without names, and a student gets only their own."""
+
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from math import inf
+
+from msgspec import structs
+
+from engine.model.outcomes import Refused
+from webapp.assignments import results
+from webapp.assignments.answers import LectureChapter, LectureQuestion, LectureSummary
+from webapp.classroom.lecture.projections import VoteCounts, vote_counts
+from webapp.classroom.model.chapters import LessonItem, QuestionItem, QuestionPicture
+from webapp.classroom.model.coursework import has_one_answer
+from webapp.classroom.model.lectures import Lecture, Poll
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters.pictures import item_with_pictures
+from webapp.classroom.registry import Classes
+from webapp.classroom.views import chapter_number, chapter_title, item_title
+from webapp.i18n.languages import current_language
+from webapp.lessons.experiment import BrokenLesson
+from webapp.lessons.lesson import Library
+from webapp.lessons.rendering import PredictionTexts, prediction_texts
+from webapp.rooms.registry import Rooms
+from webapp.server.pieces import lazy
+from webapp.server.site import site
+
+
+def for_teacher(class_id: str, lecture_id: str) -> LectureSummary:
+    """Return a lecture's questions with their votes, the hardest first. Raises Refused("unknown_lecture")."""
+    read_state = site()[Classes].reader(class_id)
+    now_ms = site()[Classes].wall_ms()
+    state = read_state()
+    lecture = state.lectures.lecture(lecture_id)
+    ranks = {poll.number: _rank(_tally(state, poll)) for poll in _polls_to_list(lecture)}
+
+    def described(number: int) -> LectureQuestion:
+        current = read_state()
+        poll = current.lectures.polls[number - 1]
+        return structs.replace(_question(class_id, current, poll, now_ms), tally=_tally(current, poll))
+
+    questions = map(described, sorted(ranks, key=lambda number: ranks[number]))
+    return LectureSummary(state.title, lecture.began_ms, now_ms, list(_chapters(state, lecture)), lazy(questions))
+
+
+def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummary:
+    """Return the questions that a student voted on, in order. Raises Refused("unknown_lecture").
+
+    The others stay secret, because the lecture may have been a rehearsal.
+    """
+    read_state = site()[Classes].reader(class_id)
+    now_ms = site()[Classes].wall_ms()
+    state = read_state()
+    lecture = state.lectures.lecture(lecture_id)
+    own_ids = set(state.people.identities(member_id))
+
+    def described(number: int) -> LectureQuestion:
+        current = read_state()
+        poll = current.lectures.polls[number - 1]
+        question = _question(class_id, current, poll, now_ms)
+        if question.is_secret:
+            # The title of a question's item could give its answer away, too.
+            question = structs.replace(question, right=None, why=None, possible=(), topic="")
+        choice = _own_choice(poll.choices, own_ids)
+        return structs.replace(question, choice=choice, first_choice=_own_choice(poll.votes[0], own_ids))
+
+    numbers = [poll.number for poll in lecture.polls if poll.has_vote_of(own_ids)]
+    chapters = [chapter for chapter in _chapters(state, lecture) if chapter.number or chapter.due_ms is not None]
+    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
+
+
+def _own_choice(choices: Mapping[str, int], own_ids: Collection[str]) -> int | None:
+    """Return a student's choice. If they voted on two devices, the same one counts as in ``People.by_student``."""
+    own_choices = [choice for member_id, choice in choices.items() if member_id in own_ids]
+    return own_choices[-1] if own_choices else None
+
+
+def _polls_to_list(lecture: Lecture) -> Iterator[Poll]:
+    """Yield a lecture's questions. Skip one without votes if it was canceled, or if it repeats a prediction.
+
+    A teacher who pages back through a lesson asks its prediction again.
+    """
+
+    def identity(poll: Poll) -> object:
+        return (poll.item.name, poll.asked.step) if poll.item and poll.asked.step else poll.number
+
+    listed = {identity(poll) for poll in lecture.polls if any(poll.votes)}
+    for poll in list(lecture.polls):
+        was_canceled = poll.phase == "closed" and not poll.is_answered
+        if any(poll.votes) or not (was_canceled or identity(poll) in listed):
+            listed.add(identity(poll))
+            yield poll
+
+
+def _tally(state: ClassState, poll: Poll) -> VoteCounts:
+    """Count each student once, even if they voted on two devices. Removed students count, as the class saw it."""
+    site()[Rooms].yield_control()
+    votes = [poll.votes[0], poll.choices] if len(poll.votes) > 1 else poll.votes
+    merged = structs.replace(poll, votes=[state.people.by_student(vote) for vote in votes])
+    return vote_counts(merged, poll.asked.right)
+
+
+def _rank(tally: VoteCounts) -> tuple[bool, float, float]:
+    """Sort by the share of right votes in the end, and then at first. Opinions follow, then questions without votes."""
+
+    def right_share(counts: list[int]) -> float:
+        return counts[tally.right] / sum(counts) if tally.right is not None and any(counts) else inf
+
+    return not any(tally.counts), right_share(tally.counts), right_share(tally.first_counts or tally.counts)
+
+
+def _question(class_id: str, state: ClassState, poll: Poll, now_ms: int) -> LectureQuestion:
+    """Return a question with its answer, but without votes."""
+    site()[Rooms].yield_control()
+    asked = poll.asked
+    texts = _texts(poll)
+    # The title of a teacher's own question is its text.
+    is_own_question = isinstance(poll.item, QuestionItem) and not poll.item.name
+    return LectureQuestion(
+        asked_ms=poll.asked_ms,
+        topic=item_title(poll.item) if poll.item and not is_own_question else "",
+        text=texts.question,
+        story=texts.story,
+        picture=_picture(class_id, poll),
+        card=asked.card,
+        choices=[texts.labels.get(choice, choice) for choice in asked.choices],
+        is_secret=asked.right is not None and (not poll.is_answered or _is_hidden_homework(state, poll, now_ms)),
+        right=asked.right,
+        why=asked.why,
+        possible=asked.possible,
+    )
+
+
+def _picture(class_id: str, poll: Poll) -> QuestionPicture | None:
+    if isinstance(poll.item, QuestionItem) and poll.item.title == poll.asked.text:
+        return item_with_pictures(poll.item, site()[Classes].pictures(class_id)).picture
+    return None
+
+
+def _texts(poll: Poll) -> PredictionTexts:
+    """Return a question's words. The log only has the IDs of a prediction's, and its lesson may be gone by now."""
+    if poll.asked.step is None:
+        return PredictionTexts(poll.asked.text, [], {})
+    if isinstance(poll.item, LessonItem):
+        with suppress(Refused, BrokenLesson):
+            return prediction_texts(site()[Library].get(poll.item.name), poll.asked.step, current_language())
+    return PredictionTexts(current_language().words["lecture.lost_question"], [], {})
+
+
+def _is_hidden_homework(state: ClassState, poll: Poll, now_ms: int) -> bool:
+    """Return True if any assignment has the same question, and hides its answer."""
+    if poll.item is None or poll.asked.operation is None or not has_one_answer(poll.item):
+        return False
+    return any(
+        item.content == poll.item.content and results.is_hidden(state, chapter_id, item, now_ms)
+        for chapter_id, items in results.assigned(state).items()
+        for item in items.values()
+    )
+
+
+def _chapters(state: ClassState, lecture: Lecture) -> Iterator[LectureChapter]:
+    """Yield a lecture's chapters, unless they've been deleted."""
+    coursework = state.coursework
+    for chapter_id in lecture.chapters:
+        if chapter := coursework.chapters.get(chapter_id):
+            assignment = coursework.assignments.get(chapter_id)
+            yield LectureChapter(
+                id=chapter_id,
+                title=chapter_title(chapter_id, chapter),
+                number=chapter_number(chapter_id),
+                can_be_assigned=bool(coursework.keys_to_assign(chapter_id, chapter, None)),
+                due_ms=assignment.due_ms if assignment else None,
+            )
