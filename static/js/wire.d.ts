@@ -652,7 +652,7 @@ export interface ClassToken {
  *
  * - `code`: The join code, or empty while the door is closed.
  * - `is_taught`: Whether the class is live, and a teacher is connected.
- * - `ended`: The latest lecture, unless the class is live.
+ * - `ended`: The lecture that has ended in the last four hours, unless the class is live again.
  * - `stage`: The room of the class cluster.
  * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
  * - `members` and `here`: The number of students, and how many of them are connected.
@@ -1211,11 +1211,10 @@ export interface EndLive {
 }
 
 /**
- * A lecture that ended at `at_ms`, and the deadlines of its assigned chapters. Get its summary with HTTP.
+ * A lecture, and the upcoming deadlines of its chapters, in order. Get its summary with HTTP.
  */
 export interface EndedLecture {
   readonly id: string;
-  readonly at_ms: number;
   readonly deadlines_ms: number[];
 }
 

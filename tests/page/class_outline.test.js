@@ -34,6 +34,7 @@ test("a lecture ends with its summary, and students who come later are welcomed"
   const anna = await week.student("Anna");
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
   await does(anna, "vote", { number: anna.app.classroom.classView.poll.number, choice: 1 });
+  await teacher.press("#live-outline > summary");
   await teacher.press("#live-end button");
   await teacher.shows(".lecture-questions", "Which one?");
   await projector.shows("#cover", "That’s it for today");
@@ -51,7 +52,7 @@ test("a lecture ends with its summary, and students who come later are welcomed"
   await teacher.goto(`teach/${week.id}`, () => true);
   await teacher.press(".class-top button", "Lecture summaries…");
   await teacher.shows("#class-dialog li", "Chapter 1");
-  await teacher.press(".class-grid button", "Teach live");
+  await teacher.press(".class-grid button.primary", "Teach live");
   await anna.gone(".lecture");
   await anna.goto(`class/${week.id}`, () => anna.one("a[href$='/lectures/1']"));
   await anna.goto(`class/${week.id}/lectures/1`, () => true);

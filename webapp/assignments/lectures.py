@@ -31,7 +31,7 @@ def for_teacher(class_id: str, lecture_id: str) -> LectureSummary:
     read_state = site()[Classes].reader(class_id)
     now_ms = site()[Classes].wall_ms()
     state = read_state()
-    lecture = state.lectures.lecture(lecture_id)
+    lecture = _find(state, lecture_id)
     ranks = {poll.number: _rank(_tally(state, poll)) for poll in _polls_to_list(lecture)}
 
     def described(number: int) -> LectureQuestion:
@@ -51,7 +51,7 @@ def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummar
     read_state = site()[Classes].reader(class_id)
     now_ms = site()[Classes].wall_ms()
     state = read_state()
-    lecture = state.lectures.lecture(lecture_id)
+    lecture = _find(state, lecture_id)
     own_ids = set(state.people.identities(member_id))
 
     def described(number: int) -> LectureQuestion:
@@ -67,6 +67,12 @@ def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummar
     numbers = [poll.number for poll in lecture.polls if poll.has_vote_of(own_ids)]
     chapters = [chapter for chapter in _chapters(state, lecture) if chapter.number or chapter.due_ms is not None]
     return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
+
+
+def _find(state: ClassState, lecture_id: str) -> Lecture:
+    if lecture_id not in state.lectures.history:
+        raise Refused("unknown_lecture", "lecture")
+    return state.lectures.history[lecture_id]
 
 
 def _own_choice(choices: Mapping[str, int], own_ids: Collection[str]) -> int | None:

@@ -48,7 +48,15 @@ class Classroom(Loaded):
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
 
-    def __init__(self, row: ClassRow, stored_seq: int, emit: Emit, wall_s: float, reservation: Reservation) -> None:
+    def __init__(
+        self,
+        row: ClassRow,
+        stored_seq: int,
+        emit: Emit,
+        wall_s: float,
+        reservation: Reservation,
+        wall_ms: Callable[[], int],
+    ) -> None:
         self.reservation = reservation
         self.row = row
         self.state = ClassState()
@@ -63,6 +71,7 @@ class Classroom(Loaded):
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
+        self._wall_ms = wall_ms
         self._teacher_view: TeacherView | None = None
         # The latest updates sent, to the whole class and to each connection.
         self._sent_class_view: ClassView | None = None
@@ -283,7 +292,8 @@ class Classroom(Loaded):
                     self._emit("class", view, sid)
 
     def _view(self) -> ClassView:
-        return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here), self.has_teacher)
+        here = len(self.members_here)
+        return class_view(self.state, self.row.id, self.row.code or "", here, self.has_teacher, self._wall_ms())
 
     def _roster(self) -> Roster:
         return roster(self.state, self.members_here, [*self.raised_hands], self.waiting.requests)

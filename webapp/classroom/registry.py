@@ -282,7 +282,7 @@ class Classes:
         length = self.store.class_length(class_id)
         if class_id not in self._cached:
             reservation = Reservation(self.rooms.quotas.memory, CLASS, self.rooms.quotas.address())
-            self._cached[class_id] = Classroom(row, length, self.emit, now_s, reservation)
+            self._cached[class_id] = Classroom(row, length, self.emit, now_s, reservation, self.wall_ms)
         classroom = self._cached[class_id]
         entries = self.store.class_entries(class_id, classroom.state.seq, EVENTS_AT_ONCE)
         new_events = [read_event(entry.event) for entry in entries]

@@ -318,7 +318,7 @@ def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list
 
     def described(number: int) -> answers.ListedLecture | None:
         site()[Rooms].yield_control()
-        lecture = read_state().lectures.lecture(str(number))
+        lecture = read_state().lectures.history[str(number)]
         if own_ids and not any(poll.has_vote_of(own_ids) for poll in lecture.polls):
             return None
         return answers.ListedLecture(lecture.id, lecture.began_ms, lecture.chapters)

@@ -15,12 +15,6 @@ import { groups } from "./be_the_node.js";
 import { codeSheet } from "./door.js";
 import { bars } from "./poll.js";
 
-/** How long the screens show the end of a lecture. After that, people are waiting for the next one. */
-const ENDING_MS = 4 * 3_600_000;
-
-/** Return the lecture that has just ended, or null. @param {ClassView} view */
-export const justEnded = ({ ended }) => (ended && Date.now() - ended.at_ms < ENDING_MS ? ended : null);
-
 /** Return true until the teacher has begun the chapter. @param {ClassView} view */
 export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapter !== null && item === null);
 
@@ -49,8 +43,7 @@ export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum
 export function cover(classroom, showsCode, onReplay = null) {
   const { classView: view, item } = classroom;
   if (!view) return null;
-  const ended = justEnded(view);
-  if (ended) return farewell(ended);
+  if (view.ended) return farewell(view.ended);
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
   if (view.activity) return groups(view.activity, onReplay);
@@ -59,10 +52,10 @@ export function cover(classroom, showsCode, onReplay = null) {
 }
 
 /** @param {EndedLecture} lecture */
-function farewell({ at_ms, deadlines_ms }) {
-  const open = deadlines_ms.filter((due_ms) => due_ms > at_ms);
+function farewell({ deadlines_ms }) {
+  const [due_ms] = deadlines_ms;
   return html`<div class="cover-text"><h2>${t("lecture.farewell")}</h2><p>${t("lecture.farewell_about")}</p>
-    ${open.length ? html`<p><b>${t("lecture.farewell_due", { at: moment(Math.min(...open)) })}</b></p>` : nothing}</div>`;
+    ${due_ms ? html`<p><b>${t("lecture.farewell_due", { at: moment(due_ms) })}</b></p>` : nothing}</div>`;
 }
 
 /** A question that has no cluster, with its picture. @param {Classroom} classroom */

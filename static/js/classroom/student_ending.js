@@ -10,7 +10,6 @@ import { createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { justEnded } from "./cover.js";
 import { studentSummary } from "./lecture_summary.js";
 
 /** Delay before answers that didn't arrive are requested again. */
@@ -22,13 +21,16 @@ export class StudentEnding {
     this.classroom = classroom;
     this.frame = frame;
     this.root = createElement("main", "lecture");
+    this.root.tabIndex = -1;
+    // Space and End have to scroll, instead of moving the hidden cluster's clock.
+    this.root.addEventListener("keydown", (event) => event.stopPropagation());
     /** The lecture and its deadlines, as they were at the latest request. */
     this.loadedFor = "";
   }
 
   show() {
     const { classView, ownView } = this.classroom;
-    const ended = classView && ownView?.was_member ? justEnded(classView) : null;
+    const ended = ownView?.was_member && classView?.ended;
     if (!ended) {
       this.loadedFor = "";
       return this.root.remove();
@@ -37,6 +39,7 @@ export class StudentEnding {
     if (!this.root.isConnected) {
       this.frame.after(this.root);
       show(html`<h1>${t("student.ended")}</h1><p>${t("live.loading")}</p>`, this.root);
+      this.root.focus({ preventScroll: true });
       announce(t("student.ended"));
     }
     const wanted = JSON.stringify(ended);

@@ -25,7 +25,6 @@ import {
   hasNoCluster,
   hasOwnPage,
   isBeforeStart,
-  justEnded,
   ownPageText,
   questionCover,
   scoreBars,
@@ -144,7 +143,7 @@ export class StudentScreen {
     const { item } = classroom;
     if (isBeforeStart(view)) {
       const text = html`<p>${t(view.is_live ? "student.soon" : "student.not_live")}</p>`;
-      const hasEnded = own.was_member && justEnded(view) !== null;
+      const hasEnded = own.was_member && view.ended !== null;
       return { picture: coverText(hasEnded ? t("student.ended") : t("student.welcome", { name: own.name })), text };
     }
     if (view.poll)

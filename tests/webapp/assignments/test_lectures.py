@@ -7,8 +7,9 @@ import pytest
 
 from tests.support.assignments import OWN_LESSON, now_ms
 from tests.support.classroom import call, new_class
+from tests.support.school import Hall, hall
 from tests.support.server import Server
-from webapp.classroom.model import events
+from webapp.classroom.model import commands, events
 from webapp.classroom.model.people import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.catalog import ENGLISH
@@ -17,6 +18,8 @@ from webapp.lessons.lesson import built_in
 from webapp.lessons.rendering import prediction_texts
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
+
+__all__ = ["hall"]
 
 pytestmark = pytest.mark.server
 
@@ -83,6 +86,15 @@ def test_a_lecture_lasts_until_its_end_or_a_long_break() -> None:
 
     found = [(lecture.chapters, len(lecture.polls)) for lecture in state.lectures.history.values()]
     assert found == [(["replication", "quorums"], 2), ([], 0), (["scale"], 0), (["quorums"], 2), (["quorums"], 1)]
+
+
+def test_the_screens_show_the_end_for_a_few_hours(hall: Hall) -> None:
+    hall.teach(commands.StartLive("quorums"), commands.Assign("quorums", 1), commands.Assign("scale", 2**41))
+    assert hall.sees(hall.viewer).ended is None
+    hall.teach(commands.EndLive())
+    assert hall.sees(hall.viewer).ended.deadlines_ms == []
+    hall.wait(LECTURE_MS / 1000 + 1)
+    assert hall.sees(hall.viewer).ended is None
 
 
 def test_the_hardest_question_comes_first(taught: Taught) -> None:

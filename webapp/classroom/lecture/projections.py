@@ -19,6 +19,7 @@ from webapp.classroom.model.chapters import QuestionItem
 from webapp.classroom.model.commands import ShareView
 from webapp.classroom.model.events import Door, Mode, Phase, ShownSolution
 from webapp.classroom.model.lectures import Poll
+from webapp.classroom.model.people import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.admission import PendingJoin
 from webapp.classroom.people.permissions import Role
@@ -70,10 +71,9 @@ class ItemView(Struct, frozen=True):
 
 
 class EndedLecture(Struct, frozen=True):
-    """A lecture that ended at `at_ms`, and the deadlines of its assigned chapters. Get its summary with HTTP."""
+    """A lecture, and the upcoming deadlines of its chapters, in order. Get its summary with HTTP."""
 
     id: str
-    at_ms: int
     deadlines_ms: list[int]
 
 
@@ -82,7 +82,7 @@ class ClassView(Struct, frozen=True):
 
     - `code`: The join code, or empty while the door is closed.
     - `is_taught`: Whether the class is live, and a teacher is connected.
-    - `ended`: The latest lecture, unless the class is live.
+    - `ended`: The lecture that has ended in the last four hours, unless the class is live again.
     - `stage`: The room of the class cluster.
     - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
     - `members` and `here`: The number of students, and how many of them are connected.
@@ -176,7 +176,7 @@ CLASS_VIEWS: tuple[type[Struct], ...] = (
 )  # fmt: skip
 
 
-def class_view(state: ClassState, class_id: str, code: str, here: int, has_teacher: bool) -> ClassView:
+def class_view(state: ClassState, class_id: str, code: str, here: int, has_teacher: bool, now_ms: int) -> ClassView:
     live = state.live
     item = state.live.item
     has_picture = isinstance(item, QuestionItem) and item.picture is not None
@@ -189,7 +189,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         has_assignments=bool(state.coursework.assignments),
         is_live=live.is_on,
         is_taught=live.is_on and has_teacher,
-        ended=_ended_lecture(state),
+        ended=_ended_lecture(state, now_ms),
         stage=state.lectures.stage,
         chapter=live.chapter,
         item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour)
@@ -207,12 +207,14 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
     )
 
 
-def _ended_lecture(state: ClassState) -> EndedLecture | None:
-    if (lecture := state.lectures.ended) is None:
+def _ended_lecture(state: ClassState, now_ms: int) -> EndedLecture | None:
+    lecture = state.lectures.ended
+    # Later, people who open a live screen are waiting for the next one.
+    if lecture is None or now_ms - lecture.latest_ms > LECTURE_MS:
         return None
     assignments = state.coursework.assignments
     deadlines_ms = [assignments[chapter_id].due_ms for chapter_id in lecture.chapters if chapter_id in assignments]
-    return EndedLecture(lecture.id, lecture.latest_ms, deadlines_ms)
+    return EndedLecture(lecture.id, sorted(due_ms for due_ms in deadlines_ms if due_ms >= now_ms))
 
 
 def _poll_view(poll: Poll) -> PollView:

@@ -155,12 +155,6 @@ class Lectures:
         """The latest lecture, unless the class is live."""
         return None if self.live.is_on else self.latest
 
-    def lecture(self, lecture_id: str) -> Lecture:
-        """Return a lecture. Raises Refused("unknown_lecture")."""
-        if lecture_id not in self.history:
-            raise Refused("unknown_lecture", "lecture")
-        return self.history[lecture_id]
-
     def room_of(self, member_id: str) -> str | None:
         """Return the room where a student is, or None if they still need a place."""
         if self.live.cluster_mode == "solo":

@@ -35,7 +35,9 @@ def measured(log: Iterable[Event]) -> tuple[int, int]:
     lines = [json.encode(event).decode() for event in log]
     tracemalloc.start()
     try:
-        classroom = Classroom(ClassRow("class", None), 0, lambda *_: None, 0, Reservation(Memory(), CLASS, ""))
+        classroom = Classroom(
+            ClassRow("class", None), 0, lambda *_: None, 0, Reservation(Memory(), CLASS, ""), lambda: NOW_MS
+        )
         for seq, line in enumerate(lines, 1):
             classroom.apply(
                 [ClassEntry(seq, NOW_MS + seq, "teacher", "", 0, line)], [read_event(line.encode().decode())]
