@@ -200,14 +200,17 @@ export interface AnswerState {
 /**
  * Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
  *
- * Without one, ask a `text` with the choices A to D. It has no right answer.
+ * Without one, ask a `text` with two to six `choices`, or else A to D. One can be `right`, counted from 0.
  *
- * Refusals: `long_text`, `no_outcome`, `not_live`, `not_now`, and the operation's own.
+ * Refusals: `bad_choices`, `empty_text`, `long_text`, `no_outcome`, `not_live`, `not_now`,
+ * `unknown_choice`, and the operation's own.
  */
 export interface AskQuestion {
   readonly type: "ask_question";
   readonly operation?: ReadCommand | WriteCommand | IncrementCommand | AddItemCommand | null;
   readonly text?: string;
+  readonly choices?: readonly string[];
+  readonly right?: number | null;
 }
 
 /**
@@ -2291,7 +2294,7 @@ export interface PlatformOffer {
 /**
  * The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
  *
- * - `choices`: Their IDs. The card or the lesson has their labels.
+ * - `choices`: The teacher's texts, or IDs from the card or lesson.
  * - `votes`: How many students have voted in the latest vote.
  * - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
  * - `possible`: In that phase, the results that can happen, if the answer is that it depends.

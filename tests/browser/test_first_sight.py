@@ -38,7 +38,7 @@ def test_the_sandbox_shows_its_cluster_its_time_and_its_starting_points(server: 
 def test_a_phone_can_start_a_class_from_the_sandbox(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox, PHONE)
     page.click("#more > summary")
-    page.get_by_role("button", name="Teach…").click()
+    page.get_by_role("button", name="Use in class…").click()
     expect(page.locator("dialog[open]")).to_be_in_viewport(ratio=1)
 
 

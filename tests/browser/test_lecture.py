@@ -64,7 +64,8 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
     offers(page, "Start:")
     code = page.inner_text("#door-state code")
     expect(page.locator(".code-letters")).to_have_text(code)
-    assert page.locator(".code-qr").evaluate("image => image.decode().then(() => image.naturalWidth > 0)")
+    expect(page.locator("#cover address-warning")).to_contain_text("--share")
+    expect(page.locator(".code-qr")).to_have_count(0)
     page.click("#live-next")
     offers(page, "Next step")
 
@@ -362,7 +363,8 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     page = open_page(server.sandbox)
     page.click("[data-switch=n3]")
     down(page, "n3")
-    page.click("#teach")
+    page.click("#more > summary")
+    press(page, "Use in class…")
     expect(dialog(page)).to_contain_text("A new class")
     check_pages(subtests, "dialog", page)
     press(page, "Teach live")
@@ -377,6 +379,11 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     with Person(server, known.join("Tom")) as tom:
         expect(page.locator("#live-ask")).to_be_visible()
         page.keyboard.press("q")
-        page.get_by_label("Ask in your own words").press_sequentially("Is a quorum left?\n")
+        page.get_by_label("Ask in your own words").press_sequentially("Is a quorum left?\nYes")
+        page.keyboard.press("Tab")
+        page.keyboard.type(" \nNo")
+        check_pages(subtests, "question", page)
+        page.keyboard.type("\n\n")
         tom.until(lambda: tom.view["poll"] is not None)
         assert tom.view["poll"]["text"] == "Is a quorum left?"
+        expect(page.locator("#poll [data-right]")).to_contain_text("Yes")

@@ -109,7 +109,7 @@ def test_a_phone_joins_by_the_qr_code_and_votes(laptop: Device, phone: Device, b
         shared = server.address.replace("127.0.0.1", "192.168.1.23")
         wait_until(lambda: shared in server.output)
         teach(teacher, server)
-        expect(teacher.locator(".loopback")).to_have_count(0)
+        expect(teacher.locator("address-warning:visible")).to_have_count(0)
         student.goto(scan(teacher))
         assert not student.evaluate("isSecureContext")
         join_as(student, "Mia")
@@ -131,7 +131,7 @@ def test_a_phone_joins_by_the_qr_code_and_votes(laptop: Device, phone: Device, b
 def test_an_open_page_follows_the_laptops_address(laptop: Device, phone: Device, browser: Browser) -> None:
     with laptop.serve("env", "HOST=0.0.0.0", *COMMAND) as server, laptop.page(browser, LAPTOP) as teacher:
         teach(teacher, server)
-        expect(teacher.locator(".loopback:visible")).to_contain_text("isn’t connected to a network")
+        expect(teacher.locator("address-warning:visible")).to_contain_text("isn’t connected to a network")
         for network in ("192.168.1", "10.4.4"):
             connect(laptop, phone, "wlan0", network)
             host = f"{network}.23:{urlsplit(server.address).port}"
@@ -147,10 +147,18 @@ def test_by_default_no_other_device_gets_in_and_the_page_says_why(
     connect(laptop, phone, "wlan0", "192.168.1")
     with laptop.serve("env", "-u", "HOST", *COMMAND) as server, laptop.page(browser, LAPTOP) as teacher:
         teach(teacher, server)
-        expect(teacher.locator(".loopback:visible")).to_contain_text("--share")
+        expect(teacher.locator("address-warning:visible")).to_contain_text("--share")
+        expect(teacher.locator(".code-qr")).to_have_count(0)
         knock = f"import socket; socket.create_connection(('192.168.1.23', {urlsplit(server.address).port}))"
         knocked = subprocess.run([*phone.inside, sys.executable, "-c", knock], capture_output=True, check=False)
         assert b"ConnectionRefusedError" in knocked.stderr
+
+        # After the teacher has followed the advice, the open page has a QR code.
+        port = str(urlsplit(server.address).port)
+        server.stop()
+        with laptop.serve(*COMMAND, "--share", "--port", port):
+            assert scan(teacher).startswith(f"http://192.168.1.23:{port}/join/")
+            expect(teacher.locator("address-warning:visible")).to_have_count(0)
 
 
 def test_the_address_is_that_of_the_rooms_network(laptop: Device, phone: Device) -> None:

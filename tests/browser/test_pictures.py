@@ -321,6 +321,7 @@ def taken(server: Server, open_page: Open, state: str, viewport: dict, scheme: s
         page = open_page(runs.link(server, *commands, until_ms=until_ms, scenario=scenario), viewport, scheme)
         page.wait_for_function("() => window.quorumscope.timeline.from_us === 0")
     act(page)
+    class_scenes.remove_warnings(page)
     yield page
 
 

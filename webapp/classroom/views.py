@@ -106,6 +106,8 @@ LIMITS = {
     "name": NAME_MAX,
     "student_id": commands.STUDENT_ID_MAX,
     "question": commands.QUESTION_MAX,
+    "choice": commands.CHOICE_MAX,
+    "choices": commands.CHOICES_MAX,
     "notes": NOTES_MAX,
     "items": ITEMS_MAX,
     "picture": PICTURE_MAX,

@@ -11,10 +11,11 @@ import { addressFor, handInWaiting, resultText, studentRequests } from "../learn
 import { adoptSolutions } from "../learner/stored_work.js";
 import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.js";
 import { byId, download, setText } from "../lib/dom.js";
+import { sharedUrlOf } from "../lib/links.js";
 import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { sharedUrlOf, urlOf } from "../lib/urls.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 /** How often to ask whether the class has gone live. */
@@ -164,6 +165,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
     ${copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    <address-warning></address-warning>
     <p class="row">${button(t("assignment.receipts"), saveReceipts)}</p>
   </section>`;
 }

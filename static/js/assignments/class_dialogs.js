@@ -15,9 +15,10 @@ import { createClass, isLinkSaved, noteLinkSaved } from "../classroom/teacher_ac
 import { resultText } from "../learner/hand_in.js";
 import { day, fileName, moment } from "../lib/class_requests.js";
 import { download, oneAtATime } from "../lib/dom.js";
+import { forOtherDevices, sharedUrlOf } from "../lib/links.js";
 import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
-import { forOtherDevices, sharedUrlOf, urlOf } from "../lib/urls.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 const MINUTE_MS = 60_000;
@@ -104,7 +105,8 @@ export class ClassDialogs {
   linkFields() {
     const shared = forOtherDevices(this.teacherLink);
     return html`${copyField("teacher-link", t("class.link"), this.teacherLink, t("class.link_about"))}
-      ${shared === this.teacherLink ? nothing : copyField("shared-link", t("class.link_shared"), shared)}`;
+      ${shared === this.teacherLink ? nothing : copyField("shared-link", t("class.link_shared"), shared)}
+      <address-warning></address-warning>`;
   }
 
   saveLink() {
@@ -342,6 +344,7 @@ export class ClassDialogs {
           <label class="form-field">${t("results.student_id")}<input name="id" maxlength=${boot.limits.student_id} value=${student_id}></label>
           <button class="button">${t("class.save")}</button></form>
         ${token ? copyField("student-link", t("results.their_link"), sharedUrlOf(`class/${requests.id}#student=${token}`)) : nothing}
+        <address-warning></address-warning>
         ${merged.length ? html`<ul class="people">${merged}</ul>` : nothing}
         <p class="row">${button(`${t("results.replace_link")}…`, replaceLink)}
           ${page.students.length > 1 ? button(`${t("results.merge")}…`, () => this.merge(student)) : nothing}

@@ -6,13 +6,14 @@
  * @import { ClassPageBoot } from "./class_dialogs.js"
  */
 import { html, nothing, repeat } from "lit";
-import { copyLinkButton, doorChoice, loopbackWarning, waitingButton } from "../classroom/door.js";
+import { copyLinkButton, doorChoice, waitingButton } from "../classroom/door.js";
 import { button } from "../classroom/forms.js";
 import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
 import { day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
+import { checkNetwork, whyUnreachable } from "../lib/links.js";
 import { classesAs, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -64,6 +65,8 @@ class ClassPage {
       }
       return;
     }
+    // The server may have been restarted with --share.
+    if (whyUnreachable()) void checkNetwork();
     setText(byId("class-problem"), "");
     this.summary = summary;
 
@@ -104,7 +107,7 @@ class ClassPage {
               ${summary.has_live_sandbox ? html`· <a href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>` : nothing}</p></div>
           ${this.door()}
         </div>
-        ${loopbackWarning()}
+        <address-warning></address-warning>
         ${this.notices()}
         <section class="card flush class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
           <thead><tr><td><a href=${urlOf(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>

@@ -4,9 +4,8 @@
  * @import { Challenge, PlannedOperation } from "./model.js"
  */
 import { html } from "lit";
-import { copy } from "../lib/dom.js";
+import { copy, forOtherDevices } from "../lib/links.js";
 import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
-import { forOtherDevices } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
 import { labelOf, valueText } from "../model/setting_names.js";
 import { listLink } from "./links.js";

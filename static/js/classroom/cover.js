@@ -12,7 +12,7 @@ import { t } from "../lib/words.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { groups } from "./be_the_node.js";
 import { codeSheet } from "./door.js";
-import { bars } from "./poll.js";
+import { bars, isVoting } from "./poll.js";
 
 /** Return true until the teacher has begun the chapter. @param {ClassView} view */
 export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapter !== null && item === null);
@@ -44,15 +44,15 @@ export function cover(classroom, showsCode, onReplay = null) {
   if (!view) return null;
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
+  if (view.item?.kind === "question" || (view.poll && isVoting(view.poll))) return questionCover(classroom);
   if (view.activity) return groups(view.activity, onReplay);
-  if (view.item?.kind === "question") return questionCover(classroom);
   return html`<div class="cover-text"><h2>${item?.title}</h2><p>${ownPageText(view.item)}</p></div>`;
 }
 
 /** A question that has no cluster, with its picture. @param {Classroom} classroom */
 export function questionCover({ classView, item }) {
   const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
-  return html`<div class="cover-text"><h2>${classView?.poll?.text || t("poll.letters")}</h2>${picture}</div>`;
+  return html`<div class="cover-text"><h2>${classView?.poll?.text || t("poll.untitled")}</h2>${picture}</div>`;
 }
 
 /** The challenge that students are playing, and how many have solved it; null: there's none. @param {Classroom} classroom */

@@ -6,8 +6,9 @@
  */
 import { html, nothing } from "lit";
 import { toast } from "../lib/dom.js";
+import { copyUrl, sharedUrlOf, shortUrl, whyUnreachable } from "../lib/links.js";
 import { announced, style } from "../lib/templates.js";
-import { sharedUrlOf, shortUrl, urlOf, whyUnreachable } from "../lib/urls.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, segments } from "./forms.js";
 
@@ -25,24 +26,20 @@ export function doorChoice(door, send) {
 
 /** @param {string} code */
 export function copyLinkButton(code) {
-  const link = sharedUrlOf(`join/${code}`);
-  // Browsers only offer the clipboard to secure pages.
-  const copy = async () => navigator.clipboard.writeText(link);
-  return button(t("door.copy"), () =>
-    copy().then(
+  return button(t("door.copy"), () => {
+    const link = sharedUrlOf(`join/${code}`);
+    return copyUrl(link).then(
       () => toast(t("door.copied", { link })),
       () => prompt(t("door.copy"), link),
-    ),
-  );
+    );
+  });
 }
 
-/** Warn that students can't open this address. */
-export function loopbackWarning() {
+/** How latecomers join, in one line. @param {string} code */
+export function codeLine(code) {
   const reason = whyUnreachable();
-  if (reason === "no_network") return html`<p class="soft loopback">${t("door.no_network")}</p>`;
-  return reason
-    ? html`<p class="soft loopback">${t("door.loopback")} <code>make run ARGS=--share</code> · <code>quorumscope serve --share</code></p>`
-    : nothing;
+  const where = reason ? t(`door.unreachable.${reason}`) : shortUrl("join");
+  return html`${where} <strong>${code}</strong>`;
 }
 
 /** Say how many are waiting, also to screen readers. @param {number} count @param {() => unknown} showThem */
@@ -71,13 +68,15 @@ export function codeSheet({ code, has_platform, here }) {
   if (!code)
     return html`<div class="cover-text"><h2>${t(has_platform ? "door.platform" : "door.is_closed")}</h2>${count}</div>`;
   const address = shortUrl("join");
+  const isReachable = !whyUnreachable();
   // With the address in its URL, the picture loads again when that changes.
+  const qr = html`<img class="code-qr" alt=${t("door.qr")} src=${urlOf(`join/${code}/qr.svg?for=${address}`)}>`;
   return html`<div class="code-sheet" ${style("--letters", address.length)}>
     <div class="code-words">
-      <p class="soft">${t("door.join_at")}</p><p class="code-address">${address}</p>
+      <p class="soft">${t(isReachable ? "door.join_at" : "door.join_here")}</p><p class="code-address">${address}</p>
       <p class="soft">${t("door.with")}</p>
       <p class="code-letters"><span>${code.slice(0, 3)}</span><span>${code.slice(3)}</span></p>${count}
     </div>
-    <img class="code-qr" alt=${t("door.qr")} src=${urlOf(`join/${code}/qr.svg?for=${address}`)}>
+    ${isReachable ? qr : html`<address-warning></address-warning>`}
   </div>`;
 }

@@ -1,7 +1,8 @@
 /** The buttons, fields, and dialogs that the pages of a class are made of. */
 import { html, nothing } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, copy } from "../lib/dom.js";
+import { byId } from "../lib/dom.js";
+import { copy } from "../lib/links.js";
 import { announced, show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 

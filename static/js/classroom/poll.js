@@ -23,7 +23,7 @@ export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_a
  */
 export function pollTexts({ card, step, text, choices }, prose) {
   if (card) return { question: textOf(card.asks), choices: card.choices.map(([, label]) => textOf(label)) };
-  if (step === null) return { question: text || t("poll.letters"), choices };
+  if (step === null) return { question: text || t("poll.untitled"), choices };
   const section = prose?.querySelector(`[data-step="${CSS.escape(step)}"]`);
   const label = (/** @type {string} */ id) =>
     id === UNSURE

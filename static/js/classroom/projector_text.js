@@ -12,10 +12,10 @@ import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/ex
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
-import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedCount } from "./cover.js";
+import { codeLine } from "./door.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
 import { showOut } from "./projector.js";
 
@@ -59,10 +59,7 @@ export class ProjectorText {
     // A question's title could give its answer away.
     setText(byId("projector-item"), view.item?.kind === "question" ? "" : (item?.title ?? ""));
     setText(byId("projector-mode"), showsCode ? "" : this.mode(view));
-    render(
-      view.code && !showsCode ? html`${shortUrl("join")} <strong>${view.code}</strong>` : nothing,
-      byId("projector-code"),
-    );
+    render(view.code && !showsCode ? codeLine(view.code) : nothing, byId("projector-code"));
     askOnStage(this.app, view.poll, this.prose());
     const results = view.poll ? this.poll(view.poll, view.here) : this.results(view);
     render(results ?? nothing, byId("projector-results"));

@@ -20,8 +20,8 @@ import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { isInOtherLesson } from "./classroom.js";
 import { hasNoCluster, isBeforeStart } from "./cover.js";
-import { onFields } from "./forms.js";
 import { isVoting } from "./poll.js";
+import { QuestionForm } from "./question_form.js";
 
 /**
  * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.
@@ -40,6 +40,7 @@ export class Remote {
     this.lesson = lesson;
     this.buttons = { next: byId("live-next"), other: byId("live-other") };
     this.ask = byId("live-ask", HTMLDetailsElement);
+    this.questionForm = new QuestionForm(app.boot.limits ?? {}, (command) => this.askOwn(command));
     /** How many presses are in progress or were made a moment ago. */
     this.resting = 0;
     /** The question whose answer this page has asked to show. */
@@ -184,7 +185,8 @@ export class Remote {
       const cancel = toPhase("poll.cancel", "closed");
       if (lessonMove) return { next: { ...lessonMove, label: t("poll.run") }, other: cancel };
       if (poll.card) return { next: toPhase("poll.run", "running"), other: cancel };
-      return { next: toPhase("poll.show_votes", "answered"), other: cancel };
+      const hasAnswer = typeof this.classroom.roster?.tally?.right === "number";
+      return { next: toPhase(hasAnswer ? "poll.show_answer" : "poll.show_votes", "answered"), other: cancel };
     }
     if (poll.phase === "running") return { next: lessonMove ?? toPhase("poll.show_answer", "answered") };
     if (view.item?.kind === "question" && hasNoCluster(view)) return { next: onward };
@@ -314,6 +316,16 @@ export class Remote {
     setText(byId("live-title"), current?.title ?? (chapter ? chapterName(chapter) : kind));
   }
 
+  /** Return true if the class has been asked. @param {ClassCommand} command */
+  async askOwn(command) {
+    if (!(await this.classroom.do(command))?.accepted) return false;
+    // The join code would cover the question.
+    this.screen.showCode(false);
+    closePops();
+    this.buttons.next.focus();
+    return true;
+  }
+
   showQuestions() {
     const { app, classroom, ask } = this;
     const { classView } = classroom;
@@ -325,17 +337,7 @@ export class Remote {
         app.playhead.goLive();
         void classroom.do({ type: "ask_question", operation });
       });
-    const askOwn = (/** @type {FormData} */ fields) => {
-      closePops();
-      this.buttons.next.focus();
-      void classroom.do({ type: "ask_question", text: String(fields.get("text")) });
-    };
-    const form = html`<form class="form-field" @submit=${onFields(askOwn)}>
-      <label for="own-question">${t("poll.own")}</label>
-      <div class="copy-row"><input id="own-question" name="text" maxlength=${app.boot.limits?.question} autocomplete="off">
-        <button class="button primary">${t("poll.ask")}</button></div>
-      <small>${t("poll.own_about")}</small>
-    </form>`;
+    const form = this.questionForm.element;
     render(ask.open ? [scene ? nextQuestions(scene).map(suggestion) : nothing, form] : nothing, byId("live-questions"));
     if (ask.open) /** @type {HTMLElement | null} */ (ask.querySelector(".pop-body :is(button, input)"))?.focus();
   }

@@ -8,6 +8,7 @@
 import { html } from "lit";
 import { nextQuestions } from "../course/story.js";
 import { ClassRequests, storedDraft, updateNames } from "../lib/class_requests.js";
+import { closePops } from "../lib/dialogs.js";
 import { oneAtATime } from "../lib/dom.js";
 import { classesAs } from "../lib/sign_ins.js";
 import { loadStyles } from "../lib/styles.js";
@@ -22,6 +23,8 @@ export class SandboxDialog {
     this.app = app;
     this.dialog = new Dialog();
     this.styles = loadStyles("class");
+    /** The classes that this browser can teach here. @type {{ id: string, title: string, token: string }[]} */
+    this.classes = [];
     /** The chosen class; undefined: a new one. @type {ClassRequests | undefined} */
     this.requests = undefined;
     /** Its own chapters. @type {ChapterSummary[]} */
@@ -47,14 +50,18 @@ export class SandboxDialog {
     this.at_us = Math.max(0, Math.floor(this.app.playhead.now()));
     this.scene = this.app.view?.scene;
     await Promise.all([this.styles, syncAccount(hasSignedIn)]);
-    await updateNames(({ title }) => !title);
+    // Another installation on this host shares our cookies, and a class may have been deleted since.
+    const working = await updateNames(({ role }) => role === "teacher");
+    this.classes = classesAs("teacher").filter(({ token }) => working.has(token));
+    const choosing = this.choose(storedDraft()?.classId ?? this.classes[0]?.id);
+    closePops();
     this.dialog.open(t("teach.sandbox"), () => this.form());
-    await this.choose(storedDraft()?.classId ?? classesAs("teacher")[0]?.id);
+    await choosing;
   }
 
   /** @param {string | undefined} id */
   async choose(id) {
-    const known = classesAs("teacher").find((candidate) => candidate.id === id);
+    const known = this.classes.find((candidate) => candidate.id === id);
     const requests = known && new ClassRequests(known.id, known.token);
     this.requests = requests;
     const { chapters = [] } = (await requests?.ask()) ?? {};
@@ -115,7 +122,7 @@ export class SandboxDialog {
     const newChapter = { id: "", title: unsavedTitle || t("teach.new_chapter") };
     return html`<label class="form-field">${t("class.title")}
         <select @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.choose(target.value)}>
-          ${options([...classesAs("teacher"), { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
+          ${options([...this.classes, { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
       <p class="row">${button(t("class.teach_live"), teach, "primary")}<span class="soft">${t("teach.sandbox_live")}</span></p>
       <form class="form section" @submit=${onFields(add)}>
         <h3>${t("teach.sandbox_add")}</h3>

@@ -39,6 +39,8 @@ const frameText = (title, story) => html`<h2>${title}</h2><div class="frame-stor
 /** @param {string} title */
 const coverText = (title) => html`<div class="cover-text"><h2>${title}</h2></div>`;
 
+/** With more characters, each of a teacher's choices gets a whole row. */
+const SHORT_CHOICE_MAX = 24;
 /** Delay before a vote or a solution that got no answer is sent again. */
 const RETRY_MS = 2000;
 /** After a reconnect, the page first has to enter the class again. */
@@ -97,6 +99,11 @@ export class StudentScreen {
     setText(byId("class-title"), view.title);
     this.hand.ariaPressed = String(own.hand);
     Object.assign(document.body.dataset, { mode: own.mode, poll: view.poll?.phase ?? "" });
+    const typed = view.poll?.card === null && view.poll.step === null ? view.poll.choices : [];
+    byId("live-panel").toggleAttribute(
+      "data-wordy",
+      typed.some(({ length }) => length > SHORT_CHOICE_MAX),
+    );
     this.showTitle(view, own);
     this.showContent(this.content(view, own));
     show(this.actions(view, own), byId("live-actions"));

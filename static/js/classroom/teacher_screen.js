@@ -17,7 +17,7 @@ import { clientName, t } from "../lib/words.js";
 import { hold } from "../page.js";
 import { replayTitle } from "./be_the_node.js";
 import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
-import { copyLinkButton, doorChoice, loopbackWarning, waitingButton, waitingList } from "./door.js";
+import { copyLinkButton, doorChoice, waitingButton, waitingList } from "./door.js";
 import { button, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
@@ -206,7 +206,7 @@ export class TeacherScreen {
     const codeButton = button(t(showsCode ? "live.hide_code" : "live.show_code"), () => this.showCode(!showsCode));
     const menu = html`${doorChoice(door, this.send)}<p class="soft">${t(`door.about.${door}`)}</p>
       <p class="row">${code ? [copyLinkButton(code), codeButton] : nothing}</p>
-      ${loopbackWarning()}${waitingList(waiting, this.send)}
+      <address-warning></address-warning>${waitingList(waiting, this.send)}
       <ul class="people">${rows.filter((student) => student.here).map(row)}</ul>`;
     show(byId("live-door", HTMLDetailsElement).open ? menu : nothing, byId("door-menu"));
   }
@@ -253,7 +253,7 @@ export class TeacherScreen {
       ${mode === "together" ? html`<p class="names">${clients.join(", ")}</p>` : nothing}
       <ul class="people" ${announced}>${hands.map(hand)}
         ${waiting.length ? html`<li>${waitingButton(waiting.length, toDoor)}</li>` : nothing}</ul>
-      ${isBeforeStart(view) ? html`<p class="names">${seated.map(({ name }) => name).join(", ")}</p>${loopbackWarning()}` : this.trying(view)}
+      ${isBeforeStart(view) ? html`<p class="names">${seated.map(({ name }) => name).join(", ")}</p>` : this.trying(view)}
     </section>`;
   }
 

@@ -2,9 +2,9 @@
 
 import { followProgress, markMilestones } from "../learner/milestones.js";
 import { Progress } from "../learner/progress.js";
-import { byId, copy } from "../lib/dom.js";
+import { byId } from "../lib/dom.js";
+import { copy, forOtherDevices, warnBelow } from "../lib/links.js";
 import { startReadingPage } from "../lib/theme.js";
-import { forOtherDevices } from "../lib/urls.js";
 import { followAssignments } from "./due.js";
 
 startReadingPage();
@@ -24,5 +24,6 @@ if (document.getElementById("address")) {
   const field = byId("address", HTMLInputElement);
   const button = byId("copy", HTMLButtonElement);
   field.value = forOtherDevices(new URL(field.value, location.href).href);
+  warnBelow(field.parentElement);
   button.addEventListener("click", () => void copy(button));
 }

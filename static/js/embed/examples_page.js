@@ -1,7 +1,7 @@
 /** Examples of embedded clusters. The code to copy is made from each example itself. */
-import { byId, copy } from "../lib/dom.js";
+import { byId } from "../lib/dom.js";
+import { copy, sharedUrlOf } from "../lib/links.js";
 import { startReadingPage } from "../lib/theme.js";
-import { sharedUrlOf } from "../lib/urls.js";
 
 startReadingPage();
 const format = byId("format", HTMLSelectElement);

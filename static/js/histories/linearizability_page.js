@@ -2,9 +2,9 @@
 
 import { html } from "lit";
 import { byId, onClick, toast } from "../lib/dom.js";
+import { copyUrl } from "../lib/links.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { forOtherDevices } from "../lib/urls.js";
 import { keepSamples, t } from "../lib/words.js";
 import { answer, choices, remark, tools } from "./cards.js";
 import { newChart } from "./chart.js";
@@ -95,7 +95,7 @@ function openFile(file) {
 async function copyLink() {
   await updateAddress();
   try {
-    await navigator.clipboard.writeText(forOtherDevices(location.href));
+    await copyUrl(location.href);
     toast(t(editor.guessFirst ? "history.copied_exercise" : "history.copied"));
   } catch {
     toast(t("history.copy_by_hand"));

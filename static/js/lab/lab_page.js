@@ -13,11 +13,12 @@ import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
 import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
-import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
+import { byId, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
+import { copy, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { isSignedOut } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { currentPath, sharedUrlOf, urlOf } from "../lib/urls.js";
+import { currentPath, urlOf } from "../lib/urls.js";
 import { keepSamples, t } from "../lib/words.js";
 import { useQuoted } from "./answers.js";
 import { SavedCode, unsaved } from "./saved_code.js";
@@ -172,6 +173,7 @@ function startSharing() {
     void showShareLink();
   });
   includeCode.addEventListener("change", showShareLink);
+  warnBelow(byId("share-link").parentElement);
   onClick("share-copy", () => copy(byId("share-copy", HTMLButtonElement)));
 }
 

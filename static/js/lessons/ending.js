@@ -7,7 +7,8 @@
 import { markMilestones } from "../learner/milestones.js";
 import { announce, spokenText } from "../lib/announcer.js";
 import { byId, setText, toast } from "../lib/dom.js";
-import { forOtherDevices, urlOf } from "../lib/urls.js";
+import { copyUrl, forOtherDevices } from "../lib/links.js";
+import { urlOf } from "../lib/urls.js";
 import { joinSentences, t } from "../lib/words.js";
 
 /** Opens a lesson at its puzzle. No step can have this ID. */
@@ -48,7 +49,7 @@ export class Ending {
 async function copyLink(url) {
   const link = forOtherDevices(url);
   try {
-    await navigator.clipboard.writeText(link);
+    await copyUrl(url);
     toast(t("ending.copied"));
   } catch {
     toast(t("ending.copy_by_hand", { link }));

@@ -1,6 +1,5 @@
-/** Find, make, and fill elements, save and copy data, and show short messages. */
+/** Find, make, and fill elements, save data, and show short messages. */
 import { announce } from "./announcer.js";
-import { t } from "./words.js";
 
 /**
  * Return the element with an ID. If it's missing or of another class, throw an error, because that's a mistake in a
@@ -143,18 +142,4 @@ export function toast(text) {
   box.append(message);
   announce(text);
   setTimeout(() => message.remove(), LASTS_MS);
-}
-
-/** Copy the text of the field whose ID is in `data-copy`. @param {HTMLButtonElement} button */
-export async function copy(button) {
-  const field = /** @type {HTMLInputElement | HTMLTextAreaElement} */ (byId(button.dataset.copy ?? "", HTMLElement));
-  try {
-    await navigator.clipboard.writeText(field.value);
-    setText(button, t("share.copied"));
-    announce(t("share.copied"), button);
-    setTimeout(() => setText(button, t("share.copy")), 2000);
-  } catch {
-    field.select();
-    toast(t("share.copy_by_hand"));
-  }
 }

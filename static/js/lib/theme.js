@@ -24,7 +24,10 @@ export function showLink(state) {
   const link = byId("link", HTMLElement);
   if (link.dataset.state === state) return;
   if (state === "lost") announce(t("link.lost"), "link");
-  else if (link.dataset.state === "lost") announce(t("link.back"), "link");
+  else if (link.dataset.state === "lost") {
+    announce(t("link.back"), "link");
+    document.dispatchEvent(new Event("reconnected"));
+  }
   link.dataset.state = state;
   link.textContent = t(`link.${state}`);
 }

@@ -7,9 +7,10 @@ import { html, nothing } from "lit";
 import { GuaranteesCard } from "../guarantees/guarantees.js";
 import { byId, onClick, options, setText, toast } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
+import { copyUrl } from "../lib/links.js";
 import { headsAndRows, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { forOtherDevices, urlOf } from "../lib/urls.js";
+import { urlOf } from "../lib/urls.js";
 import { joinSentences, t, textOr, withPeriod } from "../lib/words.js";
 
 const EXAMPLE = `CREATE KEYSPACE shop WITH replication = {
@@ -277,7 +278,7 @@ onClick("example", () => {
 });
 onClick("copy", async () => {
   try {
-    await navigator.clipboard.writeText(forOtherDevices(location.href));
+    await copyUrl(location.href);
     toast(t("mycluster.copied"));
   } catch {
     toast(t("mycluster.copy_by_hand"));

@@ -5,9 +5,10 @@
  * @import { App } from "../app.js"
  * @import { Shared } from "../wire.js"
  */
-import { byId, copy, download, setText, toast } from "../lib/dom.js";
+import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
-import { sharedUrlOf, urlOf } from "../lib/urls.js";
+import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
+import { urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { framesOf } from "../model/idle.js";
 
@@ -19,6 +20,7 @@ export class Share {
   constructor(app) {
     this.app = app;
     this.dialog = byId("share-dialog", HTMLDialogElement);
+    warnBelow(this.dialog.firstElementChild);
     /** Where the recording ends. */
     this.at_us = 0;
     /** @type {Shared | null} */
@@ -33,12 +35,13 @@ export class Share {
     this.dialog.addEventListener("close", () => (this.exportNumber += 1));
     byId("share-remix", HTMLButtonElement).addEventListener("click", () => void this.remix());
     this.dialog.addEventListener("input", () => this.shared && this.show());
+    document.addEventListener("network", () => this.show());
   }
 
   /** Called when the dialog opens. */
   async open() {
     const { connection, playhead } = this.app;
-    field("share-room").value = connection.room ? sharedUrlOf(`r/${connection.room}`) : "";
+    void checkNetwork();
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();
@@ -46,7 +49,7 @@ export class Share {
     const shared = await connection.call("share", playhead.isLive ? {} : { at_us: this.at_us });
     // If this was the visitor's first click, the room has only been created now.
     const { room } = connection;
-    if (room) field("share-room").value = sharedUrlOf(`r/${room}`);
+    this.show();
     if (!shared || "error" in shared) return setText(byId("share-run-hint", HTMLElement), t("share.unavailable"));
     this.shared = /** @type {Shared} */ (shared);
     this.at_us = this.shared.at_us;
@@ -61,6 +64,8 @@ export class Share {
   /** Update the links and the embed code. */
   show() {
     const { shared } = this;
+    const { room } = this.app.connection;
+    field("share-room").value = room ? sharedUrlOf(`r/${room}`) : "";
     setText(
       byId("share-run-hint", HTMLElement),
       t(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),

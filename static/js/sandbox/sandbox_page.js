@@ -43,12 +43,11 @@ if (query.has("replay"))
 
 /** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
 let teaching;
-const teach = document.getElementById("teach");
+const teach = document.getElementById("teach-sandbox");
 teach?.addEventListener("click", async () => {
   teaching ??= import("../classroom/sandbox_dialog.js").then(({ SandboxDialog }) => new SandboxDialog(app));
   await (await teaching).open();
 });
-document.getElementById("teach-from-menu")?.addEventListener("click", () => teach?.click());
 document.addEventListener("keydown", (event) => {
   if (event.key === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
 });

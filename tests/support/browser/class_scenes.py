@@ -30,10 +30,23 @@ _SAME = """([code, host]) => {
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (texts.nextNode())
     texts.currentNode.data = texts.currentNode.data.replace(code, "K7M3QX").replace(host, "example.org");
-  for (const warning of document.querySelectorAll(".loopback")) warning.hidden = true;
 }"""
 
 Scene = Callable[[Class, ExitStack, Callable[[str], Page]], Page]
+
+
+def remove_warnings(page: Page) -> None:
+    """Remove the warnings about the test server's address."""
+    page.locator("address-warning").evaluate_all("warnings => warnings.forEach((warning) => warning.remove())")
+
+
+def as_published(page: Page) -> None:
+    """Make a page look as it does on a site that other devices can reach."""
+    origin = "https://example.org"
+    page.route("**/network", lambda route: route.fulfill(json={"origin": origin}))
+    page.evaluate("origin => { document.documentElement.dataset.shared = origin; }", origin)
+    page.evaluate("document.dispatchEvent(new Event('network'))")
+    remove_warnings(page)
 
 
 @contextmanager
@@ -42,6 +55,7 @@ def class_page(server: Server, open_page: Open, scene: Scene, viewport: dict, sc
     with ExitStack() as stack:
         known = new_class(server, "Distributed Systems")
         page = scene(known, stack, lambda path: open_page(f"{server.address}{path}", viewport, scheme, bool))
+        as_published(page)
         page.evaluate(_SAME, [known.code, server.address.split("/")[2]])
         yield page
 

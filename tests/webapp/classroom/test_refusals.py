@@ -133,6 +133,11 @@ def in_a_sandbox(hall: Hall) -> Examples:
     hall.submit(Write("A", "x", "fail"))
     yield c.AskQuestion(Read("B", "x")), "no_outcome"
     yield c.AskQuestion(text=LONG), "long_text"
+    yield c.AskQuestion(choices=("Yes", "o" * (c.CHOICE_MAX + 1))), "long_text"
+    yield c.AskQuestion(choices=("Yes", " ")), "empty_text"
+    yield c.AskQuestion(choices=("Yes",)), "bad_choices"
+    yield c.AskQuestion(choices=("Yes", " Yes")), "bad_choices"
+    yield c.AskQuestion(choices=("Yes", "No"), right=2), "unknown_choice"
     yield c.Vote(1, 0), "poll_closed"
     hall.teach(c.AskQuestion(text="Why?"))
     yield c.Vote(1, 4), "unknown_choice"

@@ -23,13 +23,12 @@ from webapp.classroom.jobs import JudgeChallenge, PoseChallenge, Solution
 from webapp.classroom.lecture import polls
 from webapp.classroom.model import be_the_node, commands, events
 from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
-from webapp.classroom.model.commands import QUESTION_MAX, ClassCommand
+from webapp.classroom.model.commands import ClassCommand
 from webapp.classroom.model.events import Event, ModeChanged, QuestionAsked, StageChanged
 from webapp.classroom.model.lectures import Live
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.access import Access, are_branches, check
 from webapp.course.question_kinds import draw
-from webapp.i18n.text_validation import line
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
@@ -45,9 +44,6 @@ from webapp.server.requests import http_status
 
 # A run that the class only watches is sped up if it would take longer than this.
 WATCHING_S = 12
-
-# The choices of a question without a run.
-LETTERS = ("A", "B", "C", "D")
 
 
 @dataclass
@@ -102,8 +98,10 @@ class Teaching:
                 case commands.SetStage(room):
                     self._check_can_be_stage(access, room)
                     self._record(access, state.live, [StageChanged(room), ModeChanged("watch")])
-                case commands.AskQuestion(None, text):
-                    self._ask_text(access, state, text)
+                case commands.AskQuestion(None):
+                    self._ask_text(access, state, command)
+                case commands.AskQuestion(choices=choices, right=right) if choices or right is not None:
+                    raise Refused("invalid", "operation", reason="Expected an operation or choices, but not both")
                 case commands.AskQuestion(operation) if operation:
                     self._ask_about_operation(access, state, operation)
                 case commands.AdvanceQuestion(number=number) if number not in (None, len(state.lectures.polls)):
@@ -288,7 +286,7 @@ class Teaching:
                 self._run_clock(room)
                 return [StageChanged(room)]
             case QuestionItem(operation=None, name=""):
-                return [QuestionAsked(LETTERS, item.title)]
+                return [QuestionAsked(polls.LETTERS, item.title)]
             case QuestionItem(operation=None, name=name):
                 # The seed must be secret, because the course tells anyone the answer for a seed.
                 drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)
@@ -347,11 +345,11 @@ class Teaching:
 
     # Questions
 
-    def _ask_text(self, access: Access, state: ClassState, typed: str) -> None:
-        """Close the current question, and ask one that only has a text and the choices A to D."""
-        text = line(typed, "text", QUESTION_MAX) if typed.strip() else ""
+    def _ask_text(self, access: Access, state: ClassState, command: commands.AskQuestion) -> None:
+        """Close the current question, and ask one in the teacher's own words."""
+        asked = polls.typed_question(command)
         self._advance_question(access, state, "closed")
-        self._record(access, state.live, [ModeChanged("watch"), QuestionAsked(LETTERS, text)])
+        self._record(access, state.live, [ModeChanged("watch"), asked])
 
     def _ask_about_operation(self, access: Access, state: ClassState, operation: NextOperation) -> None:
         """Pause the class cluster, and ask about its next operation. If that's refused, undo the pause."""

@@ -1,4 +1,4 @@
-"""The votes on a live question, and its phases. Pure."""
+"""A live question, its votes, and its phases. Pure."""
 
 from typing import get_args
 
@@ -6,8 +6,23 @@ from engine.model.outcomes import Refused
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.events import Event, Phase
 from webapp.classroom.model.state import ClassState
+from webapp.i18n.text_validation import line
 
 _PHASES: tuple[Phase, ...] = get_args(Phase)
+
+# For a question whose choices are somewhere else, such as on a slide.
+LETTERS = ("A", "B", "C", "D")
+
+
+def typed_question(command: commands.AskQuestion) -> events.QuestionAsked:
+    """Check a question in a teacher's own words, and return its event. Raises Refused."""
+    text = line(command.text, "text", commands.QUESTION_MAX) if command.text.strip() else ""
+    choices = tuple(line(choice, "choices", commands.CHOICE_MAX) for choice in command.choices) or LETTERS
+    if len(choices) == 1 or len(set(choices)) < len(choices):
+        raise Refused("bad_choices", "choices")
+    if command.right is not None and command.right >= len(choices):
+        raise Refused("unknown_choice", "right")
+    return events.QuestionAsked(choices, text, right=command.right)
 
 
 def advance_question(state: ClassState, phase: Phase) -> list[Event]:

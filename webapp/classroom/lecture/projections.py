@@ -36,7 +36,7 @@ class VoteCounts(Struct, frozen=True):
 class PollView(Struct, frozen=True):
     """The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
 
-    - `choices`: Their IDs. The card or the lesson has their labels.
+    - `choices`: The teacher's texts, or IDs from the card or lesson.
     - `votes`: How many students have voted in the latest vote.
     - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
     - `possible`: In that phase, the results that can happen, if the answer is that it depends.

@@ -20,14 +20,17 @@ TITLE_MAX = 60
 NAME_MAX = 60
 STUDENT_ID_MAX = 40
 QUESTION_MAX = 280
+CHOICE_MAX = 80
 TOKEN_MAX = 200
 
+CHOICES_MAX = 6
 MEMBERS_MAX = 1_000
 WAITING_MAX = 300
 
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
 Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=80)]
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
+_Choice: TypeAlias = Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
 _StudentId: TypeAlias = Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
 
 
@@ -297,13 +300,16 @@ class ShareView(_ClassCommand, frozen=True):
 class AskQuestion(_ClassCommand, frozen=True):
     """Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
 
-    Without one, ask a `text` with the choices A to D. It has no right answer.
+    Without one, ask a `text` with two to six `choices`, or else A to D. One can be `right`, counted from 0.
 
-    Refusals: ``long_text``, ``no_outcome``, ``not_live``, ``not_now``, and the operation's own.
+    Refusals: ``bad_choices``, ``empty_text``, ``long_text``, ``no_outcome``, ``not_live``, ``not_now``,
+    ``unknown_choice``, and the operation's own.
     """
 
     operation: NextOperation | None = None
     text: Annotated[str, Meta(max_length=4 * QUESTION_MAX)] = ""
+    choices: Annotated[tuple[_Choice, ...], Meta(max_length=CHOICES_MAX)] = ()
+    right: _Number | None = None
 
 
 class AdvanceQuestion(_ClassCommand, frozen=True):

@@ -188,7 +188,7 @@ class QuestionAsked(_Event, frozen=True):
     """A question with a ``card``, the prediction in a lesson's ``step``, or only a teacher's ``text``.
 
     Attributes:
-        choices: The IDs of the choices. ``right`` is the position of one.
+        choices: The IDs of the choices, or the teacher's texts. ``right`` is the position of one.
         operation: What the class votes on. It starts when the class cluster's log has ``seq`` entries.
         until_us: When the class cluster will have shown the answer. Nothing may change it until then.
         possible: The results that can happen, if the answer is that it depends.

@@ -244,6 +244,21 @@ def test_the_class_sees_the_votes_and_then_the_answer(hall: Hall) -> None:
     assert hall.sees(anna).poll.tally.counts == [1, 1, 1, 0]
 
 
+def test_a_teachers_right_choice_is_secret_until_the_answer(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(SANDBOX, c.AskQuestion(text="Who wins?", choices=(" Ada ", "Ben"), right=0))
+    hall.do(anna, c.Vote(1, 1))
+    assert hall.refused(hall.teacher, c.AskQuestion(choices=("Ada",))) == "bad_choices"
+    assert hall.refused(hall.teacher, c.AskQuestion(READ.operation, right=0)) == "invalid"
+    assert hall.sees(anna).poll.tally is None
+
+    for phase, right in (("running", None), ("answered", 0)):
+        hall.teach(c.AdvanceQuestion(phase))
+        for access in (anna, hall.viewer):
+            poll = hall.sees(access).poll
+            assert (poll.choices, poll.tally.counts, poll.tally.right) == (("Ada", "Ben"), [0, 1], right)
+
+
 def test_a_text_has_no_right_answer_and_removed_students_lose_their_vote(hall: Hall) -> None:
     students = hall.fill(2)
     assert hall.refused(hall.teacher, READ) == "not_live"
