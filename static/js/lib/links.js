@@ -16,9 +16,10 @@ export function sharedUrlOf(path) {
   return forOtherDevices(urlOf(path));
 }
 
-/** Replace localhost in one of the site's URLs, if the server has a better address. @param {string} url */
+/** Replace localhost in one of the site's URLs, if the server is shared with its network. @param {string} url */
 export function forOtherDevices(url) {
-  return url.replace(location.origin, document.documentElement.dataset.shared || location.origin);
+  const { origin } = new URL(urlOf(""));
+  return url.replace(origin, document.documentElement.dataset.shared || origin);
 }
 
 /** Return a URL as people type it on another device, without its scheme. @param {string} path */
@@ -29,7 +30,7 @@ export function shortUrl(path) {
 /** Return why other devices can't open the site's links, or null if they can. */
 export function whyUnreachable() {
   const { shared, python } = document.documentElement.dataset;
-  if (!THIS_COMPUTER.test(new URL(shared || location.href).hostname)) return null;
+  if (shared || !THIS_COMPUTER.test(location.hostname)) return null;
   // Only a static site runs Python in the browser.
   if (python) return "not_published";
   return shared === "" ? "no_network" : "not_shared";
@@ -67,7 +68,7 @@ export async function copyUrl(url) {
 /** Copy the text of the field whose ID is in `data-copy`. @param {HTMLButtonElement} button */
 export async function copy(button) {
   const field = /** @type {HTMLInputElement | HTMLTextAreaElement} */ (byId(button.dataset.copy ?? "", HTMLElement));
-  if (field.value.includes(location.origin)) warnBelow(button.parentElement);
+  if (field.value.includes(urlOf(""))) warnBelow(button.parentElement);
   try {
     await navigator.clipboard.writeText(field.value);
     setText(button, t("share.copied"));

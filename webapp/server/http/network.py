@@ -67,18 +67,12 @@ def _routed_address() -> str | None:
 def shared_origin() -> str | None:
     """Return the origin that replaces the request's in links for other devices, or "" while there's no network.
 
-    Return None if the request isn't for localhost, or if we know no better address. In a container, a request for
-    localhost comes from outside, and the container's own address would help no one.
+    Return None if the site isn't shared, or if the request isn't from this computer to itself. In a container, it comes
+    from outside even if it's for localhost, and the container's own address would help no one.
     """
-    settings = site().settings
-    if not settings.site and not settings.is_shared:
+    if not site().settings.is_shared:
         return None
-    if not _is_this_computer(urlsplit(request.host_url).hostname):
-        return None
-    if settings.site:
-        public = urlsplit(settings.site)
-        return None if _is_this_computer(public.hostname) else f"{public.scheme}://{public.netloc}"
-    if not _is_this_computer(request.remote_addr):
+    if not _is_this_computer(request.remote_addr) or not _is_this_computer(urlsplit(request.host_url).hostname):
         return None
     address = network_address()
     return f"http://{address}:{request.environ['SERVER_PORT']}" if address else ""

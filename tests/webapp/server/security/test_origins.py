@@ -157,11 +157,6 @@ def test_a_site_with_an_address_refuses_other_hosts(known: Server) -> None:
     assert ask(known, icon, Host="127.0.0.1").status == 200
 
 
-def test_a_page_on_localhost_gets_the_sites_address_for_its_links(known: Server) -> None:
-    assert f'data-shared="{SITE}"' in ask(known, "teach").text
-    assert "data-shared" not in ask(known, "teach", Host=HOST).text
-
-
 @pytest.mark.parametrize("proto", ["http", "https", "javascript"])
 def test_the_qr_code_leads_to_the_site(server: Server, known: Server, proto: str) -> None:
     forwarded = {"X_Forwarded_Proto": proto, "X_Forwarded_Host": "evil.example", "X_Forwarded_Prefix": "/evil"}
