@@ -102,5 +102,5 @@ def _is_this_computer(host: str | None) -> bool:
     try:
         address = ip_address(host or "")
     except ValueError:
-        return f".{host}".endswith(".localhost")
+        return f".{host}".endswith((".localhost", ".localhost."))
     return address.is_loopback or address.is_unspecified
