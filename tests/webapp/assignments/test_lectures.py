@@ -134,6 +134,13 @@ def test_a_student_gets_their_own_votes_and_only_answers_that_were_shown(taught:
     assert [len(lectures) for lectures in listed] == [1, 1, 0]
 
 
+def test_a_spontaneous_question_keeps_its_words(taught: Taught) -> None:
+    taught.known.go_live()
+    taught.known.do("ask_question", text="How many?", choices=["Two", "Three"], right=1)
+    (question,) = taught.summary()["questions"]
+    assert (question["text"], question["choices"], question["right"]) == ("How many?", ["Two", "Three"], 1)
+
+
 @pytest.mark.slow
 def test_an_answer_stays_hidden_while_an_assignment_hides_it(taught: Taught) -> None:
     live, homework = (taught.known.add_chapter(OWN_QUESTION) for _ in range(2))
