@@ -1,7 +1,8 @@
 """The summary of a lecture. Teachers get everyone's votes without names, and a student gets only their own."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from math import inf
 
 from msgspec import structs
@@ -10,46 +11,61 @@ from engine.model.outcomes import Refused
 from webapp.assignments import results
 from webapp.assignments.answers import LectureChapter, LectureQuestion, LectureSummary
 from webapp.classroom.lecture.projections import VoteCounts, vote_counts
-from webapp.classroom.model.chapters import LessonItem, QuestionItem, QuestionPicture
+from webapp.classroom.model.chapters import (
+    ClassChapter,
+    Item,
+    LessonItem,
+    QuestionItem,
+    QuestionPicture,
+    chapter_number,
+)
 from webapp.classroom.model.coursework import has_one_answer
 from webapp.classroom.model.lectures import Lecture, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
-from webapp.classroom.views import chapter_number, chapter_title, item_title
-from webapp.i18n.languages import current_language
+from webapp.i18n.catalog import Language
 from webapp.lessons.experiment import BrokenLesson
-from webapp.lessons.lesson import Library
 from webapp.lessons.rendering import PredictionTexts, prediction_texts
-from webapp.rooms.registry import Rooms
 from webapp.server.pieces import lazy
-from webapp.server.site import site
 
 
-def for_teacher(class_id: str, lecture_id: str) -> LectureSummary:
+@dataclass
+class SummaryContext:
+    """The class that a summary is about, and the words of its reader."""
+
+    classes: Classes
+    class_id: str
+    language: Language
+    item_title: Callable[[Item], str]
+    chapter_title: Callable[[str, ClassChapter], str]
+
+
+def for_teacher(context: SummaryContext, lecture_id: str) -> LectureSummary:
     """Return a lecture's questions with their votes, the hardest first. Raises Refused("unknown_lecture")."""
-    read_state = site()[Classes].reader(class_id)
-    now_ms = site()[Classes].wall_ms()
+    read_state = context.classes.reader(context.class_id)
+    now_ms = context.classes.wall_ms()
     state = read_state()
     lecture = _find(state, lecture_id)
-    ranks = {poll.number: _rank(_tally(state, poll)) for poll in _polls_to_list(lecture)}
+    ranks = {poll.number: _rank(_tally(context, state, poll)) for poll in _polls_to_list(lecture)}
 
     def described(number: int) -> LectureQuestion:
         current = read_state()
         poll = current.lectures.polls[number - 1]
-        return structs.replace(_question(class_id, current, poll, now_ms), tally=_tally(current, poll))
+        return structs.replace(_question(context, current, poll, now_ms), tally=_tally(context, current, poll))
 
     questions = map(described, sorted(ranks, key=lambda number: ranks[number]))
-    return LectureSummary(state.title, lecture.began_ms, now_ms, list(_chapters(state, lecture)), lazy(questions))
+    chapters = list(_chapters(context, state, lecture))
+    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(questions))
 
 
-def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummary:
+def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> LectureSummary:
     """Return the questions that a student voted on, in order. Raises Refused("unknown_lecture").
 
     The others stay secret, because the lecture may have been a rehearsal.
     """
-    read_state = site()[Classes].reader(class_id)
-    now_ms = site()[Classes].wall_ms()
+    read_state = context.classes.reader(context.class_id)
+    now_ms = context.classes.wall_ms()
     state = read_state()
     lecture = _find(state, lecture_id)
     own_ids = set(state.people.identities(member_id))
@@ -57,7 +73,7 @@ def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummar
     def described(number: int) -> LectureQuestion:
         current = read_state()
         poll = current.lectures.polls[number - 1]
-        question = _question(class_id, current, poll, now_ms)
+        question = _question(context, current, poll, now_ms)
         if question.is_secret:
             # The title of a question's item could give its answer away, too.
             question = structs.replace(question, right=None, why=None, possible=(), topic="")
@@ -65,7 +81,9 @@ def for_student(class_id: str, lecture_id: str, member_id: str) -> LectureSummar
         return structs.replace(question, choice=choice, first_choice=_own_choice(poll.votes[0], own_ids))
 
     numbers = [poll.number for poll in lecture.polls if poll.has_vote_of(own_ids)]
-    chapters = [chapter for chapter in _chapters(state, lecture) if chapter.number or chapter.due_ms is not None]
+    chapters = [
+        chapter for chapter in _chapters(context, state, lecture) if chapter.number or chapter.due_ms is not None
+    ]
     return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
 
 
@@ -98,9 +116,9 @@ def _polls_to_list(lecture: Lecture) -> Iterator[Poll]:
             yield poll
 
 
-def _tally(state: ClassState, poll: Poll) -> VoteCounts:
+def _tally(context: SummaryContext, state: ClassState, poll: Poll) -> VoteCounts:
     """Count each student once, even if they voted on two devices. Removed students count, as the class saw it."""
-    site()[Rooms].yield_control()
+    context.classes.rooms.yield_control()
     votes = [poll.votes[0], poll.choices] if len(poll.votes) > 1 else poll.votes
     merged = structs.replace(poll, votes=[state.people.by_student(vote) for vote in votes])
     return vote_counts(merged, poll.asked.right)
@@ -115,19 +133,19 @@ def _rank(tally: VoteCounts) -> tuple[bool, float, float]:
     return not any(tally.counts), right_share(tally.counts), right_share(tally.first_counts or tally.counts)
 
 
-def _question(class_id: str, state: ClassState, poll: Poll, now_ms: int) -> LectureQuestion:
+def _question(context: SummaryContext, state: ClassState, poll: Poll, now_ms: int) -> LectureQuestion:
     """Return a question with its answer, but without votes."""
-    site()[Rooms].yield_control()
+    context.classes.rooms.yield_control()
     asked = poll.asked
-    texts = _texts(poll)
+    texts = _texts(context, poll)
     # The title of a teacher's own question is its text.
     is_own_question = isinstance(poll.item, QuestionItem) and not poll.item.name
     return LectureQuestion(
         asked_ms=poll.asked_ms,
-        topic=item_title(poll.item) if poll.item and not is_own_question else "",
+        topic=context.item_title(poll.item) if poll.item and not is_own_question else "",
         text=texts.question,
         story=texts.story,
-        picture=_picture(class_id, poll),
+        picture=_picture(context, poll),
         card=asked.card,
         choices=[texts.labels.get(choice, choice) for choice in asked.choices],
         is_secret=asked.right is not None and (not poll.is_answered or _is_hidden_homework(state, poll, now_ms)),
@@ -137,20 +155,20 @@ def _question(class_id: str, state: ClassState, poll: Poll, now_ms: int) -> Lect
     )
 
 
-def _picture(class_id: str, poll: Poll) -> QuestionPicture | None:
+def _picture(context: SummaryContext, poll: Poll) -> QuestionPicture | None:
     if isinstance(poll.item, QuestionItem) and poll.item.title == poll.asked.text:
-        return item_with_pictures(poll.item, site()[Classes].pictures(class_id)).picture
+        return item_with_pictures(poll.item, context.classes.pictures(context.class_id)).picture
     return None
 
 
-def _texts(poll: Poll) -> PredictionTexts:
+def _texts(context: SummaryContext, poll: Poll) -> PredictionTexts:
     """Return a question's words. The log only has the IDs of a prediction's, and its lesson may be gone by now."""
     if poll.asked.step is None:
         return PredictionTexts(poll.asked.text, [], {})
     if isinstance(poll.item, LessonItem):
         with suppress(Refused, BrokenLesson):
-            return prediction_texts(site()[Library].get(poll.item.name), poll.asked.step, current_language())
-    return PredictionTexts(current_language().words["lecture.lost_question"], [], {})
+            return prediction_texts(context.classes.lesson(poll.item.name), poll.asked.step, context.language)
+    return PredictionTexts(context.language.words["lecture.lost_question"], [], {})
 
 
 def _is_hidden_homework(state: ClassState, poll: Poll, now_ms: int) -> bool:
@@ -164,7 +182,7 @@ def _is_hidden_homework(state: ClassState, poll: Poll, now_ms: int) -> bool:
     )
 
 
-def _chapters(state: ClassState, lecture: Lecture) -> Iterator[LectureChapter]:
+def _chapters(context: SummaryContext, state: ClassState, lecture: Lecture) -> Iterator[LectureChapter]:
     """Yield a lecture's chapters, unless they've been deleted."""
     coursework = state.coursework
     for chapter_id in lecture.chapters:
@@ -172,7 +190,7 @@ def _chapters(state: ClassState, lecture: Lecture) -> Iterator[LectureChapter]:
             assignment = coursework.assignments.get(chapter_id)
             yield LectureChapter(
                 id=chapter_id,
-                title=chapter_title(chapter_id, chapter),
+                title=context.chapter_title(chapter_id, chapter),
                 number=chapter_number(chapter_id),
                 can_be_assigned=bool(coursework.keys_to_assign(chapter_id, chapter, None)),
                 due_ms=assignment.due_ms if assignment else None,

@@ -220,7 +220,11 @@ def _lecture_page(class_id: str, lecture: str, boot: dict[str, Any], home: str) 
 def own_answers(class_id: str, lecture: str) -> JsonResponse[answers.LectureSummary]:
     """Return a student's votes in a lecture, with the right answers that they may know."""
     access = allowed(class_id, "hand_in")
-    return responses.large_json(lectures.for_student(class_id, lecture, access.actor))
+    return responses.large_json(lectures.for_student(_summary_context(class_id), lecture, access.actor))
+
+
+def _summary_context(class_id: str) -> lectures.SummaryContext:
+    return lectures.SummaryContext(site()[Classes], class_id, current_language(), item_title, chapter_title)
 
 
 # Teachers
@@ -242,7 +246,7 @@ def teacher_lecture_page(class_id: str, lecture: str) -> str:
 def lecture_summary(class_id: str, lecture: str) -> JsonResponse[answers.LectureSummary]:
     """Return a lecture's questions with their votes, the hardest first."""
     allowed(class_id, "manage")
-    return responses.large_json(lectures.for_teacher(class_id, lecture))
+    return responses.large_json(lectures.for_teacher(_summary_context(class_id), lecture))
 
 
 @feature.get("/classes/<class_id>/results")

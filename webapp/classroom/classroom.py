@@ -8,9 +8,8 @@ from msgspec import Struct, structs
 
 from webapp.classroom.lecture.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.model.commands import ShareView
-from webapp.classroom.model.events import AnswerShown, Attended, ChapterSaved, Event, LiveChanged
+from webapp.classroom.model.events import LECTURE_MS, AnswerShown, Attended, ChapterSaved, Event, LiveChanged
 from webapp.classroom.model.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, PICTURE_BYTES, added_bytes
-from webapp.classroom.model.people import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import picture_sizes
 from webapp.classroom.people.access import Access

@@ -309,11 +309,6 @@ def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
     return chapter.title or current_language().words.get(f"chapter.{chapter_id}.topic", chapter_id)
 
 
-def chapter_number(chapter_id: str) -> int | None:
-    """Return a chapter's place in the course, from 1, or None for a teacher's own."""
-    return [*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None
-
-
 def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list[answers.ListedLecture]:
     """Return a lazy list of a class's lectures, the latest first. A student only gets those in which they voted."""
     own_ids = read_state().people.identities(member_id) if member_id else None
@@ -565,7 +560,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
     return answers.ChapterSummary(
         id=chapter_id,
         title=chapter_title(chapter_id, chapter),
-        number=chapter_number(chapter_id),
+        number=chapters.chapter_number(chapter_id),
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
         extras=lazy(map(described_by_key, extra_keys)),

@@ -10,7 +10,7 @@ from tests.support.classroom import call, new_class
 from tests.support.school import Hall, hall
 from tests.support.server import Server
 from webapp.classroom.model import commands, events
-from webapp.classroom.model.people import LECTURE_MS
+from webapp.classroom.model.events import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.experiment import UNSURE

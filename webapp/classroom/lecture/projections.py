@@ -17,9 +17,8 @@ from webapp.classroom.model.be_the_node import (
 )
 from webapp.classroom.model.chapters import QuestionItem
 from webapp.classroom.model.commands import ShareView
-from webapp.classroom.model.events import Door, Mode, Phase, ShownSolution
+from webapp.classroom.model.events import LECTURE_MS, Door, Mode, Phase, ShownSolution
 from webapp.classroom.model.lectures import Poll
-from webapp.classroom.model.people import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.admission import PendingJoin
 from webapp.classroom.people.permissions import Role

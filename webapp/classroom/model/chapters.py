@@ -250,3 +250,8 @@ def course_item(key: str) -> Item:
     """Return the course's item with this key, wherever it is now."""
     kind, _, name = key.partition("-")
     return convert({"kind": kind, "name": name}, Item)
+
+
+def chapter_number(chapter_id: str) -> int | None:
+    """Return a chapter's place in the course, from 1, or None for a teacher's own."""
+    return [*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None

@@ -29,6 +29,9 @@ code passes, or that it doesn't."""
 ANY_CHAPTER = ""
 """The chapter of a solution to one of the site's lessons or challenges. It counts wherever that item is assigned."""
 
+# A student who comes back within this time, or a teacher who goes on, is still at the same lecture.
+LECTURE_MS = 4 * 3_600_000
+
 # How many events to read under the lock. That takes a few milliseconds.
 EVENTS_AT_ONCE = 125
 

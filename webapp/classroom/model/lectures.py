@@ -13,8 +13,7 @@ from engine.model.outcomes import Refused
 from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
 from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem, ClassChapter, Item, QuestionItem, SandboxItem
-from webapp.classroom.model.events import Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
-from webapp.classroom.model.people import LECTURE_MS
+from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
 
 # The events that begin or continue a lecture.
 _TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | QuestionAsked

@@ -11,11 +11,8 @@ from msgspec import Struct, json, structs
 
 from engine.model.outcomes import Refused
 from webapp.classroom.model import events
-from webapp.classroom.model.events import ANY_CHAPTER, Door, Event, HandedIn, MemberPlaced
+from webapp.classroom.model.events import ANY_CHAPTER, LECTURE_MS, Door, Event, HandedIn, MemberPlaced
 from webapp.i18n.text_validation import lookalike_key
-
-# A student who comes back within this time is still at the same lecture.
-LECTURE_MS = 4 * 3_600_000
 
 
 class CodeInLog(HandedIn, frozen=True):

@@ -7,8 +7,8 @@ from tests.support.gradebook import ADA, BEN, CLEO, EXERCISE, LESSON, Gradebook,
 from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem
+from webapp.classroom.model.events import LECTURE_MS
 from webapp.classroom.model.lectures import Bookmark, Live
-from webapp.classroom.model.people import LECTURE_MS
 from webapp.classroom.model.state import fold
 
 QUESTION = events.QuestionAsked(("A", "B"))
