@@ -64,7 +64,8 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
     offers(page, "Start:")
     code = page.inner_text("#door-state code")
     expect(page.locator(".code-letters")).to_have_text(code)
-    assert page.locator(".code-qr").evaluate("image => image.decode().then(() => image.naturalWidth > 0)")
+    expect(page.locator("#cover address-warning")).to_contain_text("--share")
+    expect(page.locator(".code-qr")).to_have_count(0)
     page.click("#live-next")
     offers(page, "Next step")
 
@@ -179,6 +180,13 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
             expect(page.locator(".votes [data-right] b")).to_have_text("1 → 2")
         expect(projector.locator("g.client[data-client=B][data-outcome=ok]")).to_contain_text("apple")
         check_pages(subtests, "answer", *hall.pages)
+
+        teacher.click("#live-outline > summary")
+        press(teacher, "End the live class")
+        expect(teacher.locator(".lecture-result")).to_have_text("2 of 2 right")
+        expect(phone.locator(".lecture-result")).to_have_text("You called it.")
+        expect(phone.locator(".lecture .votes em", has_text="Your first vote")).to_be_visible()
+        check_pages(subtests, "summary", teacher, phone)
 
 
 def test_students_follow_the_teacher_then_try_on_their_own_and_together(
@@ -311,7 +319,9 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     offers(page, "Let students try the puzzle")
     page.click("#live-outline > summary")
     press(page, "End the live class")
-    expect(page.locator(".class-grid")).to_contain_text("Started")
+    expect(page.locator("#lecture")).to_contain_text("This lecture had no questions")
+    page.get_by_role("link", name="Back to the class").click()
+    expect(page.locator(".class-grid a[href$='/lectures/1']")).to_contain_text("Started")
     page.get_by_role("button", name="Teach live").first.click()
     offers(page, "Continue:")
     expect(page.locator("#live-other")).to_have_text("Start from the beginning")
@@ -362,7 +372,8 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     page = open_page(server.sandbox)
     page.click("[data-switch=n3]")
     down(page, "n3")
-    page.click("#teach")
+    page.click("#more > summary")
+    press(page, "Use in class…")
     expect(dialog(page)).to_contain_text("A new class")
     check_pages(subtests, "dialog", page)
     press(page, "Teach live")
@@ -377,6 +388,11 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
     with Person(server, known.join("Tom")) as tom:
         expect(page.locator("#live-ask")).to_be_visible()
         page.keyboard.press("q")
-        page.get_by_label("Ask in your own words").press_sequentially("Is a quorum left?\n")
+        page.get_by_label("Ask in your own words").press_sequentially("Is a quorum left?\nYes")
+        page.keyboard.press("Tab")
+        page.keyboard.type(" \nNo")
+        check_pages(subtests, "question", page)
+        page.keyboard.type("\n\n")
         tom.until(lambda: tom.view["poll"] is not None)
         assert tom.view["poll"]["text"] == "Is a quorum left?"
+        expect(page.locator("#poll [data-right]")).to_contain_text("Yes")

@@ -106,6 +106,8 @@ LIMITS = {
     "name": NAME_MAX,
     "student_id": commands.STUDENT_ID_MAX,
     "question": commands.QUESTION_MAX,
+    "choice": commands.CHOICE_MAX,
+    "choices": commands.CHOICES_MAX,
     "notes": NOTES_MAX,
     "items": ITEMS_MAX,
     "picture": PICTURE_MAX,
@@ -305,6 +307,20 @@ def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values:
 
 def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
     return chapter.title or current_language().words.get(f"chapter.{chapter_id}.topic", chapter_id)
+
+
+def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list[answers.ListedLecture]:
+    """Return a lazy list of a class's lectures, the latest first. A student only gets those in which they voted."""
+    own_ids = read_state().people.identities(member_id) if member_id else None
+
+    def described(number: int) -> answers.ListedLecture | None:
+        site()[Rooms].yield_control()
+        lecture = read_state().lectures.history[str(number)]
+        if own_ids and not any(poll.has_vote_of(own_ids) for poll in lecture.polls):
+            return None
+        return answers.ListedLecture(lecture.id, lecture.began_ms, lecture.chapters)
+
+    return lazy(map(described, range(len(read_state().lectures.history), 0, -1)))
 
 
 def item_title(item: Item) -> str:
@@ -512,6 +528,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             deleted_chapters=deleted_titles,
             kept_days=min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
             chapters=lazy(map(describe, list(state.coursework.chapters))),
+            lectures=listed_lectures(classes.reader(class_id)),
         )
     )
 
@@ -543,7 +560,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
     return answers.ChapterSummary(
         id=chapter_id,
         title=chapter_title(chapter_id, chapter),
-        number=[*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None,
+        number=chapters.chapter_number(chapter_id),
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
         extras=lazy(map(described_by_key, extra_keys)),

@@ -11,10 +11,11 @@ import { addressFor, handInWaiting, resultText, studentRequests } from "../learn
 import { adoptSolutions } from "../learner/stored_work.js";
 import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.js";
 import { byId, download, setText } from "../lib/dom.js";
+import { sharedUrlOf } from "../lib/links.js";
 import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { sharedUrlOf, urlOf } from "../lib/urls.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 /** How often to ask whether the class has gone live. */
@@ -63,7 +64,8 @@ function draw(sheet) {
   show(
     html`${identity(sheet)}
       ${sheet.is_taught ? html`<p class="card small accent row notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
-      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
+      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}
+      ${lectureList(sheet)}${about(sheet)}`,
     byId("assignments"),
   );
 }
@@ -142,6 +144,15 @@ function receiptText({ receipt, at_ms }) {
   return t("assignment.receipt", { receipt, at: moment(at_ms) });
 }
 
+/** Return the card that leads to the student's answers in each lecture. @param {AssignmentSheet} sheet */
+function lectureList({ lectures }) {
+  if (!lectures.length) return nothing;
+  const rows = lectures.map(
+    (lecture) => html`<li><a href=${urlOf(`class/${id}/lectures/${lecture.id}`)}>${moment(lecture.began_ms)}</a></li>`,
+  );
+  return html`<section class="card form"><h2>${t("lecture.own_list")}</h2><ul class="people">${rows}</ul></section>`;
+}
+
 /** Return the card with the student's ID, their own link, and their receipts. @param {AssignmentSheet} sheet */
 function about({ title, name, student_id, may_set_id, assignments }) {
   const requests = studentRequests(id);
@@ -164,6 +175,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
     ${copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    <address-warning></address-warning>
     <p class="row">${button(t("assignment.receipts"), saveReceipts)}</p>
   </section>`;
 }

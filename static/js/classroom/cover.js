@@ -2,17 +2,18 @@
  * What takes the stage's place while an item has no cluster to show, and the texts that several screens share.
  *
  * @import { Classroom } from "../model/classroom.js"
- * @import { ClassView } from "../wire.js"
+ * @import { ClassView, EndedLecture } from "../wire.js"
  */
 import { html, nothing } from "lit";
 import { settingNames, settingText } from "../challenges/labels.js";
 import { bestScoreOf, textOf } from "../challenges/model.js";
+import { moment } from "../lib/class_requests.js";
 import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { groups } from "./be_the_node.js";
 import { codeSheet } from "./door.js";
-import { bars } from "./poll.js";
+import { bars, isVoting } from "./poll.js";
 
 /** Return true until the teacher has begun the chapter. @param {ClassView} view */
 export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapter !== null && item === null);
@@ -42,17 +43,25 @@ export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum
 export function cover(classroom, showsCode, onReplay = null) {
   const { classView: view, item } = classroom;
   if (!view) return null;
+  if (view.ended) return farewell(view.ended);
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
+  if (view.item?.kind === "question" || (view.poll && isVoting(view.poll))) return questionCover(classroom);
   if (view.activity) return groups(view.activity, onReplay);
-  if (view.item?.kind === "question") return questionCover(classroom);
   return html`<div class="cover-text"><h2>${item?.title}</h2><p>${ownPageText(view.item)}</p></div>`;
+}
+
+/** @param {EndedLecture} lecture */
+function farewell({ deadlines_ms }) {
+  const [due_ms] = deadlines_ms;
+  return html`<div class="cover-text"><h2>${t("lecture.farewell")}</h2><p>${t("lecture.farewell_about")}</p>
+    ${due_ms ? html`<p><b>${t("lecture.farewell_due", { at: moment(due_ms) })}</b></p>` : nothing}</div>`;
 }
 
 /** A question that has no cluster, with its picture. @param {Classroom} classroom */
 export function questionCover({ classView, item }) {
   const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
-  return html`<div class="cover-text"><h2>${classView?.poll?.text || t("poll.letters")}</h2>${picture}</div>`;
+  return html`<div class="cover-text"><h2>${classView?.poll?.text || t("poll.untitled")}</h2>${picture}</div>`;
 }
 
 /** The challenge that students are playing, and how many have solved it; null: there's none. @param {Classroom} classroom */

@@ -29,6 +29,9 @@ code passes, or that it doesn't."""
 ANY_CHAPTER = ""
 """The chapter of a solution to one of the site's lessons or challenges. It counts wherever that item is assigned."""
 
+# A student who comes back within this time, or a teacher who goes on, is still at the same lecture.
+LECTURE_MS = 4 * 3_600_000
+
 # How many events to read under the lock. That takes a few milliseconds.
 EVENTS_AT_ONCE = 125
 
@@ -188,7 +191,7 @@ class QuestionAsked(_Event, frozen=True):
     """A question with a ``card``, the prediction in a lesson's ``step``, or only a teacher's ``text``.
 
     Attributes:
-        choices: The IDs of the choices. ``right`` is the position of one.
+        choices: The IDs of the choices, or the teacher's texts. ``right`` is the position of one.
         operation: What the class votes on. It starts when the class cluster's log has ``seq`` entries.
         until_us: When the class cluster will have shown the answer. Nothing may change it until then.
         possible: The results that can happen, if the answer is that it depends.
