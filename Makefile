@@ -39,7 +39,7 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
 # These share a cluster with real timeouts, so they run in one process.
 CASSANDRA_TESTS := tests/real_databases/cassandra
-BENCHMARKS := browser checker engine first_click hall hints lab large_class large_rooms load search votes
+BENCHMARKS := browser checker engine first_click goal hall hints lab large_class large_rooms load search votes
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild dist/lightningcss
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.

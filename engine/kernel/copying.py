@@ -27,24 +27,35 @@ def fork(root: T, yield_control: Callable[[], None] | None = None) -> T:
 
     A large state takes seconds. ``yield_control`` is called every few milliseconds, and must leave it unchanged.
     """
-    return next(forks(root, yield_control))
+    return forker(root, yield_control)()
 
 
 def forks(root: T, yield_control: Callable[[], None] | None = None) -> Iterator[T]:
     """Yield copies like ``fork``, without end. Those after the first are several times faster."""
-    state = _YieldingBuffer(yield_control) if yield_control else io.BytesIO()
+    copy = forker(root, yield_control)
+    while True:
+        yield copy()
+
+
+def forker(root: T, yield_control: Callable[[], None] | None = None) -> Callable[[], T]:
+    """Return a function that copies a state as it is now. Several tasks can call it at the same time."""
+    state = _buffer(b"", yield_control)
     pickler = _SharingPickler(state, pickle.HIGHEST_PROTOCOL)
     pickler.dump(root)
-    while True:
-        state.seek(0)
-        yield _SharingUnpickler(state, pickler.shared).load()
+    pickled = state.getvalue()
+    shared = pickler.shared
+    return lambda: _SharingUnpickler(_buffer(pickled, yield_control), shared).load()
+
+
+def _buffer(content: bytes, yield_control: Callable[[], None] | None) -> io.BytesIO:
+    return _YieldingBuffer(content, yield_control) if yield_control else io.BytesIO(content)
 
 
 class _YieldingBuffer(io.BytesIO):
     """A buffer that yields before each of pickle's frames, which have about 64 kB."""
 
-    def __init__(self, yield_control: Callable[[], None]) -> None:
-        super().__init__()
+    def __init__(self, content: bytes, yield_control: Callable[[], None]) -> None:
+        super().__init__(content)
         self._yield_control = yield_control
 
     def write(self, frame: Any, /) -> int:

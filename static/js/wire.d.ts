@@ -652,7 +652,8 @@ export interface ClassToken {
  * - `stage`: The room of the class cluster.
  * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
  * - `members` and `here`: The number of students, and how many of them are connected.
- * - `scores`: How many students have solved the puzzle or challenge with each score, the best first.
+ * - `has_tried`: Whether students have had their turn in this step.
+ * - `scores`: How many students have solved the goal or challenge with each score, the best first.
  * - `run`: Which run the class cluster replays, as in the command `show_run`.
  */
 export interface ClassView {
@@ -672,6 +673,7 @@ export interface ClassView {
   readonly members: number;
   readonly here: number;
   readonly poll: PollView | null;
+  readonly has_tried: boolean;
   readonly scores: (readonly [number, number])[];
   readonly activity: ActivityView | null;
   readonly run: number | null;
@@ -1418,6 +1420,17 @@ export interface GuaranteeTable {
   readonly quorums: QuorumSum | null;
   readonly lost_by_reading_one: ("availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted")[];
   readonly promised: Record<string, readonly ("availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted")[]>;
+}
+
+/**
+ * Say that your copy has reached the goal in a lesson's `step`. Or say that it `is_impossible`.
+ *
+ * Refusals: `not_now`, `not_solved`.
+ */
+export interface HandInGoal {
+  readonly type: "hand_in_goal";
+  readonly step: string;
+  readonly is_impossible?: boolean;
 }
 
 /**
@@ -2206,6 +2219,7 @@ export interface OwnView {
   readonly choice: number | null;
   readonly first_choice: number | null;
   readonly node: NodeView | null;
+  readonly has_solved: boolean;
 }
 
 /**
@@ -2762,7 +2776,7 @@ export interface RingWalk {
  * Event `roster`: the students, with raised hands first. Only teachers get it.
  *
  * - `tally`: The votes on the current question so far, and its right answer.
- * - `best`: The name of the first student who found a solution with the best score.
+ * - `best`: The name of the first student who solved a challenge with the best score.
  * - `waiting`: The people at the door, in the order in which they came.
  */
 export interface Roster {
@@ -3064,6 +3078,8 @@ export interface SharedOrigin {
 /**
  * Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0).
  *
+ * At a lesson's goal, go back to where students began, and put one student's moves into the class's `solution`.
+ *
  * Refusals: `not_live`, `not_now`.
  */
 export interface ShowRun {
@@ -3086,10 +3102,13 @@ export interface ShownFix {
 
 /**
  * A challenge's solution in words: the `story` of its faults and their effect, and the settings of a `design`.
+ *
+ * In a lesson, it only has a student's `moves`. The teacher sends these commands to the class cluster, one by one.
  */
 export interface ShownSolution {
   readonly story: readonly Sentence[];
   readonly design: Record<string, boolean | number | string>;
+  readonly moves: readonly Record<string, any>[];
 }
 
 /**
@@ -3720,6 +3739,7 @@ export type ClassCommand =
   LowerHand |
   SetStudentId |
   RequestPlace |
+  HandInGoal |
   Vote |
   RaiseHand |
   AnswerMessage |

@@ -27,7 +27,7 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
   await teacher.app.actions.send(PEAR);
   await pressLarge(teacher, "Undo");
-  await teacher.shows("#live-next[aria-disabled=false]", "Show a move");
+  await teacher.shows("#live-next[aria-disabled=false]", "Show: Crash n4");
   await Promise.all([crash("n1"), crash("n2"), PEAR].map((move) => teacher.app.actions.send(move)));
   await pressLarge(teacher, "Next step");
   await projector.shows("#projector-step", "n1 and n2 still say nut");
@@ -54,8 +54,8 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
 
 test("students try an impossible goal on their own, and then the teacher asks why", async () => {
   const { week, teacher } = await liveAt("read");
-  await does(teacher, "set_mode", { mode: "solo" });
   const student = await week.student("Mia");
+  await pressLarge(teacher, "Let students try");
   await until(() => student.app.run.room !== teacher.app.run.room);
   await hurry(student);
   await student.press("#lesson-impossible");
@@ -63,8 +63,40 @@ test("students try an impossible goal on their own, and then the teacher asks wh
   await student.app.actions.send(READ);
   await student.press("#lesson-impossible");
   await student.shows("#lesson-advice", "That’s the next question for the class.");
+  await teacher.shows("#live-count", "1 of 1 solved it");
+  await pressLarge(teacher, "Show a student’s try");
+  await pressLarge(teacher, "Show: ");
   await pressLarge(teacher, "Ask why it can’t be done");
   await student.shows("#poll", "Any three replies");
+});
+
+test("students try first, and the story goes on from one student's way, also after a reload", async () => {
+  const { week, teacher } = await liveAt("write");
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  const student = await week.student("Mia");
+  await teacher.shows("#live-other", "Show: Crash n4");
+  await pressLarge(teacher, "Let students try");
+  await projector.shows(".solved-count", "0 of 1 have solved it");
+  await teacher.shows("#live-next", "Show the lesson’s way");
+  await until(() => student.app.run.room !== teacher.app.run.room && student.app.joined?.room === student.app.run.room);
+  await Promise.all([crash("n3"), crash("n1"), PEAR].map((move) => student.app.actions.send(move)));
+  await student.shows(".frame-title", "You solved it");
+  await projector.shows(".solved-count", "1 of 1 have solved it");
+
+  await pressLarge(teacher, "Show a student’s way");
+  await projector.shows("#projector-mode", "One student’s way");
+  await pressLarge(teacher, "Show: Crash n3");
+  await teacher.shows("#live-next", "Show: Crash n1");
+  await teacher.goto(`teach/${week.id}/live/read-by-majority`);
+  for (const label of ["Show: Crash n1", "pear", "Next step"]) await pressLarge(teacher, label);
+  await projector.shows("#projector-step", "n1 and n3 still say nut");
+  assert.equal(projector.document.getElementById("projector-mode").textContent, "");
+
+  await pressLarge(teacher, "Let students try");
+  await teacher.shows("#live-next[aria-disabled=false]", "Ask why it can’t be done");
+  teacher.key("PageUp");
+  await projector.shows("#projector-step", "As few copies");
+  for (const label of ["Let students try", "Show the lesson’s way", "Show: Crash n4"]) await pressLarge(teacher, label);
 });
 
 test("the teacher's claim needs no try", async () => {
@@ -79,11 +111,77 @@ test("a class can open a goal with a menu of settings", async () => {
   await teacher.shows(".options summary", "w: 2");
 });
 
+/**
+ * Teach the rest of a lesson with one key, while a student follows the hints at each goal but the `unsolved` ones.
+ * Return the steps in which the class has seen that student's moves.
+ * @param {Awaited<ReturnType<typeof newClass>>} week @param {string[]} unsolved
+ */
+async function teachWithOneKey(week, unsolved = []) {
+  const teacher = await week.teacher();
+  const student = await week.student("Mia");
+  await until(() => teacher.app.classroom.classView.here === 1);
+  const shown = new Set();
+  for (;;) {
+    await teacher.shows("#live-next[aria-disabled=false]", "");
+    const { mode, step, solution, scores } = teacher.app.classroom.classView;
+    if (/^(Next:|End )/.test(teacher.text("#live-label"))) return [...shown];
+    if (solution) shown.add(step);
+    if (mode === "solo" && scores.length === 0 && !unsolved.includes(step)) {
+      await followHints(student);
+      await teacher.shows("#live-next[aria-disabled=false]", "Show a student’s");
+    }
+    teacher.key("PageDown");
+    await teacher.shows("#live-next[aria-disabled=true]", "");
+  }
+}
+
+/** @param {Page} student */
+async function followHints(student) {
+  const { app } = student;
+  const { coach } = app.lessonClock;
+  await until(() => app.classroom.ownView.mode === "solo" && coach.state.room === app.classroom.ownView.room);
+  while ((await until(() => coach.advice.type !== "wait" && coach.advice.type)) !== "closest")
+    await coach.followAdvice();
+  if (coach.course.step.impossible.length > 0) await student.press("#lesson-impossible");
+}
+
+test("one key leads through goals at the console (long)", async () => {
+  const week = await newClass({ chapter: "cassandra", place: 0, step: "stale" });
+  assert.deepEqual(await teachWithOneKey(week), ["stale", "puzzle"]);
+});
+
+test("one key leads through goals with settings, a workload, and stops (long)", async () => {
+  const week = await newClass({ chapter: "quorums", place: 1, step: "over" });
+  assert.deepEqual(await teachWithOneKey(week, ["puzzle"]), ["over", "other", "price"]);
+});
+
+test("in a teacher's own lesson, the script's way also works after a student's (long)", async () => {
+  const week = await newClass();
+  await week.assign(ownLesson("../../webapp/content/lessons/15-read-by-majority"));
+  const teacher = await week.teacher();
+  await does(teacher, "go_to_item", { chapter: "c1", place: 0, step: "write" });
+  await teacher.shows("#live-next", "Show: Crash n4");
+  const student = await week.student("Mia");
+  await pressLarge(teacher, "Let students try");
+  await until(() => student.app.run.room !== teacher.app.run.room && student.app.joined?.room === student.app.run.room);
+  await Promise.all([crash("n3"), crash("n1"), PEAR].map((move) => student.app.actions.send(move)));
+  for (const label of ["student’s way", "n3", "n1", "pear", "Next step"]) await pressLarge(teacher, label);
+  await teacher.shows(".step", "n1 and n3 still say nut");
+  await teacher.shows("#live-next[aria-disabled=false]", "Let students try");
+  await teacher.press("#live-other", "Show: Restart n4");
+  await teacher.shows(".step", "n4 and n5 still say nut");
+});
+
+/** Return a chapter's item with a lesson's files. @param {string} path without its ending */
+function ownLesson(path) {
+  const read = (/** @type {string} */ ending) => readFileSync(new URL(`${path}.${ending}`, import.meta.url), "utf8");
+  return { kind: "lesson", title: "Mine", files: { html: read("html"), yaml: read("yaml") } };
+}
+
 /** Upload a lesson, assign it, and open it as a student. @param {string} path without its ending */
 async function openHomework(path, hash = "") {
-  const read = (/** @type {string} */ ending) => readFileSync(new URL(`${path}.${ending}`, import.meta.url), "utf8");
   const week = await newClass();
-  await week.assign({ kind: "lesson", title: "Mine", files: { html: read("html"), yaml: read("yaml") } });
+  await week.assign(ownLesson(path));
   const page = await openPage(`class/${week.id}#student=${await week.join("Mia")}`, {
     isReady: (opened) => opened.all(".assignment-items a").length > 0,
   });

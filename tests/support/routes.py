@@ -60,7 +60,7 @@ FOR_STUDENTS = {
     "GET /classes/<class_id>/assignments", "GET /classes/<class_id>/assignments/<chapter>/<key>",
     "POST /classes/<class_id>/assignments/<chapter>/<key>", "POST /classes/<class_id>/solutions/<key>",
     "POST /classes/<class_id>/tickets/<chapter>/<key>",
-    "set_student_id", "request_place", "vote", "raise_hand", "answer_message",
+    "set_student_id", "request_place", "hand_in_goal", "vote", "raise_hand", "answer_message",
 }  # fmt: skip
 
 
@@ -69,7 +69,7 @@ def class_commands() -> dict[str, dict[str, Any]]:
     found = {}
     for command in CLASS_COMMANDS:
         kind = str(command.__struct_config__.tag)
-        values = _FIELDS | {"step": "guess" if kind == "go_to_step" else 0}
+        values = _FIELDS | {"step": "guess" if kind in ("go_to_step", "hand_in_goal") else 0}
         found[kind] = {field.name: values[field.name] for field in structs.fields(command) if field.required}
     return found
 

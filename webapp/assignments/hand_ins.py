@@ -28,6 +28,7 @@ from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.classroom.registry import Classes
 from webapp.course.on_call import STREAK, Lines, TicketView, WorkTicket
 from webapp.lessons.puzzle import puzzle_of
+from webapp.lessons.ways import as_proof
 from webapp.server.jobs import Answer, Job
 
 # In characters.
@@ -253,13 +254,19 @@ class HandIns:
         live = state.live
         step_at_arrival = live.step
         is_tried_live = item is live.item and live.mode == "solo"
+        if is_tried_live and isinstance(item, chapters.LessonItem):
+            # The class may be trying an earlier goal.
+            is_tried_live = live.step == self.classes.lesson(item.name).experiment.steps[-1].id
 
         verdict = self._judge(item, proof)
         if not verdict["won"]:
             return None
         hand_in = self._store(access, chapter, item, at_ms, "solved")
 
-        solution = json.encode(proof.solution).decode() if isinstance(proof, SolutionProof) else ""
+        if isinstance(proof, SolutionProof):
+            solution = json.encode(proof.solution).decode()
+        else:
+            solution = as_proof(verdict["way"])
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
             is_at_same_step = self.classes.state(access.class_id).live is live and live.step == step_at_arrival

@@ -25,8 +25,8 @@ UPDATE_EVERY_S = 0.1
 # How many updates per second a class sends to its connections. In large classes, each one gets them less often.
 UPDATES_PER_S = 2_000
 
-# The same for updates that only tell students how many have come or voted. Those would take most of a slow server's
-# time, just when everyone is waiting for it.
+# The same for updates that only tell students how many have come, voted, or solved. Those would take most of a slow
+# server's time, just when everyone is waiting for it.
 COUNTS_PER_S = 250
 
 # How often to send teachers the list of students.
@@ -291,7 +291,7 @@ class Classroom(Loaded):
 
 def _without_counts(view: ClassView) -> ClassView:
     poll = structs.replace(view.poll, votes=0) if view.poll else None
-    return structs.replace(view, members=0, here=0, poll=poll)
+    return structs.replace(view, members=0, here=0, poll=poll, scores=[])
 
 
 def everyone(class_id: str) -> str:

@@ -2,6 +2,7 @@
 
 import io
 import warnings
+from itertools import product
 from typing import Annotated, Any, TypeAlias
 
 from msgspec import Meta, Struct, convert, json, structs, to_builtins
@@ -16,14 +17,18 @@ from webapp.classroom.model.chapters import ChallengeItem, QuestionItem, without
 from webapp.classroom.model.events import ShownSolution
 from webapp.course.question_kinds import draw
 from webapp.lab.exercises import read_exercise
+from webapp.lessons.experiment import Experiment
+from webapp.lessons.lesson import Player
 from webapp.lessons.puzzle import Puzzle
 from webapp.lessons.question import ask_next
-from webapp.rooms.replay import replay_strictly, unpack
+from webapp.lessons.ways import Way, rehearse
+from webapp.rooms.replay import replay, replay_strictly, unpack
 from webapp.rooms.scenarios import scenario_of
 from webapp.rooms.searching import SEARCH_FAULTS_MAX
 from webapp.rooms.walkthrough import Walkthrough
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_file import LogFileError, read_log
+from webapp.store.log_store import Entry, RoomRow
 
 CHALLENGES = {challenge.slug: challenge for challenge in (*BREAK, *BUILD)}
 
@@ -50,7 +55,7 @@ class ReadExercise(Job, frozen=True):
 
 
 class JudgePuzzle(Job, frozen=True):
-    """Return whether a room's log has ``won`` a lesson's puzzle. Its ``score`` is the number of actions."""
+    """Return whether a room's log has ``won`` a lesson's puzzle. Its ``score`` is the length of its ``way``."""
 
     puzzle: Puzzle
     log: str
@@ -60,7 +65,31 @@ class JudgePuzzle(Job, frozen=True):
             attempt = self.puzzle.judge(*read_log(io.BytesIO(self.log.encode()), "log"))
         except LogFileError as error:
             raise Refused("bad_log", "log", line=error.line, reason=error.reason) from None
-        return {"won": attempt.is_solved, "score": attempt.actions}
+        return {"won": attempt.is_solved, "score": attempt.actions, "way": attempt.moves}
+
+
+class PickWay(Job, frozen=True):
+    """Return the ``moves`` of the first way that a class can watch, and the position of its ``start``.
+
+    There are no moves if each way depends on its timing. At a goal that can't be reached, any try will do, if none is
+    the closest. ``starts`` has the logs of the clusters that students may have begun with.
+    """
+
+    experiment: Experiment
+    step: str
+    starts: list[tuple[RoomRow, list[Entry]]]
+    ways: list[Way]
+
+    def run(self, emit: Emit) -> Answer:
+        part, place = self.experiment.part_of(self.step)
+        step = part.steps[place]
+        players = [Player(replay(*log), part) for log in self.starts]
+        tasks = [task.id for task in step.tasks]
+        demands = [tasks, []] if step.impossible else [tasks]
+        for demanded, (start, player), way in product(demands, enumerate(players), self.ways):
+            if moves := rehearse(player, step, way, demanded):
+                return {"start": start, "moves": moves}
+        return {"start": 0, "moves": []}
 
 
 class JudgeChallenge(Job, frozen=True):

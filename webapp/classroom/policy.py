@@ -35,7 +35,7 @@ class ClassPolicy:
         allow = self._site[Classes].allow
         if isinstance(request, Join | Peek | Copy):
             room = request.room
-            row = self._site[Rooms].row(request.room)
+            row = self._site[Rooms].cached_row(request.room)
             if not row.is_recording:
                 _check_class(row, access.class_id)
                 if isinstance(request, Copy):

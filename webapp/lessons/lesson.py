@@ -166,16 +166,14 @@ def cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
 
 
 class Player:
-    """A lesson's run, taken step by step. ``bare`` is its cluster before the first step. It can be forked."""
+    """A lesson's run, taken step by step. It can be forked."""
 
-    def __init__(self, bare: Scenario, experiment: Experiment) -> None:
+    def __init__(self, run: Run, experiment: Experiment) -> None:
+        """Continue a run. A new one first gets to the start of the first step."""
         self._experiment = experiment
-        row, entries = RoomStart(scenario=bare, seed=experiment.seed, comparison=experiment.scenario.comparison).log()
-        self._run = Run(row)
-        for entry in entries:
-            deque(self._run.play(entry), maxlen=0)
-        self._is_stopped = False
-        self._advance(begins_us(experiment, 0))
+        self._run = run
+        self._is_stopped = not run.pace.running
+        self._advance(max(run.now_us, begins_us(experiment, 0)))
 
     def play(self, think_s: float | None) -> ScriptRun:
         """Take all steps, and return the results of the cluster and its comparison cluster. See ``Lesson.run_part``."""
@@ -279,6 +277,15 @@ class Player:
         for move in step.moves(task):
             self._make_move(move, think_s, task)
         self._wait_until(lambda: self.has_met(task))
+
+    def follow(self, moves: Iterable[Command], tasks: Sequence[str], think_s: float) -> bool:
+        """Make each move once the last one has finished. Return True if that meets these tasks. Raises Refused."""
+        for move in moves:
+            self.settle()
+            self.wait(think_s)
+            self.send(move)
+        self._wait_until(lambda: self.has_met(*tasks))
+        return self.has_met(*tasks)
 
     def leave_step(self, step: LessonStep, think_s: float) -> None:
         """Go on from a step whose tasks are done."""
@@ -453,7 +460,12 @@ class Lesson:
 
     def player(self, part: Experiment) -> Player:
         """Return a run of the puzzle or the story, before its first step. Raises Refused."""
-        return Player(self._scenario(part), part)
+        start = RoomStart(scenario=self._scenario(part), seed=part.seed, comparison=part.scenario.comparison)
+        row, entries = start.log()
+        run = Run(row)
+        for entry in entries:
+            deque(run.play(entry), maxlen=0)
+        return Player(run, part)
 
     def luck_decides(self, place: int) -> bool:
         """Return True if the right choice of the prediction at this place needs luck. Raises like ``run_part``."""

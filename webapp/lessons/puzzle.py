@@ -1,6 +1,6 @@
 """Judge an attempt at a lesson's puzzle from its log alone. Pure."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from msgspec import Struct, ValidationError
 
@@ -19,10 +19,14 @@ from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 
 class PuzzleResult(Struct, frozen=True):
-    """What a log achieves, and with how many actions."""
+    """What a log achieves, and with which moves."""
 
     is_solved: bool
-    actions: int
+    moves: list[Command]
+
+    @property
+    def actions(self) -> int:
+        return len(self.moves)
 
 
 class Puzzle(Struct, frozen=True):
@@ -56,14 +60,14 @@ class Puzzle(Struct, frozen=True):
         current_scenario = scenario_of(self.start.scenario)
         watched_solution = _cluster(logged_scenario) == _cluster(scenario_of(self.solution))
         if watched_solution:
-            return PuzzleResult(is_solved=False, actions=0)
+            return PuzzleResult(is_solved=False, moves=[])
 
         is_same_cluster = _cluster(logged_scenario) == _cluster(current_scenario) and row.seed == self.start.seed
         # Another engine may have needed another seed, or other settings, for the same puzzle.
         if not is_same_cluster and not is_from_other_engine(row):
             raise Refused("other_cluster", "log")
 
-        moves = list(_moves(row, entries))
+        moves = list(moves_in(row, entries))
         has_puzzle_changed = logged_scenario != current_scenario or is_from_other_engine(row)
         if moves and has_puzzle_changed:
             # The puzzle may begin later than it did.
@@ -75,31 +79,23 @@ class Puzzle(Struct, frozen=True):
     def _play(self, moves: list[tuple[Us, Command]]) -> PuzzleResult:
         """Make the moves until the puzzle is solved. One that changes no setting is free."""
         run = Run(self.start)
-        actions_used = 0
+        made: list[Command] = []
         for at_us, command in moves:
             if self._is_solved_by(run, at_us):
                 break
-            change = _without_current(command, run)
+            change = without_current(command, settings_of(run))
             if change == Configure():
                 continue
             is_too_early = at_us < self.start.clock_us
-            is_over_limit = actions_used == self.actions and not self.takes_any_line
-            if is_too_early or is_over_limit or not self._allows(change):
+            is_over_limit = len(made) == self.actions and not self.takes_any_line
+            is_offered = is_allowed(change, self.allowed, takes_any_line=self.takes_any_line)
+            if is_too_early or is_over_limit or not is_offered:
                 raise Refused("forbidden_action", "log", max=self.actions)
             run.apply(NOBODY, command)
-            actions_used += 1
+            made.append(change)
 
         deadline_us = max(run.now_us, self.start.clock_us) + self.patience_us
-        return PuzzleResult(self._is_solved_by(run, deadline_us), actions_used)
-
-    def _allows(self, command: object) -> bool:
-        """Return True if the puzzle offers a command. A change of settings can be a part of one that it offers."""
-        if isinstance(command, EnterLine) and self.takes_any_line:
-            return True
-        if not isinstance(command, Configure):
-            return command in self.allowed
-        options = (named(option) for option in self.allowed if isinstance(option, Configure))
-        return any(named(command).items() <= option.items() for option in options)
+        return PuzzleResult(self._is_solved_by(run, deadline_us), made)
 
     def _is_solved_by(self, run: Run, at_us: Us) -> bool:
         """Advance the run to this time, and return True if all tasks are done. Raises Refused("too_long")."""
@@ -118,7 +114,7 @@ def _cluster(scenario: Scenario) -> object:
     return scenario.nodes, scenario.clients, scenario.settings, [step.command for step in scenario.script]
 
 
-def _moves(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
+def moves_in(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
     """Yield the commands to the cluster. Those of another engine end before the first that this one doesn't know."""
     with blaming_lines(entries) as lines:
         for entry in lines:
@@ -133,13 +129,27 @@ def _moves(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
                 yield entry.at_us, command
 
 
-def _without_current(command: object, run: Run) -> object:
+def is_allowed(command: Command, allowed: list[Command], *, takes_any_line: bool) -> bool:
+    """Return True if a goal offers a command. A change of settings can be a part of one that it offers."""
+    if isinstance(command, EnterLine) and takes_any_line:
+        return True
+    if not isinstance(command, Configure):
+        return command in allowed
+    options = (named(option) for option in allowed if isinstance(option, Configure))
+    return any(named(command).items() <= option.items() for option in options)
+
+
+def settings_of(run: Run) -> dict[str, object]:
+    (state,) = (entity.fields for entity in run.first.present() if isinstance(entity.fields, ClusterState))
+    return dict(named(state))
+
+
+def without_current(command: Command, settings: Mapping[str, object]) -> Command:
     """Leave out the settings that stay the same. The page's sliders always send n, w, and r."""
     if not isinstance(command, Configure):
         return command
-    (settings,) = (entity.fields for entity in run.first.present() if isinstance(entity.fields, ClusterState))
     requested = named(command)
-    unchanged = [name for name, value in named(settings).items() if requested.get(name) == value]
+    unchanged = [name for name, value in settings.items() if requested.get(name) == value]
     return combined(command, dict.fromkeys(unchanged, None))
 
 

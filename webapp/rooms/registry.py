@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
+from weakref import WeakValueDictionary
 
 import msgspec
 
@@ -24,7 +25,7 @@ from engine.model.units import Us
 from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
-from webapp.rooms.replay import CommonPrefix, never_yield, replay, replay_stored
+from webapp.rooms.replay import Checkpoint, CommonPrefix, never_yield, replay, replay_stored
 from webapp.rooms.room import CHANGES_PER_TICK, NEW_ROOM_BYTES, Audience, Quotas, Room, RunCache, Tenant
 from webapp.rooms.run import Run, comparison_for
 from webapp.rooms.scenarios import RoomStart, built_in, is_from_other_engine
@@ -103,6 +104,9 @@ class Rooms:
         self._loading = LocksByKey()
         # By realm, scenario, and seed.
         self._prefixes = RunCache[CommonPrefix](self.quotas)
+        # Likewise: where the latest copies began, so that a student's undo needn't replay the whole lesson. The cache
+        # that holds a checkpoint also counts its memory.
+        self.checkpoints = WeakValueDictionary[tuple[str | None, str, int], Checkpoint]()
         # By room ID. Readers of a lesson mostly watch a room that rests, and that needs no memory.
         self._audiences = Owned[Audience](self.store, self.lock)
 
@@ -184,6 +188,11 @@ class Rooms:
             if row is None:
                 raise Refused("unknown_room", "room")
             return self._with_current_clock(row)
+
+    def cached_row(self, room_id: str) -> RoomRow:
+        """Like ``row``, but a loaded room needs no query. Its clock and its name may be out of date."""
+        room = self.owned.get(room_id)
+        return room.row if room else self.row(room_id)
 
     def clock_us(self, room_id: str) -> Us:
         """Return a room's virtual time. If it's loaded, that needs no query. Raises Refused("unknown_room")."""
@@ -435,9 +444,7 @@ class Rooms:
         Raises:
             Refused: is_recording, or like ``load``.
         """
-        loaded_room = self.owned.get(room_id)
-        row = loaded_room.row if loaded_room else self.row(room_id)
-        if row.is_recording:
+        if self.cached_row(room_id).is_recording:
             raise Refused("is_recording", "room")
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.

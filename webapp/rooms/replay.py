@@ -13,7 +13,7 @@ from msgspec import structs
 
 from engine import ENGINE_VERSION
 from engine.checks.history import Note
-from engine.kernel.copying import fork
+from engine.kernel.copying import fork, forker
 from engine.model.changes import Change
 from engine.model.outcomes import Refused, invalid
 from engine.model.units import Us
@@ -112,7 +112,7 @@ class _TimedLog(NamedTuple):
         """Return the time of the entry after ``seq``, or else of the run's end."""
         if seq < len(self.entries):
             return self.entries[seq].at_us
-        return max(self.clock_us, self.entries[-1].at_us)
+        return max(self.clock_us, self.entries[-1].at_us) if self.entries else self.clock_us
 
 
 class _Prefix(NamedTuple):
@@ -193,6 +193,22 @@ class CommonPrefix:
 
         diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
         self._prefix = _Prefix(common, prefix.resume(room, common, yield_or_stop, diverges_us))
+
+
+class Checkpoint:
+    """A moment of a room that many rooms start from. ``fork`` returns a copy of its run, much faster than a replay."""
+
+    def __init__(self, row: RoomRow, entries: list[Entry], run: Run, yield_control: Callable[[], None]) -> None:
+        self.row = row
+        self.entries = entries
+        self.run = run
+        self.fork = forker(run, yield_control)
+
+    def is_start_of(self, row: RoomRow, entries: list[Entry]) -> bool:
+        """Return True if a log with the same scenario and seed passes through this moment."""
+        if is_from_other_engine(row) or entries[: self.run.seq] != self.entries:
+            return False
+        return self.run.now_us <= _TimedLog(entries, row.clock_us).next_us(self.run.seq)
 
 
 def log_bytes(entries: list[Entry]) -> int:

@@ -3,17 +3,25 @@
 from collections.abc import Iterator
 
 import msgspec
-from msgspec import Struct, structs
+from msgspec import structs
 
 from engine.checks.history import Note
-from engine.kernel.copying import fork
 from engine.model.commands import AddClient, AddNode, Configure, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.rooms.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, RunClock, SetSpeed
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.replay import LINK_MAX, OF_THE_SERVER, adopted, pack, replay_stored, replay_strictly, unpack
+from webapp.rooms.replay import (
+    LINK_MAX,
+    OF_THE_SERVER,
+    Checkpoint,
+    adopted,
+    pack,
+    replay_stored,
+    replay_strictly,
+    unpack,
+)
 from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
 from webapp.rooms.scenarios import is_from_other_engine
 from webapp.store.log_store import NOBODY, Entry, RoomRow
@@ -28,14 +36,6 @@ SETUP = (Configure, AddNode, RemoveNode, AddClient, SetSpeed)
 def detached(row: RoomRow) -> RoomRow:
     """Return a row for the same cluster outside of its branch tree."""
     return RoomRow(row.id, row.engine_version, row.scenario, row.seed, row.clock_us, realm=row.realm)
-
-
-class Checkpoint(Struct, frozen=True):
-    """A moment of a room that many rooms start from."""
-
-    row: RoomRow
-    entries: list[Entry]
-    run: Run
 
 
 class Sharing:
@@ -185,13 +185,13 @@ class Sharing:
         row, entries, run = self._replay(room_id, at_us, seq)
         row, entries = adopted(row, entries, run)
         row = structs.replace(row, realm=realm)
-        return Checkpoint(row, entries, run)
+        return Checkpoint(row, entries, run, self._rooms.yield_control)
 
     def open_checkpoint(self, checkpoint: Checkpoint) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
-        # A fork is much cheaper than another replay of the log.
-        run = fork(checkpoint.run, self._rooms.yield_control)
-        return self._create(checkpoint.row, checkpoint.entries, run)
+        row = checkpoint.row
+        self._rooms.checkpoints[row.realm, row.scenario, row.seed] = checkpoint
+        return self._create(row, checkpoint.entries, checkpoint.fork())
 
     def unpack(self, packed: str, actor: str, realm: str | None = None, *, shard: str = "") -> str:
         """Create a paused room from the log in a link, and return its ID.
@@ -212,7 +212,10 @@ class Sharing:
             row, entries = self._rooms.log(room_id, at_us)
             row = detached(row)
             entries = entries[:seq]
-            return row, entries, replay_stored(row, entries, self._rooms.yield_control)
+            start = self._rooms.checkpoints.get((row.realm, row.scenario, row.seed))
+            run = start.fork() if start and start.is_start_of(row, entries) else None
+            remaining = entries[run.seq :] if run else entries
+            return row, entries, replay_stored(row, remaining, self._rooms.yield_control, run=run)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, shard: str) -> str:
         row, entries = adopted(row, entries, run)

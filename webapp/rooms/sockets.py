@@ -302,7 +302,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
 
     def check_watch(self, viewer: Viewer, room: str) -> None:
         """Raise Refused if a viewer may not watch a room."""
-        row = self.rooms.row(room)
+        row = self.rooms.cached_row(room)
         if row.realm is not None or viewer.realm is not None:
             self._policy.check_watch(viewer, row)
 

@@ -30,7 +30,7 @@ export const hasOwnPage = (item) => item?.kind === "exercise" || item?.kind === 
 /** Tell students to go to such an item. @param {ClassView["item"]} item */
 export const ownPageText = (item) => t(item?.kind === "tickets" ? "live.tickets_about" : "live.exercise_about");
 
-/** How many students have solved the puzzle or the challenge. @param {ClassView} view */
+/** How many students have solved the goal or the challenge. @param {ClassView} view */
 export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum + count, 0);
 
 /**
@@ -58,12 +58,20 @@ export function questionCover({ classView, item }) {
 /** The challenge that students are playing, and how many have solved it; null: there's none. @param {Classroom} classroom */
 export function challengeBrief({ classView: view, item }) {
   if (!view || !item?.challenge) return null;
-  const solved = solvedCount(view);
   return html`<h2>${item.title}</h2>
     <p>${textOf(item.challenge, "story")} ${textOf(item.challenge, "goal")}</p>
     <p class="soft">${t(`live.before_moves.${item.challenge.kind}`)}</p>
-    <p class="solved-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`;
+    ${solvedLine(view)}`;
 }
+
+/** @param {ClassView} view */
+export function solvedLine(view) {
+  const solved = solvedCount(view);
+  return html`<p class="solved-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`;
+}
+
+/** Return the title for a student's moves at a goal. @param {import("../app.js").LessonStep} [step] */
+export const wayTitle = (step) => t(step?.impossible.length ? "live.students_try" : "live.students_way");
 
 /** How well the class has solved a challenge. @param {Classroom} classroom */
 export function scoreBars({ classView: view, item }) {

@@ -1,7 +1,10 @@
 /**
  * A lesson in a live class. Everyone is at the teacher's step, and its prediction is the class's question.
+ * Students try each goal first. Then the teacher plays one student's way, or the lesson's.
  *
  * @import { App, LessonPlan, Part } from "../app.js"
+ * @import { CoachView } from "../lessons/coach_view.js"
+ * @import { LessonCommand } from "../lessons/moves.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { TeacherAction } from "./classroom.js"
  */
@@ -11,15 +14,19 @@ import { Card } from "../lessons/card.js";
 import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
+import { labelOf } from "../lessons/moves.js";
 import { Sizes } from "../lessons/sizes.js";
 import { startTerms } from "../lessons/terms.js";
+import { TEMPORARY } from "../lib/class_requests.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
-import { labelTasks } from "./cover.js";
+import { labelTasks, solvedCount } from "./cover.js";
 import { controlsFor } from "./student_room.js";
 
-/** What the large button says for each advice that it can follow. @type {Record<string, string>} */
-const ADVICE_LABELS = { move: "live.show_move", undo: "frame.undo", restart: "lesson.again" };
+/** Delay before a solution that the class hasn't counted is sent again. */
+const RETRY_MS = 2000;
+/** Refusals of a solution that aren't the student's fault. */
+const NOT_YET = new Set([...TEMPORARY, "not_in_class", "not_now"]);
 
 /** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
 class ClassCourse extends Course {
@@ -38,6 +45,11 @@ class ClassCourse extends Course {
   get isWatching() {
     const { role, mode } = this.classroom.ownView ?? {};
     return role === "student" && mode === "watch";
+  }
+
+  /** @override */
+  get shownMoves() {
+    return /** @type {LessonCommand[] | undefined} */ (this.classroom.classView?.solution?.moves);
   }
 }
 
@@ -109,6 +121,8 @@ export class LiveLesson {
     this.course = new ClassCourse(lesson, classroom);
     /** It starts once the class's step is known. @type {ClassCard | null} */
     this.card = null;
+    /** The student's copy that was handed in last. */
+    this.handedIn = "";
     app.introduced = new Set();
     classroom.on(["class", "own_view"], () => this.follow());
   }
@@ -139,6 +153,8 @@ export class LiveLesson {
     startTerms(byId("prose"));
     if (isStudent) labelTasks(byId("prose"));
     else byId("live-next").before(this.card.back);
+    this.card.claim.addEventListener("click", () => void this.handIn());
+    course.onChange(() => void this.handIn());
     const parts = [
       new Results(app, course),
       this.card.coach,
@@ -153,40 +169,111 @@ export class LiveLesson {
     if (room) this.course.enter(room);
   }
 
+  /** Let the server judge a student who has reached the goal, or has found that it can't be done. */
+  async handIn() {
+    const { app, card, classroom, course } = this;
+    const { member, mode, room, has_solved } = classroom.ownView ?? {};
+    const isInOwnCopy = member && mode === "solo" && room === app.run.room;
+    if (!card || !isInOwnCopy || has_solved || room === this.handedIn || course.step.kind !== "goal") return;
+    const is_impossible = card.coach.help.request?.type === "right_claim";
+    if (!is_impossible && card.coach.facts.task) return;
+
+    this.handedIn = room;
+    const answer = await classroom.do({ type: "hand_in_goal", step: course.step.id, is_impossible }, NOT_YET);
+    const shouldRetry = !answer || answer.error?.retry_s || NOT_YET.has(answer.error?.code);
+    if (!shouldRetry) return;
+    await new Promise((done) => setTimeout(done, RETRY_MS));
+    this.handedIn = "";
+    await this.handIn();
+  }
+
   // For the teacher
 
-  /**
-   * The step's next task, the next step, or a puzzle's solution.
-   *  @returns {TeacherAction | undefined} undefined: it's over
-   */
+  /** What the large button does; undefined: the lesson is over. */
   get next() {
-    const { card, course, classroom } = this;
-    if (!card) return undefined;
+    return this.actions[0];
+  }
+
+  /** What the button next to it does. */
+  get other() {
+    return this.actions[1];
+  }
+
+  /** What the teacher can do now, the most likely first. @returns {(TeacherAction | undefined)[]} */
+  get actions() {
+    const { card, course } = this;
+    if (!card) return [];
     const { coach } = card;
-    const isTrying = classroom.classView?.mode !== "watch";
-    const play = { label: t("time.play"), go: () => byId("run", HTMLButtonElement).click() };
-    const watch = this.app.playhead.isPaused ? play : { label: t("lesson.watch"), go: null };
-    if (course.step.kind === "puzzle") {
-      if (course.isDone && !isTrying) return undefined;
-      if (["beginning", "showing"].includes(coach.state.phase.name)) return watch;
-      const solve = async () => {
-        await classroom.do({ type: "set_mode", mode: "watch" });
-        await coach.dispatch({ type: "restarted", show: true });
-      };
-      return { label: t("live.show_solution"), go: solve };
-    }
-    // If students do the tasks, the teacher only moves on.
-    if (!isTrying && card.isWaiting) return watch;
-    if (!isTrying && course.step.is_goal && !course.isDone && coach.advice.type !== "closest") {
-      const { type } = coach.advice;
-      if (type === "wait") return coach.state.isPaused ? play : watch;
-      return { label: t(ADVICE_LABELS[type]), go: () => coach.followAdvice() };
-    }
-    if (!isTrying && !coach.button.hidden) {
-      if (coach.button.getAttribute("aria-disabled") !== "true") return { label: coach.label, go: () => coach.press() };
-      return coach.state.isPaused ? play : { label: coach.label, go: null };
-    }
-    return this.toStep(course.place + 1);
+    const onward = this.toStep(course.place + 1);
+    if (this.classroom.classView?.mode !== "watch") return course.step.is_goal ? this.afterTrying(coach) : [onward];
+    if (card.isWaiting) return [this.waiting(this.app.playhead.isPaused)];
+    if (course.step.is_goal) return this.atGoal(coach);
+    if (coach.button.hidden) return [onward];
+    if (coach.button.getAttribute("aria-disabled") === "true") return [this.waiting(coach.state.isPaused, coach.label)];
+    return [{ label: coach.label, go: () => coach.press() }];
+  }
+
+  /** Return the ways to end the students' turn at a goal. @param {CoachView} coach */
+  afterTrying(coach) {
+    const { step, place } = this.course;
+    const onward = this.toStep(place + 1);
+    // The closest try follows the vote on the reason.
+    const ours = step.impossible.length > 0 ? [onward] : [this.lessonsWay(coach), onward];
+    return [this.studentsWay, ...ours].filter(Boolean);
+  }
+
+  /** Return the actions at a goal, while students watch. @param {CoachView} coach */
+  atGoal(coach) {
+    const { app, classroom, course } = this;
+    const { stage, here, has_tried, run } = classroom.classView ?? {};
+    const isArriving = coach.state.room !== stage || "id" in coach.state.phase;
+    if (isArriving) return [this.waiting(false)];
+
+    const unseenWay = run === null ? this.studentsWay : undefined;
+    const other = course.shownMoves ? this.lessonsWay(coach) : unseenWay;
+    if (course.isDone) return [this.toStep(course.place + 1), other];
+    if (coach.state.phase.name === "showing") return [this.waiting(app.playhead.isPaused)];
+    if (course.step.kind === "puzzle" && !course.shownMoves) return [this.lessonsWay(coach), other];
+
+    const move = this.nextMove(coach);
+    const isStudentsTurn = here && !has_tried && coach.moveCount === 0 && coach.advice.type !== "wait";
+    if (!isStudentsTurn) return [move, other];
+    return [{ label: t("live.try"), go: () => classroom.do({ type: "set_mode", mode: "solo" }) }, move];
+  }
+
+  /** @param {CoachView} coach @returns {TeacherAction | undefined} */
+  nextMove(coach) {
+    const { advice } = coach;
+    const go = () => coach.followAdvice();
+    if (advice.type === "move") return { label: t("live.show_move", { move: labelOf([advice.command]) }), go };
+    if (advice.type === "closest") return this.toStep(this.course.place + 1);
+    if (advice.type === "wait") return this.waiting(coach.state.isPaused);
+    return { label: t(advice.type === "undo" ? "frame.undo" : "lesson.again"), go };
+  }
+
+  /** @returns {TeacherAction | undefined} undefined: no one has solved the goal */
+  get studentsWay() {
+    const { classroom, course } = this;
+    if (!classroom.classView || solvedCount(classroom.classView) === 0) return undefined;
+    const label = t(course.step.impossible.length > 0 ? "live.show_students_try" : "live.show_students_way");
+    return { label, go: () => classroom.do({ type: "show_run" }) };
+  }
+
+  /** @param {CoachView} coach @returns {TeacherAction} */
+  lessonsWay(coach) {
+    const { classroom, course } = this;
+    const isPuzzle = course.step.kind === "puzzle";
+    const startsOver = isPuzzle || course.isDone || course.shownMoves;
+    const go = async () => {
+      await classroom.do({ type: "set_mode", mode: "watch" });
+      if (startsOver) await coach.dispatch({ type: "restarted", show: isPuzzle });
+    };
+    return { label: t("live.show_lessons_way"), go };
+  }
+
+  /** @param {boolean} isPaused @returns {TeacherAction} */
+  waiting(isPaused, label = t("lesson.watch")) {
+    return isPaused ? { label: t("time.play"), go: () => byId("run", HTMLButtonElement).click() } : { label, go: null };
   }
 
   /** @param {number} place @returns {TeacherAction | undefined} */
@@ -205,6 +292,8 @@ export class LiveLesson {
   hasProved(step) {
     const { course } = this;
     const place = course.steps.findIndex(({ id }) => id === step);
+    // The teacher may be looking at a student's copy.
+    if (this.app.run.room !== this.classroom.classView?.stage) return false;
     const proof = course.steps[place]?.proof;
     return (
       course.place > place && course.isDone && !course.isWaiting && (!proof || isMet(this.app.run.timeline, proof))

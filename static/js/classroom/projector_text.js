@@ -15,7 +15,7 @@ import { fetchFrom } from "../lib/http.js";
 import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { replayTitle } from "./be_the_node.js";
-import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedCount } from "./cover.js";
+import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
 import { showOut } from "./projector.js";
 
@@ -64,7 +64,7 @@ export class ProjectorText {
       byId("projector-code"),
     );
     askOnStage(this.app, view.poll, this.prose());
-    const results = view.poll ? this.poll(view.poll, view.here) : this.results(view);
+    const results = view.poll && view.mode === "watch" ? this.poll(view.poll, view.here) : this.results(view);
     render(results ?? nothing, byId("projector-results"));
     Object.assign(document.body.dataset, { mode: view.mode, poll: view.poll?.phase ?? "" });
     this.side.hidden = showsCode || !(results || classroom.lesson);
@@ -83,11 +83,13 @@ export class ProjectorText {
   /** Say what the students are doing. @param {ClassView} view */
   mode(view) {
     if (this.classroom.isPausedForVote) return t("projector.paused");
-    if (view.mode === "watch") return "";
-    const solved = solvedCount(view);
-    return view.item?.kind === "lesson" && solved
-      ? t("live.solved", { solved, all: Math.max(view.here, solved) })
-      : t(`projector.mode.${view.mode}`);
+    if (view.step && view.solution) return wayTitle(this.stepOf(view));
+    return view.mode === "watch" ? "" : t(`projector.mode.${view.mode}`);
+  }
+
+  /** @param {ClassView} view */
+  stepOf({ step }) {
+    return this.app.boot.lesson?.steps.find(({ id }) => id === step);
   }
 
   /** @param {PollView} poll @param {number} here */
@@ -100,7 +102,10 @@ export class ProjectorText {
   }
 
   /** @param {ClassView} view */
-  results({ activity, run }) {
+  results(view) {
+    const { activity, run, mode, scores } = view;
+    const isCounting = this.stepOf(view)?.is_goal && (mode === "solo" || scores.length > 0);
+    if (view.step) return isCounting ? solvedLine(view) : null;
     if (run === null) return challengeBrief(this.classroom);
     return activity
       ? html`<h2>${replayTitle(run)}</h2><p>${t("activity.replay")}</p>`

@@ -137,7 +137,7 @@ export class Remote {
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
     const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.backToItem(place - 1));
     if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
-    return { back, next: this.inItem(view) ?? onward };
+    return { back, next: this.inItem(view) ?? onward, other: lesson?.other };
   }
 
   /** Continue where the class stopped last time. */
@@ -186,9 +186,10 @@ export class Remote {
       if (poll.card) return { next: toPhase("poll.run", "running"), other: cancel };
       return { next: toPhase("poll.show_votes", "answered"), other: cancel };
     }
-    if (poll.phase === "running") return { next: lessonMove ?? toPhase("poll.show_answer", "answered") };
+    if (poll.phase === "running")
+      return { next: lessonMove ?? toPhase("poll.show_answer", "answered"), other: lesson?.other };
     if (view.item?.kind === "question" && hasNoCluster(view)) return { next: onward };
-    return { next: this.inItem(view) ?? onward, other: lessonMove ? undefined : toPhase("poll.close", "closed") };
+    return { next: this.inItem(view) ?? onward, other: lessonMove ? lesson?.other : toPhase("poll.close", "closed") };
   }
 
   /** @param {ClassView} view @returns {TeacherAction | undefined} undefined: the item is over */
@@ -237,7 +238,8 @@ export class Remote {
     setText(byId("live-label"), moves.next?.label ?? "");
     setText(buttons.other, moves.other?.label ?? "");
     buttons.other.toggleAttribute("hidden", !moves.other);
-    const canAsk = !moves.other && classView && !isBeforeStart(classView) && !classroom.isAsking;
+    const hasRoom = !moves.other || (this.lesson && !classView?.poll && !this.screen.isVisiting);
+    const canAsk = hasRoom && classView && !isBeforeStart(classView) && !classroom.isAsking;
     this.ask.toggleAttribute("hidden", !canAsk);
     const isOff = String(this.resting > 0 || !moves.next?.go);
     if (buttons.next.getAttribute("aria-disabled") !== isOff) buttons.next.setAttribute("aria-disabled", isOff);

@@ -29,6 +29,7 @@ import {
   ownPageText,
   questionCover,
   scoreBars,
+  wayTitle,
 } from "./cover.js";
 import { button } from "./forms.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
@@ -119,10 +120,13 @@ export class StudentScreen {
   }
 
   /** Say what the student can do with the cluster. @param {ClassView} view @param {OwnView} own */
-  status({ step }, { mode, room, client }) {
+  status({ step, solution }, { mode, room, client, has_solved }) {
     if (room === null) return t("student.wait");
     if (client !== null) return t("student.client", { client: clientName(client) });
-    const kind = this.app.boot.lesson?.steps.find(({ id }) => id === step)?.kind;
+    const lessonStep = this.app.boot.lesson?.steps.find(({ id }) => id === step);
+    const kind = lessonStep?.kind;
+    if (mode === "solo" && has_solved) return t("student.solved");
+    if (lessonStep && solution && !this.following.isExploring) return wayTitle(lessonStep);
     if (mode === "solo" && kind === "puzzle") return t("student.puzzle");
     if (mode === "solo") return t(kind === "goal" ? "student.goal" : "student.copy");
     return t(this.following.isExploring ? "student.exploring" : "student.watch");

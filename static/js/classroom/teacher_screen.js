@@ -16,7 +16,7 @@ import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
 import { hold } from "../page.js";
 import { replayTitle } from "./be_the_node.js";
-import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
+import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount, wayTitle } from "./cover.js";
 import { copyLinkButton, doorChoice, loopbackWarning, waitingButton, waitingList } from "./door.js";
 import { button, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
@@ -175,11 +175,12 @@ export class TeacherScreen {
     else document.body.dataset.stage = hasGallery ? "gallery" : "cluster";
   }
 
-  /** Say that a vote has paused the cluster, or whose copy is on screen; "": neither. @param {ClassView} view */
-  notice({ poll }) {
+  /** Say that a vote has paused the cluster, or whose copy or way is on screen; "": neither. @param {ClassView} view */
+  notice({ poll, step, solution, run: shownRun }) {
     const { held, run } = this.app;
     if (held && poll && isVoting(poll)) return held;
     const name = this.ownerOf(run.room)?.name;
+    if (step && shownRun !== null) return solution ? wayTitle(this.step) : t("live.no_way");
     if (!name) return "";
     return t(this.isVisiting ? "live.visiting" : "live.showing", { name });
   }
@@ -222,9 +223,10 @@ export class TeacherScreen {
    */
   students(view) {
     const { rows = [], waiting = [] } = this.classroom.roster ?? {};
-    const { poll, here, scores, mode, item } = view;
-    const isSolving =
-      scores.length > 0 || (mode === "solo" && (item?.kind === "challenge" || this.step?.kind === "puzzle"));
+    const { here, scores, mode, item } = view;
+    // A prediction can stay open while students try the goal that answers it.
+    const poll = mode === "watch" ? view.poll : null;
+    const isSolving = scores.length > 0 || (mode === "solo" && (item?.kind === "challenge" || this.step?.is_goal));
     const seated = rows.filter((student) => student.here || student.voted || student.score !== null);
     const seatState = (/** @type {RosterRow} */ { voted, score }) => {
       if (poll) return voted && "in";

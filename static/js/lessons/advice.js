@@ -17,15 +17,17 @@
  * @property {boolean} isSettled whether they've had all their effects
  * @property {boolean} isOver whether nothing more will happen without a move, not even by a timer or a workload
  * @property {boolean} hasMetTasks
+ * @property {LessonCommand[]} [shown] a student's moves, if the class is watching those
  * @property {((at_us?: number) => Way | null) | null} wayFrom looks a moment up on the step's map; null: it has none
  */
 import { matches } from "./moves.js";
 
 /** @param {Position} position @returns {Advice} */
-export function adviceFor({ step, sent, isSettled, isOver, hasMetTasks, wayFrom }) {
+export function adviceFor({ step, sent, isSettled, isOver, hasMetTasks, shown, wayFrom }) {
   if (!isSettled) return { type: "wait" };
   if (hasMetTasks) return { type: "closest" };
-  if (!wayFrom) return adviceByScript(step.solution, sent) ?? { type: isOver ? "restart" : "wait" };
+  if (shown && step.impossible.length > 0) return adviceByScript(shown, sent) ?? { type: "closest" };
+  if (shown || !wayFrom) return adviceByScript(shown ?? step.solution, sent) ?? { type: isOver ? "restart" : "wait" };
 
   const fits = (/** @type {Way | null} */ way, /** @type {number} */ used) =>
     way !== null && way.distance < Infinity && (step.actions === 0 || used + way.distance <= step.actions);

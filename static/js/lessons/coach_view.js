@@ -153,6 +153,7 @@ export class CoachView {
       isSettled: turns.isSettled && turns.queued.length === 0 && !awaitsServer && !isHalfway,
       isOver: turns.isOver,
       hasMetTasks: step.tasks.every((task) => isMet(timeline, task)),
+      shown: course.shownMoves,
       wayFrom: maps.has(step) ? (at_us) => maps.wayFrom(step, at_us) : null,
     });
   }
@@ -161,9 +162,11 @@ export class CoachView {
   async followAdvice() {
     const { advice, app } = this;
     app.playhead.goLive();
-    if (advice.type === "move") await app.actions.send(advice.command);
+    const answer = advice.type === "move" ? await app.actions.send(advice.command) : null;
+    // Without a map, the moves may be meant for another cluster than the one that earlier steps have left.
+    const isStuck = answer?.error && !answer.error.retry_s;
     if (advice.type === "undo") await this.undo();
-    if (advice.type === "restart") await this.dispatch({ type: "restarted", show: false });
+    if (advice.type === "restart" || isStuck) await this.dispatch({ type: "restarted", show: false });
   }
 
   /** Whether the learner has a move in this step that `undo` would take back. */

@@ -59,6 +59,11 @@ export class Course {
     return false;
   }
 
+  /** A student's moves, if a class is watching those. @returns {import("./moves.js").LessonCommand[] | undefined} */
+  get shownMoves() {
+    return undefined;
+  }
+
   /** Whether the step has nothing left to do. */
   get isDone() {
     const { kind, id, tasks, impossible } = this.step;

@@ -50,7 +50,7 @@ export class Puzzle {
     const isSolved = course.step.tasks.every((task) => isMet(timeline, task));
     if (isShowing) course.noteSolution(false);
     if (room === this.solution.room || !isSolved) return;
-    this.solution = { room, isOwn: !isShowing && !course.isWatching };
+    this.solution = { room, isOwn: !isShowing && !course.isWatching && !course.shownMoves };
     course.noteSolution(this.solution.isOwn);
     course.notify();
   }

@@ -143,6 +143,10 @@ def in_a_lesson(hall: Hall) -> Examples:
     hall.teach(c.GoToItem("replication", 0))
     yield c.GoToStep("unknown"), "unknown_step"
     yield c.SetMode("together"), "not_now"
+    yield c.HandInGoal("change"), "not_now"
+    hall.teach(c.GoToItem("replication", 0, "change"), c.SetMode("solo"))
+    record(hall, events.MemberPlaced("m1", hall.state.lectures.stage))
+    yield c.HandInGoal("change"), "not_solved"
 
 
 def in_be_the_node(hall: Hall) -> Examples:

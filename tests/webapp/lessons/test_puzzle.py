@@ -1,6 +1,7 @@
 """The rules that decide whether an attempt at a puzzle gets its point."""
 
 from pathlib import Path
+from typing import NamedTuple
 
 import msgspec
 import pytest
@@ -12,7 +13,7 @@ from engine.model.outcomes import Refused
 from engine.model.units import MS, SECOND, Us
 from tests.support.lesson_skeleton import PROSE
 from webapp.lessons.lesson import Lesson, LessonFiles
-from webapp.lessons.puzzle import Puzzle, PuzzleResult, puzzle_of
+from webapp.lessons.puzzle import Puzzle, puzzle_of
 from webapp.rooms.commands import Pause
 from webapp.rooms.scenarios import RoomStart
 from webapp.store.log_store import Entry
@@ -49,9 +50,15 @@ LESSON = Lesson(Path("22-failed-read"), LessonFiles(PROSE, EXPERIMENT))
 START = LESSON.opening("puzzle", show=False)
 BEGINS_US = 10 * MS
 
+
+class Score(NamedTuple):
+    is_solved: bool
+    actions: int
+
+
 READ = Read("A", "x")
 SOLUTION = (Crash("n1"), Crash("n2"), READ)
-SOLVED = PuzzleResult(is_solved=True, actions=3)
+SOLVED = Score(is_solved=True, actions=3)
 FORBIDDEN = ("forbidden_action", "log", {"max": 3})
 OTHER_CLUSTER = ("other_cluster", "log", {})
 OLD_ENGINE = ENGINE_VERSION - 1
@@ -71,7 +78,8 @@ def attempt(
     for number, move in enumerate(moves):
         entries.append(Entry(len(entries) + 1, first_us + number * gap_us, "Ada", msgspec.json.encode(move).decode()))
     try:
-        return puzzle.judge(replace(row, engine_version=engine), entries)
+        result = puzzle.judge(replace(row, engine_version=engine), entries)
+        return Score(result.is_solved, result.actions)
     except Refused as refused:
         return refused.code, refused.field, refused.facts
 
@@ -82,12 +90,12 @@ def room_with(**changes: object) -> RoomStart:
 
 def test_a_puzzle_is_solved_when_all_of_its_tasks_are_done() -> None:
     assert attempt(*SOLUTION) == SOLVED
-    assert attempt(Crash("n1"), READ) == PuzzleResult(is_solved=False, actions=2)
-    assert attempt() == PuzzleResult(is_solved=False, actions=0)
+    assert attempt(Crash("n1"), READ) == Score(is_solved=False, actions=2)
+    assert attempt() == Score(is_solved=False, actions=0)
 
 
 def test_nothing_counts_in_the_room_that_shows_the_solution() -> None:
-    assert attempt(*SOLUTION, start=LESSON.opening("puzzle", show=True)) == PuzzleResult(is_solved=False, actions=0)
+    assert attempt(*SOLUTION, start=LESSON.opening("puzzle", show=True)) == Score(is_solved=False, actions=0)
 
 
 def test_one_action_too_many_is_refused() -> None:
@@ -134,7 +142,7 @@ def test_only_a_log_from_another_engine_can_have_another_cluster(start: RoomStar
 
 
 def test_the_goals_of_the_log_do_not_count() -> None:
-    assert attempt(start=room_with(goals=())) == PuzzleResult(is_solved=False, actions=0)
+    assert attempt(start=room_with(goals=())) == Score(is_solved=False, actions=0)
 
 
 def test_moves_are_delayed_if_the_puzzle_used_to_begin_earlier() -> None:
@@ -147,9 +155,7 @@ def test_moves_that_are_late_enough_keep_their_times() -> None:
     room, _ = room_with(script=(*START.scenario.script, Scripted(20 * MS, Restart("n1")))).log()
     puzzle = replace(puzzle_of(LESSON), start=room)
     assert attempt(*SOLUTION, puzzle=puzzle, engine=OLD_ENGINE, gap_us=0, first_us=19 * MS - 1) == SOLVED
-    assert attempt(*SOLUTION, puzzle=puzzle, engine=OLD_ENGINE, gap_us=0, first_us=19 * MS + 1) == PuzzleResult(
-        False, 3
-    )
+    assert attempt(*SOLUTION, puzzle=puzzle, engine=OLD_ENGINE, gap_us=0, first_us=19 * MS + 1) == Score(False, 3)
 
 
 def test_the_times_between_moves_count() -> None:
@@ -157,19 +163,19 @@ def test_the_times_between_moves_count() -> None:
     for engine, first_us in ((ENGINE_VERSION, BEGINS_US), (OLD_ENGINE, 0)):
         moves = (Crash("n1"), READ, Crash("n2"))
         assert attempt(*moves, engine=engine, first_us=first_us, gap_us=MS // 2) == SOLVED
-        assert attempt(*moves, engine=engine, first_us=first_us, gap_us=3 * MS) == PuzzleResult(False, 3)
+        assert attempt(*moves, engine=engine, first_us=first_us, gap_us=3 * MS) == Score(False, 3)
 
 
 def test_the_run_continues_for_30_seconds_of_the_learners_time_after_the_last_move() -> None:
     puzzle = puzzle_of(LESSON)
     assert puzzle.patience_us == 60 * MS
     assert attempt(*SOLUTION, first_us=SECOND, puzzle=replace(puzzle, patience_us=2 * MS)) == SOLVED
-    assert attempt(*SOLUTION, puzzle=replace(puzzle, patience_us=2 * MS - 1)) == PuzzleResult(False, 3)
+    assert attempt(*SOLUTION, puzzle=replace(puzzle, patience_us=2 * MS - 1)) == Score(False, 3)
 
 
 def test_an_unknown_command_ends_a_log_from_another_engine_and_spoils_one_from_this_engine() -> None:
     moves = (Crash("n1"), {"type": "teleport"}, Crash("n2"), READ)
-    assert attempt(*moves, engine=OLD_ENGINE) == PuzzleResult(is_solved=False, actions=1)
+    assert attempt(*moves, engine=OLD_ENGINE) == Score(is_solved=False, actions=1)
     code, _, _ = attempt(*moves)
     assert code == "bad_log"
 

@@ -8,7 +8,7 @@ import pytest
 from tests.support.clients import Client, fold
 from tests.support.fixtures import exported_log
 from webapp.lessons.lesson import built_in
-from webapp.lessons.puzzle import PuzzleResult, puzzle_of
+from webapp.lessons.puzzle import puzzle_of
 from webapp.store.log_file import read_log
 
 Make = Callable[..., Client]
@@ -47,7 +47,8 @@ def test_an_undone_action_does_not_count_in_a_puzzle(client: Make) -> None:
         learner.do("crash", node=node)
     learner.do("write", client="A", key="x", value="fig")
     log = read_log(BytesIO(exported_log(learner.server, learner.room)), "log")
-    assert puzzle_of(built_in().get("five-masters")).judge(*log) == PuzzleResult(is_solved=True, actions=4)
+    result = puzzle_of(built_in().get("five-masters")).judge(*log)
+    assert (result.is_solved, result.actions) == (True, 4)
 
 
 @pytest.mark.parametrize(

@@ -7,9 +7,10 @@ different one means that the class has moved on.
 
 import secrets
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 
 from msgspec import convert, json, structs
 
@@ -19,7 +20,7 @@ from engine.model.commands import AddClient
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
 from engine.model.units import SECOND, Us
-from webapp.classroom.jobs import JudgeChallenge, PoseChallenge, Solution
+from webapp.classroom.jobs import JudgeChallenge, PickWay, PoseChallenge, Solution
 from webapp.classroom.lecture import polls
 from webapp.classroom.model import be_the_node, commands, events
 from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
@@ -33,18 +34,24 @@ from webapp.i18n.text_validation import line
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
+from webapp.lessons.ways import Way, as_proof, has_reached, way_from
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import log_bytes
+from webapp.rooms.replay import Checkpoint, log_bytes, replay_stored
 from webapp.rooms.room import RunCache
 from webapp.rooms.scenarios import RoomStart
-from webapp.rooms.sharing import Checkpoint, Sharing
+from webapp.rooms.sharing import Sharing
 from webapp.server import jobs
 from webapp.server.locks import LocksByKey
 from webapp.server.requests import http_status
 
 # A run that the class only watches is sped up if it would take longer than this.
 WATCHING_S = 12
+
+# How many of the students' ways to a goal are rehearsed, to find one that the class can watch.
+WAYS_MAX = 5
+# No one clicks this often at a goal, and judging a longer log would keep the class waiting.
+JUDGED_ENTRIES_MAX = 2_000
 
 # The choices of a question without a run.
 LETTERS = ("A", "B", "C", "D")
@@ -82,7 +89,7 @@ class Teaching:
 
     def do(self, access: Access, command: ClassCommand) -> None:
         """Carry out a command. Raises Refused with one of the codes in its docstring."""
-        if access.member is not None and not isinstance(command, commands.RequestPlace):
+        if access.member is not None and not isinstance(command, commands.RequestPlace | commands.HandInGoal):
             self._decide(access, command)
             return
         self.renew_stage(access.class_id)
@@ -110,6 +117,10 @@ class Teaching:
                     pass  # It's about another question.
                 case commands.AdvanceQuestion(phase):
                     self._advance_question(access, state, phase)
+                case commands.ShowRun(0) if state.live.step:
+                    self._show_way(access, state.live)
+                case commands.HandInGoal():
+                    self._judge_goal(access, state, command)
                 case commands.ShowRun(group):
                     self._show_run(access, state.live, group)
                 case commands.RequestPlace():
@@ -345,6 +356,57 @@ class Teaching:
             raise Refused("not_now")
         self._record(access, live, [new_stage, ModeChanged("watch")])
 
+    # Goals
+
+    def _lesson_step(self, live: Live) -> tuple[Lesson, LessonStep]:
+        """Return the class's lesson, and its step. Raises Refused("not_now") outside of a lesson."""
+        if not isinstance(live.item, LessonItem) or live.step is None:
+            raise Refused("not_now")
+        lesson = self.lesson(live.item.name)
+        return lesson, lesson.experiment.steps[lesson.experiment.place(live.step)]
+
+    def _judge_goal(self, access: Access, state: ClassState, claim: commands.HandInGoal) -> None:
+        """Count a student if their copy proves their claim. A puzzle gives a point, so it's handed in like homework."""
+        live = state.live
+        _, step = self._lesson_step(live)
+        copy = live.copies.get(access.actor)
+        if live.mode != "solo" or step.kind != "goal" or step.id != claim.step or copy is None:
+            raise Refused("not_now")
+        if access.actor in live.solutions:
+            return
+        before = _basis_of_places(state)
+        run = self.rooms.current_run(copy)
+        is_right = bool(step.impossible) if claim.is_impossible else has_reached(run, step)
+        if not is_right or run.seq > JUDGED_ENTRIES_MAX:
+            raise Refused("not_solved")
+
+        log = self.rooms.log(copy)
+        ways = (way_from(start, step, *log) for start in self._starts(access.class_id, live))
+        way = next((way for way in ways if way is not None), None)
+        if way is None:
+            raise Refused("not_solved")
+        with self._locked(access) as state:
+            if _basis_of_places(state) != before:
+                raise Refused("not_now")
+            self.record(access.class_id, access.actor, [events.Solved(access.actor, len(way), as_proof(way))])
+
+    def _show_way(self, access: Access, live: Live) -> None:
+        """End the students' turn, and pick a way for the teacher to play. Its room has nothing from the student's."""
+        lesson, step = self._lesson_step(live)
+        if not step.is_goal:
+            raise Refused("not_now")
+        starts = list(self._starts(access.class_id, live))
+        # The shortest solution is the clearest, but the shortest try at an impossible goal shows nothing.
+        solutions = sorted(live.solutions.values(), key=lambda solved: solved.score, reverse=bool(step.impossible))
+        proofs = list(dict.fromkeys(solved.proof for solved in solutions if solved.proof))
+        ways = [json.decode(proof, type=Way) for proof in proofs[:WAYS_MAX]]
+        logs = [(start.row, start.entries) for start in starts]
+        picked = self.run_job(PickWay(lesson.experiment, step.id, logs, ways))
+
+        room = self._sharing.open_checkpoint(starts[picked["start"]])
+        shown = events.ShownSolution((), {}, tuple(picked["moves"])) if picked["moves"] else None
+        self._record(access, live, [StageChanged(room, 0, shown), ModeChanged("watch")])
+
     # Questions
 
     def _ask_text(self, access: Access, state: ClassState, typed: str) -> None:
@@ -461,7 +523,9 @@ class Teaching:
             self._run_clock(state.lectures.stage)
 
         run = self.rooms.current_run(state.lectures.stage)
-        closing_events = polls.advance_question(state, "closed") if students_try else []
+        # A lesson's goal can be what answers its prediction.
+        awaits_lesson = live.poll is not None and live.poll.phase == "running" and live.poll.asked.step is not None
+        closing_events = polls.advance_question(state, "closed") if students_try and not awaits_lesson else []
         self._record(access, live, [*closing_events, ModeChanged(mode, run.now_us, run.seq)])
 
     def _place(self, access: Access, state: ClassState) -> None:
@@ -472,7 +536,8 @@ class Teaching:
             return
         before = _basis_of_places(state)
         if live.mode == "solo":
-            placed = events.MemberPlaced(member, self._new_copy(access.class_id, live))
+            start = next(self._starts(access.class_id, live))
+            placed = events.MemberPlaced(member, self._sharing.open_checkpoint(start))
         else:
             placed = events.MemberPlaced(member, state.lectures.stage, self._pick_client(state, member))
         with self._locked(access) as state:
@@ -480,24 +545,37 @@ class Teaching:
             if _basis_of_places(state) == before:
                 self.record(access.class_id, member, [placed])
 
-    def _new_copy(self, class_id: str, live: Live) -> str:
-        """Create a student's own room: a copy of the class cluster, or the start of a puzzle or a reached goal."""
-        assert live.origin is not None
-        room, moment = live.origin
-        if isinstance(live.item, LessonItem) and live.step:
-            lesson = self.lesson(live.item.name)
-            step = lesson.experiment.steps[lesson.experiment.place(live.step)]
-            if step.kind == "puzzle" or (step.kind == "goal" and self._has_met(room, step)):
-                return self.rooms.begin(lesson.opening(live.step, show=False), class_id)
-        key = room, moment.at_us, moment.seq, class_id
-        checkpoint = self._checkpoints.get(key) or self._sharing.checkpoint(*key)
-        self._checkpoints.put(key, checkpoint, checkpoint.run.memory_bytes + log_bytes(checkpoint.entries))
-        return self._sharing.open_checkpoint(checkpoint)
+    def _starts(self, class_id: str, live: Live) -> Iterator[Checkpoint]:
+        """Yield where students' copies begin: at the class cluster, or if they start over, at the lesson's script.
 
-    def _has_met(self, room: str, step: LessonStep) -> bool:
-        """Return True if a room has met all that a goal's text asks for."""
-        states = (self.rooms.current_run(room).first.goal(goal.id) for goal in step.impossible or step.tasks)
-        return all(state is not None and state.done_us is not None for state in states)
+        The class cluster is of no use for a puzzle, or for a goal that it has already reached.
+        """
+        if live.origin is None:
+            raise Refused("not_now")
+        room, moment = live.origin
+        key = room, moment.at_us, moment.seq, class_id
+        copy_stage = partial(self._sharing.checkpoint, *key)
+        if live.step is None:
+            yield self._cached(key, copy_stage)
+            return
+
+        lesson, step = self._lesson_step(live)
+        if step.kind != "puzzle":
+            stage = self._cached(key, copy_stage)
+            if not (step.is_goal and has_reached(stage.run, step)):
+                yield stage
+        yield self._cached((key, step.id), partial(self._opening, class_id, lesson, step))
+
+    def _opening(self, class_id: str, lesson: Lesson, step: LessonStep) -> Checkpoint:
+        row, entries = lesson.opening(step.id, show=False).log()
+        with self.rooms.quotas.turn():
+            run = replay_stored(row, entries, self.rooms.yield_control)
+        return Checkpoint(structs.replace(row, realm=class_id), entries, run, self.rooms.yield_control)
+
+    def _cached(self, key: Hashable, create: Callable[[], Checkpoint]) -> Checkpoint:
+        checkpoint = self._checkpoints.get(key) or create()
+        self._checkpoints.put(key, checkpoint, checkpoint.run.memory_bytes + log_bytes(checkpoint.entries))
+        return checkpoint
 
     def forget_copies(self) -> None:
         """Forget all starting points, because a class was deleted. The others are read from their logs again."""

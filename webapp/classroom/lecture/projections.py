@@ -77,7 +77,8 @@ class ClassView(Struct, frozen=True):
     - `stage`: The room of the class cluster.
     - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
     - `members` and `here`: The number of students, and how many of them are connected.
-    - `scores`: How many students have solved the puzzle or challenge with each score, the best first.
+    - `has_tried`: Whether students have had their turn in this step.
+    - `scores`: How many students have solved the goal or challenge with each score, the best first.
     - `run`: Which run the class cluster replays, as in the command `show_run`.
     """
 
@@ -97,6 +98,7 @@ class ClassView(Struct, frozen=True):
     members: int
     here: int
     poll: PollView | None
+    has_tried: bool
     scores: list[tuple[int, int]]
     activity: ActivityView | None
     run: int | None
@@ -121,6 +123,7 @@ class OwnView(Struct, frozen=True):
     choice: int | None = None
     first_choice: int | None = None
     node: NodeView | None = None
+    has_solved: bool = False
 
 
 class RosterRow(Struct, frozen=True):
@@ -140,7 +143,7 @@ class Roster(Struct, frozen=True):
     """Event `roster`: the students, with raised hands first. Only teachers get it.
 
     - `tally`: The votes on the current question so far, and its right answer.
-    - `best`: The name of the first student who found a solution with the best score.
+    - `best`: The name of the first student who solved a challenge with the best score.
     - `waiting`: The people at the door, in the order in which they came.
     """
 
@@ -186,6 +189,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         members=len(state.people.students),
         here=here,
         poll=_poll_view(live.poll) if live.poll else None,
+        has_tried=live.origin is not None,
         scores=sorted(Counter(solution.score for solution in live.solutions.values()).items()),
         activity=live.activity.view() if live.activity else None,
         run=live.run,
@@ -236,6 +240,7 @@ def own_view(state: ClassState, role: Role, member: str | None, raised_hands: Co
         choice=live.poll.votes[-1].get(member) if live.poll else None,
         first_choice=live.poll.votes[0].get(member) if live.poll else None,
         node=_node_view(state, member),
+        has_solved=member in live.solutions,
     )
 
 
@@ -273,6 +278,6 @@ def roster(state: ClassState, here: set[str], raised_hands: Sequence[str], waiti
     ]
 
     best_id = min(scores, key=lambda member: scores[member], default=None)
-    best_name = state.people.members[best_id].name if best_id else None
+    best_name = state.people.members[best_id].name if best_id and live.step is None else None
     vote_counts = _vote_counts(live.poll, live.poll.asked.right) if live.poll else None
     return Roster(rows, vote_counts, best_name, waiting)

@@ -330,6 +330,8 @@ class AdvanceActivity(_ClassCommand, frozen=True):
 class ShowRun(_ClassCommand, frozen=True):
     """Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0).
 
+    At a lesson's goal, go back to where students began, and put one student's moves into the class's `solution`.
+
     Refusals: ``not_live``, ``not_now``.
     """
 
@@ -362,6 +364,16 @@ class RequestPlace(_ClassCommand, frozen=True):
 
     Refusals: only the common ones.
     """
+
+
+class HandInGoal(_ClassCommand, frozen=True):
+    """Say that your copy has reached the goal in a lesson's `step`. Or say that it `is_impossible`.
+
+    Refusals: ``not_now``, ``not_solved``.
+    """
+
+    step: Key
+    is_impossible: bool = False
 
 
 class Vote(_ClassCommand, frozen=True):
@@ -398,7 +410,7 @@ ClassCommand: TypeAlias = (
     | ReplaceMemberLink | RestoreMember | AnswerClaim | CountLateWork | RestoreChapter
     | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
-    | ConfirmClaims | DisconnectPlatform
+    | HandInGoal | ConfirmClaims | DisconnectPlatform
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)

@@ -154,10 +154,15 @@ class StepChanged(_Event, frozen=True):
 
 
 class ShownSolution(Struct, frozen=True):
-    """A challenge's solution in words: the `story` of its faults and their effect, and the settings of a `design`."""
+    """A challenge's solution in words: the `story` of its faults and their effect, and the settings of a `design`.
+
+    In a lesson, it only has a student's `moves`. The teacher sends these commands to the class cluster, one by one.
+    """
 
     story: tuple[Sentence, ...]
     design: dict[str, bool | int | str]
+    # Not as commands, because a class's log must stay readable if the engine's commands change.
+    moves: tuple[dict[str, Any], ...] = ()
 
 
 class StageChanged(_Event, frozen=True):
@@ -218,7 +223,7 @@ class Voted(_Event, frozen=True):
 
 
 class Solved(_Event, frozen=True):
-    """A student has solved the live puzzle or challenge. A lower ``score`` is better. ``proof`` is JSON, or empty."""
+    """A student has solved the live goal or challenge. A lower ``score`` is better. ``proof`` is JSON, or empty."""
 
     member: str
     score: int

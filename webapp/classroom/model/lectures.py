@@ -145,6 +145,7 @@ class Lectures:
                 live.step = step
                 live.origin = None
                 live.solutions = {}
+                live.run = live.solution = None
                 self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
             case events.StageChanged(room, run, solution):
                 self.stage = room
@@ -208,6 +209,8 @@ class Lectures:
         live.clients = {}
         if event.mode != "solo":
             return
+        if live.step:
+            live.run = live.solution = None
         # Students keep their copies, unless the teacher has changed the cluster since.
         if live.origin is not None:
             room, moment = live.origin

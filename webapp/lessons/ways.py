@@ -1,0 +1,100 @@
+"""The ways that students find to a lesson's goal. Pure.
+
+A *way* is a list of moves without their times. A class watches it one move at a time, each after the one before has
+finished. The lesson's later texts were checked for such runs (see maps.py).
+"""
+
+import re
+from collections.abc import Sequence
+from typing import TypeAlias
+
+from msgspec import json
+
+from engine.kernel.copying import fork
+from engine.model.commands import Command, Configure, EnterLine
+from engine.model.outcomes import Refused
+from engine.model.settings import named
+from webapp.lessons.experiment import LessonStep
+from webapp.lessons.lesson import Player
+from webapp.lessons.maps import THINK_S
+from webapp.lessons.puzzle import is_allowed, moves_in, settings_of, without_current
+from webapp.rooms.replay import Checkpoint
+from webapp.rooms.run import Run
+from webapp.store.log_store import Entry, RoomRow
+
+Way: TypeAlias = list[Command]
+
+# A longer way counts, but no class wants to watch it.
+MOVES_MAX = 30
+BYTES_MAX = 3_000
+
+# Where a line of the console can have any text: in quotes, or in a comment.
+_FREE_TEXT = re.compile(r"""'[^']*'|"[^"]*"|(?:--|//|/\*|#|\$\$).*""")
+
+
+def has_reached(run: Run, step: LessonStep) -> bool:
+    """Return True if a run has met all that a goal's text asks for."""
+    states = (run.first.goal(goal.id) for goal in step.impossible or step.tasks)
+    return all(state is not None and state.done_us is not None for state in states)
+
+
+def way_from(start: Checkpoint, step: LessonStep, row: RoomRow, entries: list[Entry]) -> Way | None:
+    """Return the moves that a log adds to a start. None: it has another start, or a move that the step forbids."""
+    if (row.scenario, row.seed) != (start.row.scenario, start.row.seed):
+        return None
+    earlier = list(moves_in(start.row, start.entries))
+    moves = list(moves_in(row, entries))
+    if moves[: len(earlier)] != earlier:
+        return None
+
+    allowed = step.commands
+    settings = settings_of(start.run)
+    way = []
+    for _, command in moves[len(earlier) :]:
+        move = without_current(command, settings)
+        if move == Configure():
+            continue
+        if not is_allowed(move, allowed, takes_any_line=step.takes_any_line):
+            return None
+        if isinstance(move, Configure):
+            settings |= named(move)
+        way.append(move)
+    return way
+
+
+def as_proof(way: Sequence[object]) -> str:
+    """Return a way as JSON, or "" if it's too long to show."""
+    encoded = json.encode(way)
+    return encoded.decode() if len(way) <= MOVES_MAX and len(encoded) <= BYTES_MAX else ""
+
+
+def rehearse(start: Player, step: LessonStep, way: Way, tasks: Sequence[str]) -> Way | None:
+    """Return a way as a class would watch it, or None if it doesn't meet these tasks then.
+
+    At the console, it loses its needless lines, such as typos. A line with the student's own words could give their
+    name away, so one of the lesson's takes its place.
+    """
+    if not _works(start, way, tasks):
+        return None
+    lesson_texts = {text for line in step.lines for text in _FREE_TEXT.findall(line.text)}
+    for place, move in reversed(list(enumerate(way))):
+        if not isinstance(move, EnterLine):
+            continue
+        has_own_words = not lesson_texts.issuperset(_FREE_TEXT.findall(move.text))
+        # Without tasks, every line would be needless.
+        options: list[Way] = [[]] if tasks or has_own_words else []
+        lines = step.lines if has_own_words else [move]
+        options.extend([line] for line in lines)
+        edits = [way[:place] + option + way[place + 1 :] for option in options]
+        edited = next((edit for edit in edits if _works(start, edit, tasks)), None)
+        if edited is None:
+            return None
+        way = edited
+    return way
+
+
+def _works(start: Player, way: Way, tasks: Sequence[str]) -> bool:
+    try:
+        return fork(start).follow(way, tasks, THINK_S)
+    except Refused:
+        return False
