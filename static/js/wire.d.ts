@@ -3739,9 +3739,9 @@ export type ClassCommand =
   LowerHand |
   SetStudentId |
   RequestPlace |
-  HandInGoal |
   Vote |
   RaiseHand |
   AnswerMessage |
+  HandInGoal |
   ConfirmClaims |
   DisconnectPlatform;

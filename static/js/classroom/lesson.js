@@ -174,9 +174,12 @@ export class LiveLesson {
     const { app, card, classroom, course } = this;
     const { member, mode, room, has_solved } = classroom.ownView ?? {};
     const isInOwnCopy = member && mode === "solo" && room === app.run.room;
-    if (!card || !isInOwnCopy || has_solved || room === this.handedIn || course.step.kind !== "goal") return;
+    if (!card || !isInOwnCopy || has_solved || course.step.kind !== "goal") return;
     const is_impossible = card.coach.help.request?.type === "right_claim";
-    if (!is_impossible && card.coach.facts.task) return;
+    const isOpen = !is_impossible && card.coach.facts.task;
+    // A server that has crashed can turn the clock back, to just before the goal was reached.
+    if (isOpen) this.handedIn = "";
+    if (isOpen || room === this.handedIn) return;
 
     this.handedIn = room;
     const answer = await classroom.do({ type: "hand_in_goal", step: course.step.id, is_impossible }, NOT_YET);

@@ -206,11 +206,15 @@ def test_the_live_class_keeps_a_students_first_solution_with_their_best_score(ha
     assert hall.state.seq == seq
 
 
-def test_a_live_puzzle_has_a_score_but_no_stored_log(hall: Hall, ada: Access) -> None:
+def test_a_live_puzzle_counts_only_at_its_step_and_stores_its_moves_but_no_log(hall: Hall, ada: Access) -> None:
     _, moves = puzzle()
     try_live(hall, LESSON)
     hall.hand_ins.solve(ada, LESSON.key, SOLVED_PUZZLE)
-    assert hall.state.live.solutions == {ada.actor: events.Solved(ada.actor, score=len(moves))}
+    assert hall.state.live.solutions == {}
+    hall.teach(c.GoToStep("puzzle"))
+    hall.hand_ins.solve(ada, LESSON.key, SOLVED_PUZZLE)
+    way = msgspec.json.encode(moves).decode()
+    assert hall.state.live.solutions == {ada.actor: events.Solved(ada.actor, len(moves), way)}
 
 
 @pytest.mark.parametrize(
