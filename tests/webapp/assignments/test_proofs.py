@@ -213,7 +213,7 @@ def test_a_live_puzzle_counts_only_at_its_step_and_stores_its_moves_but_no_log(h
     assert hall.state.live.solutions == {}
     hall.teach(c.GoToStep("puzzle"))
     hall.hand_ins.solve(ada, LESSON.key, SOLVED_PUZZLE)
-    way = msgspec.json.encode(moves).decode()
+    way = msgspec.json.encode([command for _, command in moves]).decode()
     assert hall.state.live.solutions == {ada.actor: events.Solved(ada.actor, len(moves), way)}
 
 
