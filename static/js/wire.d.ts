@@ -2296,6 +2296,7 @@ export interface OwnView {
   readonly first_choice: number | null;
   readonly node: NodeView | null;
   readonly was_member: boolean;
+  readonly has_solved: boolean;
 }
 
 /**
