@@ -203,6 +203,8 @@ class Checkpoint:
         self.entries = entries
         self.run = run
         self.fork = forker(run, yield_control)
+        # ``fork`` keeps a packed copy, which is smaller than the run.
+        self.memory_bytes = 2 * run.memory_bytes + log_bytes(entries)
 
     def is_start_of(self, row: RoomRow, entries: list[Entry]) -> bool:
         """Return True if a log with the same scenario and seed passes through this moment."""

@@ -57,7 +57,8 @@ class Purpose(Struct, frozen=True, eq=False):
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each holder has for this.
         reserve: How many bytes each group of holders can have in use, even if others have taken the allowances.
-        leaves_garbage: Whether it may be in a reference cycle. Python's collector counts objects, not bytes.
+        leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
+        has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
 
@@ -65,12 +66,14 @@ class Purpose(Struct, frozen=True, eq=False):
     allowance: int = 0
     reserve: int = 0
     leaves_garbage: bool = True
+    has_cycles: bool = True
     is_transfer: bool = False
 
 
 ROOM = Purpose(0.74)
 # These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a holder's allowance.
-CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000)
+# A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
+CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000, has_cycles=False)
 # The classes of a network that many students work in share one allowance. It's enough for the largest term.
 CLASS = Purpose(0.74, allowance=70_000_000)
 SOCKET = Purpose(0.8, allowance=200_000)
@@ -114,6 +117,7 @@ class Memory:
         self._evictable = 0
         self._garbage: Counter[str] = Counter()
         self._all_garbage = 0
+        self._garbage_has_cycles = False
         self._next_collection_s = 0.0
 
     @property
@@ -197,10 +201,11 @@ class Memory:
             if not _evict_oldest(largest, newcomer):
                 break
 
-    def _add_garbage(self, network: str, size: int) -> None:
+    def _add_garbage(self, network: str, size: int, purpose: Purpose) -> None:
         if size > TINY_BYTES and self._held_max < math.inf:
             self._garbage[network] += size
             self._all_garbage += size
+            self._garbage_has_cycles |= purpose.has_cycles
 
     def _spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
@@ -215,7 +220,9 @@ class Memory:
         if not is_needed or time.monotonic() < self._next_collection_s:
             return
         began_s = time.process_time()
-        gc.collect()
+        if self._garbage_has_cycles:
+            self._garbage_has_cycles = False
+            gc.collect()
         # Large things don't fit into the gaps that small ones have left, so they would come on top of those.
         self._trim_heap()
         took_s = time.process_time() - began_s
@@ -306,7 +313,7 @@ class Reservation:
         memory = self._memory
         growth = size - self.size
         if growth < 0 and self.purpose.leaves_garbage:
-            memory._add_garbage(self.network, -growth)
+            memory._add_garbage(self.network, -growth, self.purpose)
         self._update(size, on_evict)
         if growth > 0:
             memory._make_room(self)

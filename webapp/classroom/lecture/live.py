@@ -36,7 +36,7 @@ from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, as
 from webapp.lessons.ways import Way, as_proof, has_reached, way_from
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import Checkpoint, log_bytes, replay_stored
+from webapp.rooms.replay import Checkpoint, replay_stored
 from webapp.rooms.room import RunCache
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
@@ -572,7 +572,7 @@ class Teaching:
 
     def _cached(self, key: Hashable, create: Callable[[], Checkpoint]) -> Checkpoint:
         checkpoint = self._checkpoints.get(key) or create()
-        self._checkpoints.put(key, checkpoint, checkpoint.run.memory_bytes + log_bytes(checkpoint.entries))
+        self._checkpoints.put(key, checkpoint, checkpoint.memory_bytes)
         return checkpoint
 
     def forget_copies(self) -> None:

@@ -166,6 +166,24 @@ def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:
         gc.enable()
 
 
+def test_a_class_that_replaces_its_rooms_gets_their_memory_back_without_a_collection() -> None:
+    def full_collections() -> int:
+        return gc.get_stats()[-1]["collections"]
+
+    at_each_trim: list[int] = []
+    memory = Memory(400, trim_heap=lambda: at_each_trim.append(full_collections()))
+    gc.disable()
+    try:
+        before = full_collections()
+        for _ in range(100):
+            room = Reservation(memory, CLASS_ROOM, "here")
+            room.record(MB)
+            room.release()
+    finally:
+        gc.enable()
+    assert at_each_trim == [before]
+
+
 @pytest.mark.parametrize("seed", range(5))
 def test_the_totals_are_those_of_the_reservations(seed: int) -> None:
     rng = random.Random(seed)
