@@ -83,6 +83,12 @@ test("students try first, and the story goes on from one student's way, also aft
   await student.shows(".frame-title", "You solved it");
   await projector.shows(".solved-count", "1 of 1 have solved it");
 
+  const copy = student.app.run.room;
+  await does(teacher, "ask_question", { text: "More time?", choices: ["Yes", "No"], right: 0 });
+  for (const label of ["Show the answer", "Let students try"]) await pressLarge(teacher, label);
+  await student.shows(".frame-title", "You solved it");
+  assert.equal(student.app.classroom.ownView.room, copy);
+
   await pressLarge(teacher, "Show a student’s way");
   await projector.shows("#projector-mode", "One student’s way");
   await pressLarge(teacher, "Show: Crash n3");

@@ -228,7 +228,7 @@ export class LiveLesson {
   /** Return the actions at a goal, while students watch. @param {CoachView} coach */
   atGoal(coach) {
     const { app, classroom, course } = this;
-    const { stage, here, has_tried, run } = classroom.classView ?? {};
+    const { stage, here, has_tried, run, poll } = classroom.classView ?? {};
     const isArriving = coach.state.room !== stage || "id" in coach.state.phase;
     if (isArriving) return [this.waiting(false)];
 
@@ -236,12 +236,16 @@ export class LiveLesson {
     const other = course.shownMoves ? this.lessonsWay(coach) : unseenWay;
     if (course.isDone) return [this.toStep(course.place + 1), other];
     if (coach.state.phase.name === "showing") return [this.waiting(app.playhead.isPaused)];
+
+    const handOver = { label: t("live.try"), go: () => classroom.do({ type: "set_mode", mode: "solo" }) };
+    // A question in the teacher's own words only interrupts the students' turn.
+    const isInterrupted = here && has_tried && poll?.step === null && run === null && coach.moveCount === 0;
+    if (isInterrupted) return [handOver];
     if (course.step.kind === "puzzle" && !course.shownMoves) return [this.lessonsWay(coach), other];
 
     const move = this.nextMove(coach);
     const isStudentsTurn = here && !has_tried && coach.moveCount === 0 && coach.advice.type !== "wait";
-    if (!isStudentsTurn) return [move, other];
-    return [{ label: t("live.try"), go: () => classroom.do({ type: "set_mode", mode: "solo" }) }, move];
+    return isStudentsTurn ? [handOver, move] : [move, other];
   }
 
   /** @param {CoachView} coach @returns {TeacherAction | undefined} */
