@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 from msgspec import json
 
+from engine.console.shapes import NotRun, recognize
 from engine.kernel.copying import fork
 from engine.model.commands import Command, Configure, EnterLine
 from engine.model.outcomes import Refused
@@ -28,8 +29,8 @@ Way: TypeAlias = list[Command]
 MOVES_MAX = 30
 BYTES_MAX = 3_000
 
-# Where a line of the console can have any text: in quotes, or in a comment.
-_FREE_TEXT = re.compile(r"""'[^']*'|"[^"]*"|(?:--|//|/\*|#|\$\$).*""")
+# Where a line of the console can have any text: in quotes, in a comment, as a bare key, or as a long number.
+_FREE_TEXT = re.compile(r"""'[^']*'|"[^"]*"|(?:--|//|/\*|#|\$\$|getendpoints).*|\d{3,}""")
 
 
 def has_reached(run: Run, step: LessonStep) -> bool:
@@ -76,11 +77,11 @@ def rehearse(start: Player, step: LessonStep, way: Way, tasks: Sequence[str]) ->
     """
     if not _works(start, way, tasks):
         return None
-    lesson_texts = {text for line in step.lines for text in _FREE_TEXT.findall(line.text)}
+    lesson_texts = {text for line in step.lines for text in _free_texts(line.text)}
     for place, move in reversed(list(enumerate(way))):
         if not isinstance(move, EnterLine):
             continue
-        has_own_words = not lesson_texts.issuperset(_FREE_TEXT.findall(move.text))
+        has_own_words = not lesson_texts.issuperset(_free_texts(move.text))
         # Without tasks, every line would be needless.
         options: list[Way] = [[]] if tasks or has_own_words else []
         lines = step.lines if has_own_words else [move]
@@ -91,6 +92,15 @@ def rehearse(start: Player, step: LessonStep, way: Way, tasks: Sequence[str]) ->
             return None
         way = edited
     return way
+
+
+def _free_texts(line: str) -> list[str]:
+    """Return the parts of a line that could say anything. If the console doesn't know the line, that's all of it."""
+    try:
+        recognize(line)
+    except NotRun:
+        return [line]
+    return _FREE_TEXT.findall(line)
 
 
 def _works(start: Player, way: Way, tasks: Sequence[str]) -> bool:

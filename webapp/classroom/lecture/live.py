@@ -395,7 +395,8 @@ class Teaching:
             raise Refused("not_now")
         starts = list(self._starts(access.class_id, live))
         # The shortest solution is the clearest, but the shortest try at an impossible goal shows nothing.
-        solutions = sorted(live.solutions.values(), key=lambda solved: solved.score, reverse=bool(step.impossible))
+        ideal_length = len(step.script) if step.impossible else 0
+        solutions = sorted(live.solutions.values(), key=lambda solved: abs(solved.score - ideal_length))
         proofs = list(dict.fromkeys(solved.proof for solved in solutions if solved.proof))
         ways = [json.decode(proof, type=Way) for proof in proofs[:WAYS_MAX]]
         logs = [(start.row, start.entries) for start in starts]

@@ -11,7 +11,7 @@ from webapp.classroom.model import commands as c
 from webapp.classroom.people.access import Access
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson, Player
-from webapp.lessons.ways import MOVES_MAX, Way
+from webapp.lessons.ways import MOVES_MAX, Way, rehearse
 from webapp.rooms.commands import RunClock
 from webapp.rooms.replay import replay
 
@@ -159,6 +159,31 @@ def test_the_console_shows_neither_typos_nor_a_students_own_words(hall: Hall) ->
     typed = ["Mia was here", "docker stop n3", "consistency all", update.format("Mia")]
     solve(hall, hall.join("Mia"), [EnterLine(text) for text in typed])
     assert [line.text for line in shown_way(hall)] == ["docker stop n3", "consistency all", update.format("plum")]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Mia was here",
+        "nodetool getendpoints shop orders Mia",
+        "UPDATE shop.orders USING TIMESTAMP 5551234 SET cake = 'plum' WHERE name = 'ada';",
+    ],
+)
+def test_a_try_loses_a_students_own_words_even_without_quotes(text: str) -> None:
+    lesson = LESSONS.get("say-it-in-cassandra")
+    part, place = lesson.experiment.part_of("error")
+    start = Player(replay(*lesson.opening("error", show=False).log()), part)
+    stop = EnterLine("docker stop n1")
+    assert rehearse(start, part.steps[place], [EnterLine(text), stop], []) == [stop]
+
+
+def test_the_try_at_an_impossible_goal_is_about_as_long_as_the_lessons(hall: Hall) -> None:
+    hand_over(hall, MAJORITY, "read")
+    script = [cue.command for cue in MAJORITY.experiment.steps[MAJORITY.experiment.place("read")].script]
+    tries = [script[-1:], [Crash("n1"), Restart("n1")] * 5 + script, script]
+    for student, moves in zip(hall.fill(3), tries, strict=True):
+        solve(hall, student, moves, is_impossible=True)
+    assert shown_way(hall) == script
 
 
 def test_a_prediction_stays_open_while_students_try_the_goal_that_answers_it(hall: Hall) -> None:
