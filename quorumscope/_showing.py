@@ -96,7 +96,9 @@ class ShowsRun:
             ValueError: The name has another ending than .html, or there is no run, as in the verdict of a history file.
             OSError: The file can't be written.
         """
-        if Path(path).suffix.casefold() not in ("", ".html", ".htm"):
+        from webapp.rooms import images
+
+        if Path(path).suffix.casefold() not in ("", *images.PAGE_SUFFIXES):
             raise ValueError(f'{path}: the name has to end in .html. For an image, write save("run.png").')
         page = self._page(self._required_log(), player_options(**options))
         Path(path).write_text(page, encoding="utf-8", newline="\n")

@@ -5,6 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.browser.class_scenes import as_published
 from tests.support.browser.lecture_hall import (
     LAPTOP,
     LectureHall,
@@ -66,6 +67,8 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
     expect(page.locator(".code-letters")).to_have_text(code)
     expect(page.locator("#cover address-warning")).to_contain_text("--share")
     expect(page.locator(".code-qr")).to_have_count(0)
+    as_published(page)
+    assert page.locator(".code-qr").evaluate("image => image.decode().then(() => image.naturalWidth > 0)")
     page.click("#live-next")
     offers(page, "Next step")
 

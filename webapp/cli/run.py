@@ -95,6 +95,7 @@ html_option = click.option(
 
 
 def _checked_output(_context: click.Context, _option: click.Parameter, path: Path | None) -> Path | None:
+    """Refuse an unknown format. --html has always taken any name, so it can't be an alias of --output."""
     if path and path.suffix.casefold() not in (*images.IMAGE_SUFFIXES, *images.PAGE_SUFFIXES):
         raise click.BadParameter(images.WRONG_SUFFIX)
     return path

@@ -17,14 +17,14 @@ import { togglePower } from "../rooms/views.js";
 import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
-import { Remote } from "./remote.js";
+import { PlayerRemote } from "./remote.js";
 
 /** @type {Boot & RunSource} */
 const boot = readBoot();
 followColors(givenOptions(boot).theme);
 addEventListener("hashchange", () => location.reload());
 startAnnouncer();
-const remote = new Remote();
+const remote = new PlayerRemote();
 const main = byId("embed", HTMLElement);
 
 async function start() {

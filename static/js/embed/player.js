@@ -8,7 +8,7 @@
  * @import { EmbedOptions, RoomCommand } from "../wire.js"
  * @import { Direction } from "./deck.js"
  * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
- * @import { Remote } from "./remote.js"
+ * @import { PlayerRemote } from "./remote.js"
  *
  * @typedef {{ at_us: number, operation: string | null }} Finding
  * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy"> & { verdict?: Finding | null }} PlayedRun
@@ -35,7 +35,7 @@ export class Player {
    * @param {PlayedRun} embedded
    * @param {Pick<EmbedOptions, "view" | "controls" | "paused" | "loop" | "task"> & { speed: number | null }} options
    *   Without a speed, the pace, the slider, and the diagram are fitted to the run.
-   * @param {Remote} remote
+   * @param {PlayerRemote} remote
    * @param {Handlers} [handlers] the stage's buttons and switches
    */
   constructor(embedded, options, remote, handlers) {

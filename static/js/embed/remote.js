@@ -18,7 +18,7 @@ import { Deck, DIRECTIONS, directionOnSlide, FRAME_ON_SLIDE, isOnSlide } from ".
 import { notifyHost, ownFrame } from "./host.js";
 
 /** Create it before the run has loaded, or it may miss the start of its slide. */
-export class Remote {
+export class PlayerRemote {
   constructor() {
     /** @type {Controlled | null} */
     this.player = null;

@@ -2,13 +2,12 @@
  * The player with a run that's in the page itself: a saved file, or a notebook's output (webapp/rooms/standalone.py).
  *
  * @import { Protocol } from "../lib/protocols.js"
+ * @import { RunPart, ShownVerdict } from "../model/saved_run.js"
  * @import { Scene } from "../model/scene.js"
- * @import { Change, EmbedOptions, Sentence } from "../wire.js"
- *
- * @typedef {{ headline: string, sentence: Sentence, faults: string, at_us: number, operation: string | null }} ShownVerdict
+ * @import { EmbedOptions } from "../wire.js"
  *
  * @typedef {object} SavedRun
- * @property {{ keyframe: Change[], changes: Change[], from_us: number, to_us: number }} part
+ * @property {RunPart} part
  * @property {ShownVerdict | null} verdict
  * @property {string} note which part of a long run this is
  * @property {Pick<EmbedOptions, "view" | "theme" | "width" | "height">} options
@@ -21,11 +20,12 @@ import { announce, startAnnouncer } from "../lib/announcer.js";
 import { byId, setText } from "../lib/dom.js";
 import { useProtocols } from "../lib/protocols.js";
 import { t, useWords, withClientNames } from "../lib/words.js";
+import { quorumSizes } from "../model/quorum_titles.js";
+import { keyOfResult } from "../model/saved_run.js";
 import { Timeline } from "../model/timeline.js";
-import { quorumSizes } from "../rooms/framed_playback.js";
 import { followNotebookTheme, ownFrame } from "./host.js";
 import { Player } from "./player.js";
-import { Remote } from "./remote.js";
+import { PlayerRemote } from "./remote.js";
 
 /** @type {SavedRun} */
 const { part, verdict, note, options, protocols, words, messages } = /** @type {any} */ (window).quorumscopeBoot;
@@ -33,7 +33,7 @@ useWords(words);
 useProtocols(protocols);
 startAnnouncer();
 followNotebookTheme(options.theme);
-const remote = new Remote();
+const remote = new PlayerRemote();
 for (const { source, data } of messages) if (source === parent) remote.receive(data);
 
 const { keyframe, changes, from_us, to_us } = part;
@@ -66,8 +66,8 @@ function titleOf({ nodes, cluster }) {
 }
 
 function useKeyOfResult() {
-  player.useKeyOf(timeline.invoked.at(-1));
-  if (verdict && "key" in verdict.sentence.facts) app.key = String(verdict.sentence.facts.key);
+  app.key = keyOfResult(timeline, verdict);
+  app.redraw();
 }
 
 /** Go to what a check has found, or else to the end. */

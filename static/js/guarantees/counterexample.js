@@ -20,9 +20,9 @@ import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { joinSentences, t, textOr } from "../lib/words.js";
 import { lines } from "../model/history.js";
+import { quorumsTitle } from "../model/quorum_titles.js";
 import { titlesOf } from "../rooms/analysis/comparison_titles.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
-import { quorumsTitle } from "../rooms/framed_playback.js";
 import { changeSettings } from "../rooms/settings/more_settings.js";
 import { StepPlayer } from "../rooms/step_player.js";
 

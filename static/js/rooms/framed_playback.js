@@ -4,27 +4,14 @@
  * @import { App } from "../app.js"
  * @import { Handlers } from "../draw/stage_types.js"
  * @import { Timeline } from "../model/timeline.js"
- * @import { ClusterState } from "../wire.js"
  * @import { Travel } from "./time/time.js"
  */
-import { sizesOf } from "../lib/protocols.js";
-import { t, textOr } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { PlaybackCaption } from "./analysis/caption.js";
 import { Frame } from "./frame.js";
 import { Playback } from "./playback.js";
 import { TimeControl } from "./time/time.js";
 import { Views } from "./views.js";
-
-/** Return a text such as "n = 3, w = 1, r = 1"; "": there are no quorums. @param {ClusterState} cluster */
-export function quorumSizes(cluster) {
-  return sizesOf(cluster)
-    .map(([name, size]) => `${name} = ${size}`)
-    .join(", ");
-}
-
-/** Name the quorums, or else the protocol. @param {ClusterState} cluster */
-export const quorumsTitle = (cluster) =>
-  quorumSizes(cluster) || textOr(`strategy.${cluster.strategy}`, cluster.strategy);
 
 export class FramedPlayback extends Playback {
   /**

@@ -7,9 +7,6 @@ import { byId, download, setText, toast } from "../lib/dom.js";
 import { milliseconds, t } from "../lib/words.js";
 import { framesOf } from "../model/idle.js";
 
-/** The size of the stage in a picture, whatever the size of the screen. */
-const SIZE = { width: 940, height: 500 };
-
 export class ImageDownloads {
   /** @param {App} app @param {HTMLElement} box contains the buttons */
   constructor(app, box) {
@@ -39,9 +36,9 @@ export class ImageDownloads {
 
   /** Return the stage as it looks now, with its caption. */
   async stagePicture() {
-    const { OffscreenStage } = await import("../draw/export/pictures.js");
+    const { OffscreenStage, STAGE_SIZE } = await import("../draw/export/pictures.js");
     const { timeline, key, selection, playhead } = this.app;
-    const offscreen = new OffscreenStage(timeline, key, SIZE, selection);
+    const offscreen = new OffscreenStage(timeline, key, STAGE_SIZE, selection);
     const picture = offscreen.at(playhead.now(), false);
     offscreen.close();
     return picture;

@@ -4,28 +4,28 @@
  * @import { Paragraph } from "../draw/export/figure.js"
  * @import { SvgImage } from "../draw/export/pictures.js"
  * @import { Protocol } from "../lib/protocols.js"
- * @import { Change, Sentence } from "../wire.js"
+ * @import { RunPart, ShownVerdict } from "../model/saved_run.js"
  *
  * @typedef {object} ImageOrder
  * @property {"svg" | "png" | "gif" | "notebook"} format
- * @property {{ keyframe: Change[], changes: Change[], from_us: number, to_us: number }} part a still shows its end
- * @property {{ headline: string, sentence: Sentence, faults: string, at_us: number, operation: string | null } | null} verdict
+ * @property {RunPart} part a still shows its end
+ * @property {ShownVerdict | null} verdict
  * @property {string} note
  * @property {{ view: string, theme: string, width: number | null, height: number | null }} options
  * @property {Protocol[]} protocols
  */
 import { padded, resized, row, withText } from "../draw/export/figure.js";
 import { animation } from "../draw/export/gif.js";
-import { OffscreenStage, raster, spacetimePicture } from "../draw/export/pictures.js";
+import { OffscreenStage, raster, STAGE_SIZE, spacetimePicture } from "../draw/export/pictures.js";
 import { useProtocols } from "../lib/protocols.js";
 import { t, useWords, withClientNames } from "../lib/words.js";
 import { captionOf } from "../model/caption.js";
 import { framesOf } from "../model/idle.js";
 import { pictureOf } from "../model/picture.js";
+import { keyOfResult } from "../model/saved_run.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
 
-const STAGE = { width: 940, height: 500 };
 const NO_CAPTION = { headline: [], detail: "", staleRead: null };
 /** Sharp enough for print. */
 const PNG_SCALE = 2;
@@ -50,7 +50,7 @@ export async function drawImage(order) {
   const timeline = new Timeline();
   timeline.begin(part.keyframe, part.from_us);
   timeline.append(part.changes);
-  const stage = new OffscreenStage(timeline, keyOf(timeline, order), STAGE, new Selection());
+  const stage = new OffscreenStage(timeline, keyOfResult(timeline, order.verdict), STAGE_SIZE, new Selection());
   try {
     if (format === "gif") return await drawGif(stage, order);
     const figure = resized(withText(await viewsAt(stage, order, part.to_us, false), paragraphsOf(order)), options);
@@ -86,13 +86,6 @@ async function viewsAt(stage, { options, verdict }, at_us, isMoving) {
   if (options.view === "both") return row([stage.at(at_us, isMoving), await spacetimePicture(shown, NO_CAPTION)]);
   // The diagram's own caption would repeat the verdict.
   return spacetimePicture(shown, verdict ? captionOf(pictureOf(shown)) : undefined);
-}
-
-/** The stage shows one key: the verdict's, or that of the last operation. @param {Timeline} timeline @param {ImageOrder} order */
-function keyOf(timeline, { verdict }) {
-  const operations = [...timeline.invoked, verdict?.operation ?? ""];
-  const keys = operations.flatMap((id) => timeline.at("operation", id, Infinity)?.key ?? []);
-  return String(verdict?.sentence.facts.key ?? keys.at(-1) ?? "x");
 }
 
 /** @param {ImageOrder} order @returns {Paragraph[]} */

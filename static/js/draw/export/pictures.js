@@ -107,6 +107,9 @@ function offscreenBox(className, size) {
   return box;
 }
 
+/** The size of the stage in a picture, whatever the size of the screen. */
+export const STAGE_SIZE = { width: 940, height: 500 };
+
 /** A stage for pictures of any moment of a run. */
 export class OffscreenStage {
   /**
