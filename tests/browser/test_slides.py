@@ -107,6 +107,18 @@ def test_the_element(page: Page, server: Server, tmp_path: Path) -> None:
     check_remote(page)
 
 
+def test_slides_wait_for_a_run_that_is_loading_but_not_forever(page: Page, server: Server, tmp_path: Path) -> None:
+    page.route(f"{server.address}embed", lambda route: route.abort())
+    page.clock.install()
+    script = f'<script src="{server.address}embed/quorum-scope.js"></script>'
+    open_with_nbconvert(page, lecture(f'{script}<quorum-scope scenario="overlap"></quorum-scope>'), tmp_path)
+    page.keyboard.press("PageDown")
+    check_position(page, "Run 1", None)
+    page.clock.fast_forward(6000)
+    page.keyboard.press("PageDown")
+    check_position(page, "Text", None)
+
+
 def test_a_saved_file_in_a_frame_that_cannot_reach_the_slides(page: Page, tmp_path: Path) -> None:
     stale_read().save_html(tmp_path / "run.html")
     frame = '<iframe src="run.html" width="800" height="500"></iframe>'

@@ -26,17 +26,34 @@ export function directionOnSlide({ key, shiftKey }) {
   return key === " " ? "back" : undefined;
 }
 
+/** Slides wait for a run that's loading. It may never arrive, so they give up this long after the first press. */
+const LOADING_MAX_MS = 5000;
+
+export class Loading {
+  isOverdue = false;
+
+  /** Return whether to ignore a press that would skip the run. */
+  holdsPress() {
+    setTimeout(() => (this.isOverdue = true), LOADING_MAX_MS);
+    return !this.isOverdue;
+  }
+}
+
 export class Deck {
   /**
-   * @param {HTMLElement} frame the player's
+   * @param {HTMLElement} frame the player's, or the element around it
    * @param {(direction: Direction) => void} step
    */
   constructor(frame, step) {
     this.frame = frame;
+    this.offer(["forward"]);
+    /** null: the player has answered. @type {Loading | null} */
+    this.loading = new Loading();
     const takeKey = (/** @type {KeyboardEvent} */ event) => {
       const direction = directionOnSlide(event);
       const isTyping = /** @type {Element} */ (event.target).closest?.("input, textarea, select, [contenteditable]");
       if (!direction || isTyping || event.altKey || event.ctrlKey || event.metaKey || !this.isNext(direction)) return;
+      if (this.loading && !this.loading.holdsPress()) return this.offer([]);
       event.preventDefault();
       event.stopImmediatePropagation();
       step(direction);
@@ -46,6 +63,7 @@ export class Deck {
 
   /** Say where the run has steps left. Other players on the slide see that, too. @param {Direction[]} directions */
   offer(directions) {
+    this.loading = null;
     this.frame.dataset.quorumSteps = directions.join(" ");
   }
 

@@ -72,6 +72,7 @@ class QuorumScope extends HTMLElement {
   #update() {
     this.#slot.style.height = `${Math.max(HEIGHT.min, Number(this.getAttribute("height")) || HEIGHT.usual)}px`;
     this.#slot.style.maxWidth = this.hasAttribute("width") ? `${this.getAttribute("width")}px` : "";
+    if (isOnSlide(this)) this.#joinDeck();
     if (!this.#isVisible) return;
     const options = [...this.attributes].filter(({ name }) => !(name in HTMLElement.prototype || FOREIGN.test(name)));
     const url = new URL(`#${new URLSearchParams(options.map(({ name, value }) => [name, value]))}`, PLAYER);
@@ -83,15 +84,13 @@ class QuorumScope extends HTMLElement {
       this.title ||
       ["Quorumscope", this.getAttribute("task") ?? this.getAttribute("scenario")].filter(Boolean).join(": ");
     this.#frame = Object.assign(document.createElement("iframe"), { src: url.href, slot: "player", title });
-    if (isOnSlide(this)) this.#joinDeck(this.#frame);
+    if (isOnSlide(this)) this.#frame.name = FRAME_ON_SLIDE;
     this.append(this.#frame);
   }
 
-  /** @param {HTMLIFrameElement} frame */
-  #joinDeck(frame) {
-    frame.name = FRAME_ON_SLIDE;
-    this.#deck = new Deck(frame, (direction) =>
-      frame.contentWindow?.postMessage({ quorumscope: "step", direction }, "*"),
+  #joinDeck() {
+    this.#deck ??= new Deck(this, (direction) =>
+      this.#frame?.contentWindow?.postMessage({ quorumscope: "step", direction }, "*"),
     );
   }
 

@@ -57,5 +57,6 @@ start().catch(({ message, cause }) => {
   main.classList.add("failed");
   for (const id of ["run", "scrub"]) byId(id).toggleAttribute("disabled", true);
   setText(byId("caption", HTMLElement), text);
+  remote.offerSteps();
   notifyHost("error", text);
 });

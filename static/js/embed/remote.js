@@ -14,7 +14,7 @@
  * @property {{ loop: boolean }} options
  */
 import { hasModifier } from "../lib/dom.js";
-import { Deck, DIRECTIONS, directionOnSlide, FRAME_ON_SLIDE, isOnSlide } from "./deck.js";
+import { Deck, DIRECTIONS, directionOnSlide, FRAME_ON_SLIDE, isOnSlide, Loading } from "./deck.js";
 import { notifyHost, ownFrame } from "./host.js";
 
 /** Create it before the run has loaded, or it may miss the start of its slide. */
@@ -29,8 +29,9 @@ export class Remote {
       this.deck = { offer: (directions) => notifyHost("steps", directions), press: (key) => notifyHost("key", key) };
     else if (frame && isOnSlide(frame)) this.deck = new Deck(frame, (direction) => this.player?.step(direction));
     this.isOnSlide = this.deck !== null;
-    /** @type {Direction[]} */
-    this.offered = [];
+    /** null: the run is still loading. @type {Direction[] | null} */
+    this.offered = null;
+    this.loading = new Loading();
     /** A control that was only clicked leaves the arrow keys to the remote. */
     this.isClicked = false;
     addEventListener("pointerdown", () => (this.isClicked = true), { capture: true });
@@ -79,7 +80,8 @@ export class Remote {
   pressOnSlide(key) {
     const direction = directionOnSlide(key);
     if (this.deck) this.deck.press(key);
-    else if (direction && this.offered.includes(direction)) this.player?.step(direction);
+    else if (direction === "forward" && !this.offered && this.loading.holdsPress()) return true;
+    else if (direction && this.offered?.includes(direction)) this.player?.step(direction);
     else pressInForeignDeck(key);
     return direction !== undefined;
   }
