@@ -32,7 +32,7 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
 ) -> None:
     # The verdict isn't in the first part of this run.
     monkeypatch.setattr("webapp.rooms.standalone.CHANGES_MAX", 30)
-    sim = stale_read("<plüm>")
+    sim = stale_read("<plüm\x01>")
     sim.write("cart", "later")
     sim.run()
     children = {*psutil.Process().children()}
@@ -46,7 +46,7 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
     assert headline == HEADLINE
     assert "Ben read cart and got nothing" in sentence
     assert drawn.endswith(f"{headline} {sentence}")
-    assert "<plüm>" in texts(svg)
+    assert "<plüm\ufffd>" in texts(svg)
     assert "later" not in texts(svg)
 
 
@@ -78,6 +78,16 @@ def test_a_browser_that_does_not_start_is_named(tmp_path: Path, monkeypatch: pyt
     with pytest.raises(RuntimeError, match="BROWSER_PATH is netscape, which doesn't start"):
         stale_read().save(tmp_path / "run.png")
     assert not (tmp_path / "run.png").exists()
+
+
+@pytest.mark.long
+def test_a_notebook_says_once_why_it_has_no_still(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("BROWSER_PATH", "netscape")
+    monkeypatch.setenv("IPYTHONDIR", str(tmp_path))
+    cell = nbformat.v4.new_code_cell("import quorumscope as qs\nqs.Simulation().show()\nqs.Simulation()")
+    ExecutePreprocessor(timeout=120).preprocess(nbformat.v4.new_notebook(cells=[cell]))
+    assert sum("BROWSER_PATH is netscape" in output.get("text", "") for output in cell.outputs) == 1
+    assert sum("text/markdown" in output.get("data", ()) for output in cell.outputs) == 2
 
 
 @pytest.mark.long

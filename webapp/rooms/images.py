@@ -5,6 +5,7 @@ The site's own code draws it (static/js/rooms/image_page.js) in a hidden browser
 
 import atexit
 import base64
+import logging
 import os
 import subprocess
 import sys
@@ -159,6 +160,7 @@ class _NotebookStills:
         self._closer: threading.Timer | None = None
         # Looking for a browser that isn't there would slow down every cell.
         self._has_just_failed = False
+        self._has_warned = False
         atexit.register(self._close)
 
     def draw(self, playable: Playable, verdict: ShownVerdict | None, options: PlayerOptions) -> DrawnImage | None:
@@ -171,13 +173,20 @@ class _NotebookStills:
                 self._closer.cancel()
             try:
                 still = self._browser.draw(order)
-            except (CannotDraw, OSError):
+            except (CannotDraw, OSError) as error:
+                self._warn_once(error)
                 still = None
                 self._has_just_failed = True
             self._closer = threading.Timer(_LINGER_S, self._close)
             self._closer.daemon = True
             self._closer.start()
             return still
+
+    def _warn_once(self, error: Exception) -> None:
+        # A filter could turn a Python warning into an error, and then the player would be missing, too.
+        if not self._has_warned:
+            logging.getLogger(__name__).warning("This run has no picture for PowerPoint, PDF, or GitHub. %s", error)
+        self._has_warned = True
 
     def _close(self) -> None:
         with self._lock:

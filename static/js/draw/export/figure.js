@@ -9,7 +9,7 @@
 import { wrap } from "../labels.js";
 import { mark, set } from "../svg.js";
 import { filled } from "./pictures.js";
-import { portableCopy } from "./portable.js";
+import { portableCopy, serialized } from "./portable.js";
 
 /** The length of a line, in units of its font size. So the text is as readable below a wide picture as below any other. */
 const LINE_EMS = 50;
@@ -88,7 +88,7 @@ function assembled({ width, height }, parts) {
   const defs = mark("defs");
   defs.append(...definitions.values());
   svg.prepend(...labels, defs);
-  return { text: new XMLSerializer().serializeToString(svg), width, height };
+  return { text: serialized(svg), width, height };
 }
 
 /** Only what's in the page has colors and positions to copy. @param {Element[]} elements */

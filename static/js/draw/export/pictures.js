@@ -15,7 +15,7 @@ import { fitted, shortened, wrap } from "../labels.js";
 import { violationCaption } from "../spacetime/violation.js";
 import { loadMarks, Stage } from "../stage.js";
 import { mark, set } from "../svg.js";
-import { portableCopy } from "./portable.js";
+import { portableCopy, serialized } from "./portable.js";
 
 /** The height of a caption: a headline and two lines. It's fixed, because all frames of a GIF have the same size. */
 const CAPTION = 84;
@@ -45,7 +45,7 @@ function standalone(svg, caption) {
   backdrop.remove();
   copy.prepend(mark("title", {}, headlineText(caption)), mark("desc", {}, caption.detail));
   set(copy, { width, height, viewBox: `0 ${-CAPTION} ${width} ${height}` });
-  return { text: new XMLSerializer().serializeToString(copy), width, height };
+  return { text: serialized(copy), width, height };
 }
 
 /** Return a caption as lines of text above the drawing. @param {Caption} caption @param {number} width */

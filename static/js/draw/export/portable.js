@@ -207,3 +207,10 @@ function group(attributes, children) {
   element.append(...children);
   return element;
 }
+
+/** Return a file's text. A value may have characters that XML forbids, even if they're escaped. @param {Element} svg */
+export function serialized(svg) {
+  return new XMLSerializer()
+    .serializeToString(svg)
+    .replace(/[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "\ufffd");
+}
