@@ -92,6 +92,12 @@ def test_without_a_still_every_verdict_has_its_sentence_in_markdown() -> None:
         assert not {*"*$<"} & {*markdown}
 
 
+def test_a_value_stays_text_in_a_saved_table(tmp_path: Path) -> None:
+    value = "<b>@packed@@table@"
+    stale_read(value).save_html(tmp_path / "run.html")
+    assert f"write cart = {value}" in html.parse(tmp_path / "run.html").xpath("//td/text()")
+
+
 def test_a_search_result_shows_its_counterexample() -> None:
     result = qs.find(w=1, r=1)
     output = result._repr_html_()

@@ -70,13 +70,14 @@ from webapp.cli.options import (
 )
 from webapp.cli.status import Status, status_help
 from webapp.histories.shiviz import write_shiviz
-from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
+from webapp.histories.verdicts import aligned, note_sentence, violation_sentence
 from webapp.i18n.catalog import ENGLISH, counted, narrate, sentence
 from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.rooms import images, replay
+from webapp.rooms.operation_rows import run_rows
 from webapp.rooms.player_files import standalone_page
 from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.remedies import Database, remedies
@@ -85,9 +86,6 @@ from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
 from webapp.rooms.standalone import Playable, ShownVerdict, shown_counterexample
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
-
-# Without scripts, a saved page has a table of this many operations.
-_ROWS_SAVED = 20
 
 html_option = click.option(
     "--html", type=click.Path(dir_okay=False, path_type=Path), help="Also save the run as a page that plays offline."
@@ -462,8 +460,7 @@ def _save_run(path: Path, playable: Playable, player: PlayerOptions, verdict: Sh
 
 def _page_of(playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None) -> str:
     part = playable.record_with(verdict, player)
-    operations = list(operations_in([*part.keyframe, *part.changes]).values())
-    return standalone_page(part, playable.until_us, verdict, run_rows(operations[:_ROWS_SAVED]), player)
+    return standalone_page(part, playable.until_us, verdict, part.table(), player)
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:

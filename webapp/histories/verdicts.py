@@ -8,8 +8,7 @@ from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.history import INITIAL, TIME_MAX, Note, WriteId, beginning_with, quoted
 from engine.checks.linearizability.monitor import by_key, linearizable_by_key, linearization, most_important
 from engine.checks.linearizability.search import BUDGET
-from engine.model.changes import OperationState
-from engine.model.operations import OPERATION_TYPES, reads
+from engine.model.operations import OPERATION_TYPES
 from webapp.i18n.catalog import counted, key_name, sentence
 
 # How many other initial values to try for a key with a violation. They share a tenth of its budget.
@@ -185,31 +184,6 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
         return [row(op) for op in by_start if op.id != INITIAL or op.value != ""]
 
     return rows
-
-
-def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
-    """Return the operations of a run as rows, with their outcomes."""
-    rows: list[tuple[str, ...]] = []
-    for op in states:
-        end = "?" if op.responded_us is None else f"{op.responded_us / 1000:,.3f}"
-        reason = f": {sentence(f'reason.{op.code}')}" if op.outcome == "fail" else ""
-        outcome = sentence(f"operation.{op.outcome}") + reason
-        rows.append((f"{op.invoked_us / 1000:,.3f} – {end} ms", f"client {op.client}", _request(op), outcome))
-    return rows
-
-
-def _request(op: OperationState) -> str:
-    """Describe an operation of a run, such as ``read x = plum or pear``."""
-    key = key_name(op.key)
-    if OPERATION_TYPES[op.type].compares:
-        result = f": not applied, saw {op.found or 'nothing'}" if op.applied is False else ""
-        return f"change {key} from {op.expected or 'nothing'} to {op.value}{result}"
-    if not (reads(op.type) or OPERATION_TYPES[op.type].takes_value):
-        return f"{op.type} {key}"
-    if op.value is None and not op.siblings:
-        return f"{op.type} {key}{': nothing' if op.outcome == 'ok' else ''}"
-    values = [sibling.value for sibling in op.siblings] or [op.value]
-    return f"{op.type} {key} = {' or '.join(map(str, values))}"
 
 
 def violation_sentence(verdict: Verdict) -> str:

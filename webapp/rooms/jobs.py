@@ -160,7 +160,8 @@ class ExportPlayer(Job, frozen=True):
 
         until_us = self.row.clock_us
         part = Playable(self.row, self.entries, until_us, partial(Run, self.row)).record_with(None, self.options)
-        return {"page": msgspec.json.decode(self.blank, type=BlankPlayer).page_of(part, until_us, None, self.options)}
+        blank = msgspec.json.decode(self.blank, type=BlankPlayer)
+        return {"page": blank.page_of(part, until_us, None, part.table(), self.options)}
 
 
 class InspectNode(Job, frozen=True):

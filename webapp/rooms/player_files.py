@@ -17,7 +17,7 @@ from webapp.bundles import PREFIX_OF_CODE, bundles_of
 from webapp.i18n.catalog import ENGLISH, Language, all_words
 from webapp.paths import STATIC, TEMPLATES
 from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions
-from webapp.rooms.standalone import PLACEHOLDER, BlankPlayer, RunPart, ShownVerdict
+from webapp.rooms.standalone import BlankPlayer, RunPart, ShownVerdict
 
 _FONT_FACE = re.compile(r'@font-face\{[^}]*url\("?([^")]+)"?\)[^}]*\}')
 # The script's prefixes match these, too, but the player has no settings dialog, and reads no history files.
@@ -42,20 +42,18 @@ def standalone_page(
         is_small: Leave out what the run can do without, since a notebook repeats the page in every output.
     """
     has_console = any(change.kind == "console" for change in part.keyframe or part.changes)
-    return _blank_player(ENGLISH, table, is_full=has_console or not is_small).page_of(part, until_us, verdict, options)
+    return _blank_player(ENGLISH, is_full=has_console or not is_small).page_of(part, until_us, verdict, table, options)
 
 
 def blank_player_json(language: Language) -> bytes:
     """Return the ``BlankPlayer`` for any room."""
-    return msgspec.json.encode(_blank_player(language, (), is_full=True))
+    return msgspec.json.encode(_blank_player(language, is_full=True))
 
 
-def _blank_player(language: Language, table: Iterable[Sequence[str]], *, is_full: bool) -> BlankPlayer:
+def _blank_player(language: Language, *, is_full: bool) -> BlankPlayer:
     files = _files(is_full=is_full)
     hashes = [_hash(files.loader), _hash(files.script)]
-    page = _render(
-        "standalone", language, packed=PLACEHOLDER, loader=Markup(files.loader), script_hashes=hashes, table=table
-    )
+    page = _render("standalone", language, loader=Markup(files.loader), script_hashes=hashes)
     return BlankPlayer(
         page=page,
         body=_render("parts/standalone_body", language, is_full=is_full),

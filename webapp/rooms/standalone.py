@@ -7,6 +7,7 @@ import base64
 import gzip
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
+from html import escape
 
 import msgspec
 from msgspec import Struct, structs
@@ -15,11 +16,12 @@ from engine.checks import Operation, Verdict
 from engine.checks.verdict import DISK_VIOLATIONS
 from engine.counterexamples import Counterexample
 from engine.counterexamples.space import FaultKind
-from engine.model.changes import Change
+from engine.model.changes import Change, operations_in
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
 from webapp.i18n.catalog import ENGLISH, counted
+from webapp.rooms.operation_rows import run_rows
 from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions
 from webapp.rooms.replay import replay, stream
 from webapp.rooms.run import Run
@@ -29,8 +31,8 @@ from webapp.store.log_store import Entry, RoomRow
 # A page has about this many changes at most, since a notebook saves every output. That's a few hundred operations.
 CHANGES_MAX = 10_000
 
-# Where a blank page gets its packed content.
-PLACEHOLDER = "@packed@"
+# Without scripts, a saved page has a table of this many operations.
+_ROWS_SAVED = 20
 
 _FAULT_PHRASES: dict[FaultKind, str] = {
     "loss": "{messages} got lost",
@@ -119,6 +121,11 @@ class RunPart(Struct, frozen=True):
     from_us: Us
     to_us: Us
 
+    def table(self) -> list[tuple[str, ...]]:
+        """Return the first operations as rows."""
+        operations = list(operations_in([*self.keyframe, *self.changes]).values())
+        return run_rows(operations[:_ROWS_SAVED])
+
 
 class Playable(Struct, frozen=True):
     """A log, and how far to play it. ``new_run`` returns its run before the first command."""
@@ -175,7 +182,14 @@ class BlankPlayer(Struct, frozen=True):
     words: dict[str, str]
     part_note: str
 
-    def page_of(self, part: RunPart, until_us: Us, verdict: ShownVerdict | None, options: PlayerOptions) -> str:
+    def page_of(
+        self,
+        part: RunPart,
+        until_us: Us,
+        verdict: ShownVerdict | None,
+        table: Iterable[Sequence[str]],
+        options: PlayerOptions,
+    ) -> str:
         """Return the HTML that plays a part of a run that ends at ``until_us``."""
         from_us, to_us = options.range_us(until_us)
         # A run that stops early, such as for a prediction, keeps its ending to itself.
@@ -192,9 +206,9 @@ class BlankPlayer(Struct, frozen=True):
         }
         content = {"body": self.body, "styles": self.styles, "script": self.script, "boot": boot}
         packed = gzip.compress(msgspec.json.encode(content), compresslevel=6, mtime=0)
-        # The table comes first, and its values could be anything.
-        before, _, after = self.page.rpartition(PLACEHOLDER)
-        return before + base64.b64encode(packed).decode() + after
+        page = self.page.replace("@packed@", base64.b64encode(packed).decode())
+        # The table is filled in last, because its values could look like a placeholder.
+        return page.replace("@table@", "".join(map(_html_row, table)))
 
     def _note(self, part: RunPart, until_us: Us, verdict: ShownVerdict | None) -> str:
         """Say which part of a long run the page has."""
@@ -202,6 +216,11 @@ class BlankPlayer(Struct, frozen=True):
         if verdict and verdict.at_us > part.to_us:
             note += f" The verdict is about a later moment, at {_ms(verdict.at_us)}."
         return note
+
+
+def _html_row(cells: Sequence[str]) -> str:
+    start = '<td colspan="9">' if len(cells) == 1 else "<td>"
+    return "<tr>" + "".join(f"{start}{escape(cell)}</td>" for cell in cells) + "</tr>"
 
 
 def _ms(at_us: Us) -> str:

@@ -156,6 +156,7 @@ def test_the_player_file_has_the_chosen_part_in_the_readers_language(server: Ser
     answer = fetch(server, f"/r/{room}/player.html?from=1&until=2000&view=both&lang=es")
     assert answer.headers["content-disposition"] == f"attachment; filename={room}.player.html"
     assert '<html lang="es"' in answer.text
+    assert "<td>write x = apple</td>" in fetch(server, f"/r/{room}/player.html").text
     boot = unpacked(answer.text)["boot"]
     assert (boot["part"]["from_us"], boot["part"]["to_us"], boot["options"]["view"]) == (1000, 2000, "both")
     assert boot["words"]["share.failed"].startswith("No se")
