@@ -28,9 +28,9 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   await teacher.app.actions.send(PEAR);
   await pressLarge(teacher, "Undo");
   await teacher.shows("#live-next[aria-disabled=false]", "Show: Crash n4");
-  await Promise.all([crash("n1"), crash("n2"), PEAR].map((move) => teacher.app.actions.send(move)));
+  await Promise.all([crash("n1"), crash("n3"), PEAR].map((move) => teacher.app.actions.send(move)));
   await pressLarge(teacher, "Next step");
-  await projector.shows("#projector-step", "n1 and n2 still say nut");
+  await projector.shows("#projector-step", "n1 and n3 still say nut");
 
   await teacher.app.actions.send(READ);
   await projector.shows("#caption", "replied to the read");
@@ -40,16 +40,21 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   const student = await week.open(late);
   await student.press("#poll .choice", "wins the vote");
   await teacher.shows("#live-count", "1 of 1 answered");
-  await pressLarge(teacher, "Run it");
+  await pressLarge(teacher, "Show the answer");
   await projector.shows("#projector-closest", "Here’s the closest you can get.");
   assert.deepEqual(projector.texts("#projector-step *, .votes [data-right]"), []);
   await student.shows("#lesson-waiting", "Here’s the closest you can get.");
 
-  await projector.shows("#projector-step", "only n1 and n2 missed the write");
+  await projector.shows("#projector-step", "only n1 and n3 missed the write");
   await projector.shows(".votes [data-right]", "Any three replies");
   await projector.gone("#projector-closest");
   const reloaded = await week.open(late);
   await reloaded.shows(".feedback", "nut had more votes");
+
+  // The script's witness is n3, but in this run, another node has the last pear.
+  const witness = projector.text("#projector-step").match(/here it’s (n\d)/)?.[1];
+  await pressLarge(teacher, "Next step");
+  await teacher.shows("#live-other", `Show: Crash ${witness}`);
 });
 
 test("students try an impossible goal on their own, and then the teacher asks why", async () => {
@@ -76,12 +81,12 @@ test("students try first, and the story goes on from one student's way, also aft
   const student = await week.student("Mia");
   await teacher.shows("#live-other", "Show: Crash n4");
   await pressLarge(teacher, "Let students try");
-  await projector.shows(".solved-count", "0 of 1 have solved it");
+  await projector.shows(".solved-count", "0 of 1 are done");
   await teacher.shows("#live-next", "Show the lesson’s way");
   await until(() => student.app.run.room !== teacher.app.run.room && student.app.joined?.room === student.app.run.room);
   await Promise.all([crash("n3"), crash("n1"), PEAR].map((move) => student.app.actions.send(move)));
   await student.shows(".frame-title", "You solved it");
-  await projector.shows(".solved-count", "1 of 1 have solved it");
+  await projector.shows(".solved-count", "1 of 1 are done");
 
   const copy = student.app.run.room;
   await does(teacher, "ask_question", { text: "More time?", choices: ["Yes", "No"], right: 0 });
@@ -103,6 +108,24 @@ test("students try first, and the story goes on from one student's way, also aft
   teacher.key("PageUp");
   await projector.shows("#projector-step", "As few copies");
   for (const label of ["Let students try", "Show the lesson’s way", "Show: Crash n4"]) await pressLarge(teacher, label);
+});
+
+test("a read that fails doesn't keep the pears from Ben if one of them replies", async () => {
+  const { teacher } = await liveAt("price");
+  await Promise.all([crash("n4"), READ].map((move) => teacher.app.actions.send(move)));
+  await teacher.shows(".near", "A pear still reached Ben.");
+  for (const label of ["Show: Crash n3", "Read", "Next step"]) await pressLarge(teacher, label);
+});
+
+test("students still follow a teacher who asks a question while something is selected", async () => {
+  const { week, teacher } = await liveAt("why");
+  const student = await week.student("Mia");
+  await until(() => student.app.selection.thing && student.app.playhead.past);
+  await does(teacher, "ask_question", { text: "Clear?", choices: ["Yes", "No"], right: 0 });
+  await student.press("#poll .choice", "Yes");
+  await student.shows("#live-actions", "Your answer is in");
+  await pressLarge(teacher, "Show the answer");
+  await student.shows(".frame-title", "watching your teacher");
 });
 
 test("the teacher's claim needs no try", async () => {

@@ -73,10 +73,12 @@ export function challengeBrief({ classView: view, item }) {
     ${solvedLine(view)}`;
 }
 
-/** @param {ClassView} view */
-export function solvedLine(view) {
+/** @param {ClassView} view @param {import("../app.js").LessonStep} [step] */
+export function solvedLine(view, step) {
+  // Some goals can't be solved, and the wording mustn't tell which.
+  const code = step?.kind === "goal" ? "live.done_of" : "live.solved_of";
   const solved = solvedCount(view);
-  return html`<p class="solved-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`;
+  return html`<p class="solved-count"><b>${solved}</b> ${t(code, { all: Math.max(view.here, solved) })}</p>`;
 }
 
 /** Return the title for a student's moves at a goal. @param {import("../app.js").LessonStep} [step] */

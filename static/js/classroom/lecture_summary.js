@@ -15,12 +15,14 @@ import { cardStory, pollTexts, votes } from "./poll.js";
 /** @param {LectureSummary} summary @param {(chapter: string) => unknown} assign */
 export function teacherSummary(summary, assign) {
   const { chapters, questions, now_ms } = summary;
+  const isSharedLaptop = "shared" in document.documentElement.dataset;
+  const warning = isSharedLaptop ? ` ${t("lecture.keep_running")}` : "";
   const homework = (/** @type {LectureChapter} */ chapter) => {
     const { id, due_ms, can_be_assigned } = chapter;
     if (due_ms !== null) return nextStep(chapter, t("lecture.assigned", { deadline: deadline(due_ms, now_ms) }));
     if (!can_be_assigned) return nextStep(chapter, t("lecture.nothing_to_assign"));
     const action = button(t("lecture.assign"), () => assign(id), "primary");
-    return nextStep(chapter, t("lecture.assign_about"), action);
+    return nextStep(chapter, t("lecture.assign_about") + warning, action);
   };
   return html`${heading(t("lecture.title"), summary)}${chapters.map(homework)}
     ${questionList(t("lecture.hardest_first"), t("lecture.no_questions"), questions)}`;

@@ -202,6 +202,11 @@ export class LiveLesson {
     return this.actions[1];
   }
 
+  /** Whether this step asks why a goal can't be reached. */
+  get asksForReason() {
+    return Boolean(claimedBefore(this.course.steps, this.course.place + 1));
+  }
+
   /** What the teacher can do now, the most likely first. @returns {(TeacherAction | undefined)[]} */
   get actions() {
     const { card, course } = this;

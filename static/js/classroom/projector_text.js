@@ -102,7 +102,7 @@ export class ProjectorText {
   results(view) {
     const { activity, run, mode, scores } = view;
     const isCounting = this.stepOf(view)?.is_goal && (mode === "solo" || scores.length > 0);
-    if (view.step) return isCounting ? solvedLine(view) : null;
+    if (view.step) return isCounting ? solvedLine(view, this.stepOf(view)) : null;
     if (run === null) return challengeBrief(this.classroom);
     return activity
       ? html`<h2>${replayTitle(run)}</h2><p>${t("activity.replay")}</p>`

@@ -183,7 +183,8 @@ export class Remote {
     const lessonMove = poll.step === null ? undefined : lesson?.next;
     if (isVoting(poll)) {
       const cancel = toPhase("poll.cancel", "closed");
-      if (lessonMove) return { next: { ...lessonMove, label: t("poll.run") }, other: cancel };
+      const label = t(lesson?.asksForReason ? "poll.show_answer" : "poll.run");
+      if (lessonMove) return { next: { ...lessonMove, label }, other: cancel };
       if (poll.card) return { next: toPhase("poll.run", "running"), other: cancel };
       const hasAnswer = typeof this.classroom.roster?.tally?.right === "number";
       return { next: toPhase(hasAnswer ? "poll.show_answer" : "poll.show_votes", "answered"), other: cancel };

@@ -279,6 +279,8 @@ export class StudentScreen {
   showVote() {
     this.following.back();
     this.app.selection.clear();
+    // It wasn't the student who cleared the teacher's selection.
+    this.following.explore(false);
     this.frame?.open("text");
   }
 }

@@ -85,7 +85,8 @@ export class Puzzle {
    */
   statusText(used, mayAct, isBusy) {
     const { isSolved } = this;
-    // Students who watch don't know how many actions were used.
+    // Students who watch don't see the list of actions that this is about.
+    if (this.course.isWatching) return "";
     const hasStatus = (mayAct || isSolved) && !this.isSolvedByLearner;
     if (!hasStatus) return "";
     if (!isSolved && this.course.step.takes_any_line) return "";

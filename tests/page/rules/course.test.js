@@ -235,6 +235,8 @@ test("after a shown solution, it's the turn of a learner who hasn't solved it", 
   assert.equal(status(), "");
   play({ room: "three", isShowing: true });
   assert.equal(status(), t("puzzle.shown"));
+  Object.defineProperty(puzzle.course, "isWatching", { value: true });
+  assert.equal(status(false), "");
 });
 
 // The course

@@ -397,6 +397,9 @@ class Teaching:
         # The shortest solution is the clearest, but the shortest try at an impossible goal shows nothing.
         ideal_length = len(step.script) if step.impossible else 0
         solutions = sorted(live.solutions.values(), key=lambda solved: abs(solved.score - ideal_length))
+        if ideal_length > 1:
+            # One move is all that it takes to be allowed to give up.
+            solutions.sort(key=lambda solved: solved.score <= 1)
         proofs = list(dict.fromkeys(solved.proof for solved in solutions if solved.proof))
         ways = [json.decode(proof, type=Way) for proof in proofs[:WAYS_MAX]]
         logs = [(start.row, start.entries) for start in starts]

@@ -186,6 +186,15 @@ def test_the_try_at_an_impossible_goal_is_about_as_long_as_the_lessons(hall: Hal
     assert shown_way(hall) == script
 
 
+def test_a_long_try_comes_before_a_single_move(hall: Hall) -> None:
+    hand_over(hall, MAJORITY, "read")
+    read = MAJORITY.experiment.steps[MAJORITY.experiment.place("read")].script[-1].command
+    long_try = [Crash("n1"), Restart("n1")] * 5 + [read]
+    for student, moves in zip(hall.fill(2), [[read], long_try], strict=True):
+        solve(hall, student, moves, is_impossible=True)
+    assert shown_way(hall) == long_try
+
+
 def test_a_prediction_stays_open_while_students_try_the_goal_that_answers_it(hall: Hall) -> None:
     experiment = LESSONS.get("two-writers").experiment
     prediction = experiment.steps[experiment.place("merge") - 1]
