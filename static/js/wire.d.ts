@@ -3117,6 +3117,7 @@ export interface ShareRequest {
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
  * - `shows_code`: Whether the join code fills the projector.
+ * - `figure`: How a lesson's figure is arranged.
  *
  * Refusals: only the common ones.
  */
@@ -3129,6 +3130,7 @@ export interface ShareView {
   readonly key?: string;
   readonly view?: "spacetime" | "stage";
   readonly shows_code?: boolean;
+  readonly figure?: string;
 }
 
 /**

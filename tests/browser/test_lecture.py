@@ -125,6 +125,7 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     hall.press("Run it")
     expect(phone.locator(".poll-note")).to_have_text("You called it.")
     expect(projector.locator(".votes [data-right] b")).to_have_text("1")
+    expect(teacher.locator(".step:visible")).to_be_in_viewport(ratio=0.99)
 
     hall.press_until("Let students try the puzzle")
     hall.press("Let students try the puzzle")
@@ -139,6 +140,29 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     expect(phone.locator(".frame-title h1")).to_contain_text("watching your teacher")
     expect(projector.locator("#projector-step .won")).to_be_visible()
     offers(teacher, "Next:")
+
+
+def test_the_projector_follows_a_figure_and_passes_keys_to_the_teacher(server: Server, open_page: Open) -> None:
+    known = live_at(server, "lesson-read-by-majority")
+    known.do("go_to_step", step="pull")
+    teacher, projector, phone = LectureHall(open_page, known).pages
+    expect(phone.locator(".frame-title h1")).to_have_text("Try it on your own screen")
+    press(teacher, "2 nodes")
+    teacher.locator("[data-quorum=write][role=slider]").press("Home")
+    teacher.locator("[data-quorum=read][role=slider]").press("End")
+    expect(projector.locator(".majorities-result")).to_contain_text("share no node")
+    expect(projector.locator("#projector-stage .majorities")).to_be_in_viewport(ratio=0.99)
+    expect(projector.locator("#stage:visible, #caption:visible")).to_have_count(0)
+    first, second = (text.bounding_box() for text in projector.locator("#projector-step p:visible").all())
+    assert second["y"] > first["y"] + first["height"] + 4
+
+    offers(teacher, "Next step")
+    projector.keyboard.press("PageDown")
+    expect(projector.locator("#projector-step h2")).to_have_text("Any two majorities share a node")
+    expect(projector.locator("#stage")).to_be_visible()
+    offers(teacher, "Let students try the puzzle")
+    projector.keyboard.press("PageUp")
+    expect(projector.locator(".majorities-result")).to_contain_text("share no node")
 
 
 def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(

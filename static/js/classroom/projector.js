@@ -24,7 +24,11 @@ export function showOut(why) {
 export function startScreen() {
   stayAwake();
   document.addEventListener("visibilitychange", stayAwake);
-  onClick("projector-full", () => void toggleFullScreen());
+  byId("projector-full").addEventListener("click", ({ detail }) => {
+    // After a click with the mouse, Space is meant for the class.
+    if (detail > 0) byId("projector-full").blur();
+    void toggleFullScreen();
+  });
   onClick("projector-main", () => {
     if (!document.fullscreenElement) void toggleFullScreen();
   });
@@ -77,7 +81,7 @@ export class ProjectorStage {
     this.isLoading = false;
     /** @type {SpaceTime | null} */
     this.diagram = null;
-    for (const frame of Object.values(this.frames)) enlarge(frame);
+    for (const frame of [...Object.values(this.frames), byId("frame-figure")]) enlarge(frame);
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail));
     classroom.on(["class"], () => void this.go());
   }

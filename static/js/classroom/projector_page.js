@@ -7,6 +7,7 @@ import { t } from "../lib/words.js";
 import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { Stages } from "../rooms/views.js";
 import { openClass } from "./classroom.js";
+import { passKeysToTeacher } from "./presenter_keys.js";
 import { ProjectorStage, showOut, startScreen } from "./projector.js";
 import { ProjectorText } from "./projector_text.js";
 
@@ -20,6 +21,7 @@ if (opened) {
   app.permissions = new Set();
   app.add(onFirstView(app, CONSOLE));
   startScreen();
+  passKeysToTeacher(classroom.id);
 } else {
   startHeader();
   showOut(t("projector.no_token"));

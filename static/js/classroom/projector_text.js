@@ -10,6 +10,7 @@ import { reason } from "../course/story.js";
 import { claimedBefore } from "../lessons/course.js";
 import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
+import { largeFigures, showFigures } from "../lessons/figures.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { t } from "../lib/words.js";
@@ -35,6 +36,8 @@ export class ProjectorText {
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
     this.section = null;
+    /** The figure of the prose that takes the stage's place. @type {HTMLElement | undefined} */
+    this.figure = undefined;
     /** The step that the picture is set up for. @type {LessonStep | undefined} */
     this.lessonStep = undefined;
     new ResizeObserver(() => this.fit()).observe(this.side);
@@ -126,6 +129,7 @@ export class ProjectorText {
     const awaitedGoal = timeline.at("goal", lessonStep?.awaits ?? "", Infinity);
     const awaitsResult = awaitedGoal?.done_us === null;
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
+    this.showFigure(section && !awaitsResult ? largeFigures(section)[0] : undefined);
     this.closest.hidden = !(awaitsResult && claimedBefore(steps, place));
 
     showNumbers(step, app.run);
@@ -133,6 +137,16 @@ export class ProjectorText {
     markGoals(step, timeline);
     for (const task of step.querySelectorAll("[data-task]"))
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
+  }
+
+  /** Copy a figure to the stage's place, and arrange it like the teacher's. @param {HTMLElement | undefined} figure */
+  showFigure(figure) {
+    const box = byId("projector-figure");
+    if (figure !== this.figure) box.replaceChildren(figure?.cloneNode(true) ?? "");
+    this.figure = figure;
+    byId("frame-figure").hidden = !figure;
+    box.firstElementChild?.setAttribute("data-follows", this.classroom.teacherView?.view.figure ?? "");
+    showFigures(box, this.app.run);
   }
 
   /**
@@ -149,6 +163,7 @@ export class ProjectorText {
     this.section = section;
     step.dataset.kind = section?.getAttribute("data-kind") ?? "";
     step.replaceChildren(...(section?.cloneNode(true).childNodes ?? []));
+    for (const figure of largeFigures(step)) figure.remove();
     // The controls are on the students' pages.
     for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
     step.querySelector(".won")?.toggleAttribute("hidden", !isSolved);

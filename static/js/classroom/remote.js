@@ -21,14 +21,13 @@ import { t } from "../lib/words.js";
 import { isInOtherLesson } from "./classroom.js";
 import { hasNoCluster, isBeforeStart } from "./cover.js";
 import { isVoting } from "./poll.js";
+import { KEYS, onProjectorKey } from "./presenter_keys.js";
 import { QuestionForm } from "./question_form.js";
 
 /**
  * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.
  */
 const REST_MS = 500;
-/** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
-const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
 
 /** @implements {Part} */
 export class Remote {
@@ -62,6 +61,10 @@ export class Remote {
       (this.clicked = target instanceof Element ? target.closest("button, summary") : null);
     addEventListener("pointerdown", remember, true);
     document.addEventListener("keydown", (event) => this.key(event), true);
+    onProjectorKey(classroom.id, (name) => {
+      if (this.moves[name]?.isFinal) toast(t("live.end_needs_button"));
+      else void this.press(name);
+    });
     this.ask.addEventListener("toggle", () => this.showQuestions());
     screen.listeners.push(() => this.showOutline());
   }

@@ -128,6 +128,7 @@ export class ViewSharing {
       key,
       view,
       shows_code: this.showsCode,
+      figure: this.world?.querySelector("figure:not([hidden]) > [data-position]")?.getAttribute("data-position") ?? "",
     };
   }
 }

@@ -11,6 +11,7 @@
  */
 import { html, live, nothing } from "lit";
 import { reason } from "../course/story.js";
+import { largeFigures } from "../lessons/figures.js";
 import { announceChanges } from "../lib/announcer.js";
 import { TEMPORARY } from "../lib/class_requests.js";
 import { byId, createElement, setText, toast } from "../lib/dom.js";
@@ -58,6 +59,10 @@ export class StudentScreen {
     this.frame = app.boot.lesson ? null : new Frame(this.main);
     if (this.frame) showDetailsIn(this.frame, app);
     this.hand = byId("hand");
+    /** The steps in which everyone has their own figure in place of the cluster. */
+    this.figureSteps = new Set(
+      largeFigures(this.main).map((figure) => figure.closest("[data-step]")?.getAttribute("data-step")),
+    );
     this.following = new Following(app, classroom, () => this.show());
     /** The vote that the server hasn't confirmed yet. @type {Vote | null} */
     this.unsent = null;
@@ -129,6 +134,7 @@ export class StudentScreen {
   /** Say what the student can do with the cluster. @param {ClassView} view @param {OwnView} own */
   status({ step, solution }, { mode, room, client, has_solved }) {
     if (room === null) return t("student.wait");
+    if (step && this.figureSteps.has(step)) return t("student.figure");
     if (client !== null) return t("student.client", { client: clientName(client) });
     const lessonStep = this.app.boot.lesson?.steps.find(({ id }) => id === step);
     const kind = lessonStep?.kind;

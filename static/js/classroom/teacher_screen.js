@@ -315,7 +315,7 @@ export class TeacherScreen {
     const advice = html`<div class="card small accent advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
     const isHeadline = isVoting(poll) && !hasNoCluster(view);
     const privateCode = isVoting(poll) ? "poll.private" : "poll.private_answer";
-    return html`<section class="card poll" id="poll">
+    return html`<section class="card poll" id="poll" ?data-of-lesson=${poll.step !== null}>
       <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : privateCode)}</p>
       ${isVoting(poll) && this.summary?.asks_homework ? html`<p class="card small accent advice">${t("poll.assigned")}</p>` : nothing}
       ${isHeadline ? nothing : html`<h2>${question}</h2>`}${reason(poll)}${votes(choices, tally)}

@@ -33,12 +33,21 @@ function nodesOf(side) {
   return NODES.slice(first, first + quorums[side].size);
 }
 
-/** @param {HTMLElement} box @param {DOMStringMap} _options @param {{ timeline: object }} run */
-export function draw(box, _options, { timeline }) {
+/** @param {HTMLElement} box @param {DOMStringMap} options @param {{ timeline: object }} run */
+export function draw(box, { follows = "" }, { timeline }) {
+  follow(follows);
   const palette = paletteOf(timeline);
   palette.show(new Set([...palette.styles.keys(), newer.text, older.text]));
   for (const value of [older, newer]) value.style = palette.styleOf(value.text);
   show(box);
+}
+
+/** Take the `data-position` of the figure on another page, if it's valid. @param {string} position */
+function follow(position) {
+  const [, writeStart, readStart, readSize] = position.match(/^([0-2]) ([0-3]) ([23])$/) ?? [];
+  if (!readSize) return;
+  quorums.write.start = Number(writeStart);
+  quorums.read = { start: Number(readStart), size: Number(readSize) };
 }
 
 /** @param {HTMLElement} box */
@@ -65,6 +74,7 @@ function show(box) {
       <p role="group" aria-label=${t("figure.size")}>${t("figure.size")} ${[3, 2].map(choice)}</p>`,
     box,
   );
+  box.dataset.position = [quorums.write.start, quorums.read.start, quorums.read.size].map(Math.round).join(" ");
   for (const [side, { start, size }] of Object.entries(quorums)) {
     box.style.setProperty(`--${side}-start`, String(start));
     box.style.setProperty(`--${side}-size`, String(size));

@@ -284,6 +284,7 @@ class ShareView(_ClassCommand, frozen=True):
     - `key`: The selected key of the database.
     - `view`: The visible part of the page.
     - `shows_code`: Whether the join code fills the projector.
+    - `figure`: How a lesson's figure is arranged.
 
     Refusals: only the common ones.
     """
@@ -295,6 +296,7 @@ class ShareView(_ClassCommand, frozen=True):
     key: Annotated[str, Meta(min_length=1, max_length=32)] = "x"
     view: Literal["stage", "spacetime"] = "stage"
     shows_code: bool = False
+    figure: Annotated[str, Meta(max_length=32)] = ""
 
 
 class AskQuestion(_ClassCommand, frozen=True):

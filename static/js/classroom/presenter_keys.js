@@ -1,0 +1,29 @@
+/**
+ * The keys that lead through a live class. They also work in the projector's window, which has the focus after it was
+ * dragged to its screen. It passes them to the one window that opened it, so it needs no rights of its own.
+ */
+import { hasModifier } from "../lib/dom.js";
+import { isBusy, usedBy } from "../lib/keyboard.js";
+
+/** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
+export const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
+
+/** @param {string} classId */
+export function passKeysToTeacher(classId) {
+  document.addEventListener("keydown", (event) => {
+    const { key, target, repeat } = event;
+    if (!window.opener || !KEYS[key] || hasModifier(event) || event.shiftKey) return;
+    if (isBusy(target) || usedBy(target, key)) return;
+    event.preventDefault();
+    if (!repeat) window.opener.postMessage({ classId, key });
+  });
+}
+
+/** @param {string} classId @param {(name: "next" | "back") => void} press */
+export function onProjectorKey(classId, press) {
+  addEventListener("message", ({ origin, data }) => {
+    if (origin !== window.origin || data?.classId !== classId) return;
+    const name = KEYS[data.key];
+    if (name) press(name);
+  });
+}
