@@ -60,6 +60,8 @@ def _described(route: Route) -> Endpoint:
     bodies = {"/search": ShortSearch, "/embed-history": EmbedRequest, "/ticket": WorkTicket}
     body = bodies.get(route.path, route.json or "text")
     answer = NDJSON if is_lines else _JSON
+    if route.path.endswith(".html"):
+        answer = "text/html"
     return Endpoint(route.method.lower(), route.path, answer, route.arguments, body if route.method == "POST" else None)
 
 
