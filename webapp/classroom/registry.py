@@ -634,6 +634,8 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
     # A launch is how a student comes from a platform, and removing students makes room.
     if isinstance(first, events.Launched | events.MemberRemoved):
         return
+    if isinstance(first, events.StaffSeen) or (isinstance(first, events.MemberEdited) and first.by == "platform"):
+        return
     size_max = LOG_MAX if actor == "teacher" else LOG_MAX - LOG_OF_TEACHERS
     if classroom.size + len(new_events) > size_max:
         raise Refused("log_full", max=LOG_MAX)

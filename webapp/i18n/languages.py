@@ -18,6 +18,7 @@ from webapp.i18n.translations import read_all
 _log = logging.getLogger(__name__)
 
 _IN_ADDRESS = "quorumscope.language"
+_IN_CONTENT = "quorumscope.content_language"
 
 
 class Languages(list[Language]):
@@ -77,7 +78,14 @@ def current_language() -> Language:
 
     The teacher's pages are in English at any address. But their links for students keep the address's language.
     """
-    return ENGLISH if _is_for_teachers() else _requested() or address_language()
+    if _is_for_teachers():
+        return ENGLISH
+    return _requested() or request.environ.get(_IN_CONTENT) or address_language()
+
+
+def answer_in(tag: str | None) -> None:
+    """Use a language that the request's content names, if the site has it."""
+    request.environ[_IN_CONTENT] = current_app.extensions["languages"].get(tag)
 
 
 def _is_for_teachers() -> bool:

@@ -1,23 +1,33 @@
-"""What a verified launch says, and what it changes in a class. Pure."""
+"""What a launch says. Pure."""
 
-import unicodedata
-from contextlib import suppress
-from typing import Annotated, Literal
+import re
+from collections.abc import Iterable
+from typing import Annotated, Any, Literal
 
 from msgspec import Meta, Struct, field
 
-from engine.model.outcomes import Refused
 from webapp.classroom.model import events
-from webapp.classroom.model.commands import NAME_MAX, STUDENT_ID_MAX
-from webapp.classroom.model.state import ClassState
-from webapp.classroom.people import admission
-from webapp.i18n.text_validation import line, name
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 SCORE_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/score"
 
 Id = Annotated[str, Meta(min_length=1, max_length=255)]
 Url = Annotated[str, Meta(pattern=r"^https?://\S+$", max_length=2_000)]
+
+# As in ".../membership#Instructor", ".../membership/Instructor#Grader", or only "Instructor".
+_COURSE_ROLE = re.compile(r"(?:http://purl\.imsglobal\.org/vocab/lis/v2/membership[#/])?(\w+)(?:#(\w+))?")
+_TEACHERS = {"Instructor", "Administrator"}
+STAFF_ROLES = {*_TEACHERS, "TeachingAssistant", "ContentDeveloper", "Manager"}
+# Canvas gives this role to its test student, in addition to Learner.
+_TEST_USER = "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"
+
+_TARGET = re.compile(r"\bchapter=(?:([\w-]{12})\.)?(\w{1,40})(?![\w.-])", re.ASCII)
+
+
+def course_roles(roles: Iterable[str]) -> set[str]:
+    """Return the short names of someone's roles in the course, without those at the school or on the platform."""
+    matches = filter(None, map(_COURSE_ROLE.fullmatch, roles))
+    return {match[2] if match[2] == "TeachingAssistant" else match[1] for match in matches}
 
 
 class Context(Struct, frozen=True):
@@ -32,20 +42,79 @@ class Person(Struct, frozen=True):
 class GradeService(Struct, frozen=True):
     scope: tuple[str, ...] = ()
     lineitem: Url | None = None
+    lineitems: Url | None = None
+
+
+class MemberService(Struct, frozen=True):
+    context_memberships_url: Url | None = None
+
+
+class ResourceLink(Struct, frozen=True):
+    id: Id = ""
+    title: str | None = None
+
+
+class Presentation(Struct, frozen=True):
+    locale: str | None = None
+    return_url: str | None = None
 
 
 class Launch(Struct, frozen=True):
     """The claims of an ID token that we use."""
 
+    iss: Id
+    aud: Id | Annotated[list[Id], Meta(min_length=1)]
     sub: Id
     nonce: Id
-    message_type: Literal["LtiResourceLinkRequest"] = field(name=f"{CLAIM}message_type")
+    message_type: Literal["LtiResourceLinkRequest", "LtiDeepLinkingRequest"] = field(name=f"{CLAIM}message_type")
     deployment: Id = field(name=f"{CLAIM}deployment_id")
     context: Context = field(name=f"{CLAIM}context")
     roles: tuple[str, ...] = field(name=f"{CLAIM}roles")
     name: str | None = None
     person: Person = field(name=f"{CLAIM}lis", default=Person())
     grades: GradeService = field(name="https://purl.imsglobal.org/spec/lti-ags/claim/endpoint", default=GradeService())
+    roster: MemberService = field(
+        name="https://purl.imsglobal.org/spec/lti-nrps/claim/namesroleservice", default=MemberService()
+    )
+    deep_linking: dict[str, Any] = field(
+        name="https://purl.imsglobal.org/spec/lti-dl/claim/deep_linking_settings", default_factory=dict
+    )
+    resource_link: ResourceLink = field(name=f"{CLAIM}resource_link", default=ResourceLink())
+    presentation: Presentation = field(name=f"{CLAIM}launch_presentation", default=Presentation())
+    link: str | None = field(name=f"{CLAIM}target_link_uri", default=None)
+    # PHP writes an empty object as a list.
+    custom: Any = field(name=f"{CLAIM}custom", default=None)
+
+    @property
+    def course(self) -> events.PlatformCourse:
+        client_id = self.aud if isinstance(self.aud, str) else self.aud[0]
+        return events.PlatformCourse(self.iss, client_id, self.deployment, self.context.id)
+
+    @property
+    def is_deep_link(self) -> bool:
+        return self.message_type == "LtiDeepLinkingRequest"
+
+    def parameter(self, name: str) -> str:
+        """Return a custom parameter, or "". A variable that the platform doesn't know comes back as its name."""
+        value = self.custom.get(name) if isinstance(self.custom, dict) else None
+        return value if isinstance(value, str) and not value.startswith("$") else ""
+
+    @property
+    def target(self) -> tuple[str, str]:
+        """The class and the chapter that the activity names. Either can be ""."""
+        # The custom parameter comes first, so it wins.
+        match = _TARGET.search(f"chapter={self.parameter('chapter')} {self.link}")
+        return (match[1] or "", match[2]) if match else ("", "")
+
+    @property
+    def origins(self) -> list[str]:
+        """URLs of the platform's pages. In Canvas, each school has its own host, which isn't in the registration."""
+        urls = self.presentation.return_url, self.deep_linking.get("deep_link_return_url")
+        return [url for url in urls if isinstance(url, str)]
+
+    @property
+    def members_url(self) -> str | None:
+        return self.roster.context_memberships_url
 
     @property
     def line_item(self) -> str | None:
@@ -53,58 +122,16 @@ class Launch(Struct, frozen=True):
         return self.grades.lineitem if SCORE_SCOPE in self.grades.scope else None
 
     @property
+    def role(self) -> Literal["learner", "teacher", "other"]:
+        """Someone who teaches elsewhere at the school has that role, too. So the roles in this course decide."""
+        if _TEST_USER in self.roles:
+            return "other"
+        in_course = course_roles(self.roles)
+        teaches = bool(_TEACHERS & (in_course or {role.rpartition("#")[2] for role in self.roles}))
+        if "Learner" in in_course and not (teaches and self.is_deep_link):
+            return "learner"
+        return "teacher" if teaches else "other"
+
+    @property
     def is_teacher(self) -> bool:
-        """Someone who teaches elsewhere at the school has that role, too, but is a learner in this course."""
-        roles = {role.rpartition("#")[2] for role in self.roles}
-        return "Learner" not in roles and bool(roles & {"Instructor", "Administrator"})
-
-
-def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]:
-    """Return the student of a launch, and the events to record. The door doesn't matter.
-
-    Raises:
-        Refused: removed or class_full.
-    """
-    if launch.sub in state.people.users:
-        member = state.people.members[state.people.users[launch.sub]]
-        if member.removed:
-            raise Refused("removed")
-        return member.id, _set_student_id(state, launch, member.id, member.name)
-
-    joined = admission.newcomer(state, _valid_name(launch.name or ""), admission.new_token_id())
-    linked = events.MemberLinked(joined.member, launch.sub)
-    return joined.member, [joined, linked, *_set_student_id(state, launch, joined.member, joined.name)]
-
-
-def _set_student_id(state: ClassState, launch: Launch, member_id: str, member_name: str) -> list[events.Event]:
-    """Return the events that give a student their ID from a launch, unless one of the platform's users has it."""
-    try:
-        student_id = line(launch.person.person_sourcedid or "", "student_id", STUDENT_ID_MAX)
-    except Refused:
-        return []  # An ID that we can't store is no reason to keep a student out.
-
-    edited = events.MemberEdited(member_id, member_name, student_id)
-    holder = state.people.with_id(student_id)
-    if holder is None:
-        return [edited]
-    if holder.id in state.people.users.values():
-        return []
-    # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher decides
-    # whether to merge the two.
-    return [events.MemberEdited(holder.id, holder.name, ""), edited]
-
-
-def _valid_name(given: str) -> str:
-    """Return a valid name that's close to the given one."""
-    with suppress(Refused):
-        return name(given, NAME_MAX)
-    normalized = unicodedata.normalize("NFKC", given[: 4 * NAME_MAX])
-    without_symbols = "".join(character if _fits_in_name(character) else " " for character in normalized)
-    with suppress(Refused):
-        return name(" ".join(without_symbols.split())[:NAME_MAX], NAME_MAX)
-    return "Student"
-
-
-def _fits_in_name(character: str) -> bool:
-    """Return True for letters, their marks, numbers, and the punctuation of names."""
-    return unicodedata.category(character)[0] in "LMN" or character in ".-'’"
+        return self.role == "teacher"

@@ -97,9 +97,12 @@ class ClaimChanged(_Event, frozen=True):
 
 
 class MemberEdited(_Event, frozen=True):
+    """A student has a new name or ID. Version 3.0 didn't store who it's ``by``."""
+
     member: str
     name: str
     student_id: str
+    by: Literal["teacher", "platform"] | None = None
 
 
 class MemberRemoved(_Event, frozen=True):
@@ -334,6 +337,13 @@ class Launched(_Event, frozen=True):
     line_item: str | None
 
 
+class StaffSeen(_Event, frozen=True):
+    """The platform's ``user`` works for the course. If they had become a ``member``, that one is removed next."""
+
+    user: str
+    member: str | None = None
+
+
 class MemberLinked(_Event, frozen=True):
     """A student is the platform's ``user``."""
 
@@ -351,6 +361,7 @@ class GradeSent(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
+    | StaffSeen
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered

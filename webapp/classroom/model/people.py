@@ -38,6 +38,7 @@ class Member(Struct):
         claim: The student who they say they are, until that's confirmed or rejected.
         claim_root: The first student of the chain of claims that they joined with, even if theirs was rejected.
         name_count: How many names they've had, also as merged students.
+        is_staff: Whether they were removed because they work for the platform's course.
         client: Their latest client in Work together.
         attended: When they came to a live class.
         hand_ins: By the chapter and the item's key, the earliest first. Also those of merged students.
@@ -55,6 +56,9 @@ class Member(Struct):
     skipped_door: bool = False
     was_link_replaced: bool = False
     name_count: int = 1
+    is_named_by_teacher: bool = False
+    has_id_from_teacher: bool = False
+    is_staff: bool = False
     client: str | None = None
     attended: list[int] = []
     hand_ins: dict[tuple[str, str], list[HandedIn]] = {}
@@ -101,6 +105,10 @@ class People:
         # The platform's users, each with their student.
         self.users: dict[str, str] = {}
         self.users_before_merges: dict[str, str] = {}
+        # The platform's users who work for the course.
+        self.staff: set[str] = set()
+        # The time of the last launch or restoration. The edits that were logged with it aren't the teacher's.
+        self._automatic_edits_ms: int | None = None
 
     @property
     def students(self) -> list[Member]:
@@ -186,14 +194,24 @@ class People:
                     member.claim_root = self.members[earlier].claim_root or earlier
             case events.MemberRestored(member_id):
                 self._restore(self.members[member_id])
+                self._automatic_edits_ms = wall_ms
+            case events.Launched():
+                self._automatic_edits_ms = wall_ms
             case events.MemberEdited(member_id, name, student_id):
+                self._note_teachers_edit(event, wall_ms)
                 self._edit(self.members[member_id], name, student_id)
             case events.MemberRemoved(member_id, into):
                 self.members[member_id].removed = True
                 if into is not None:
                     self._merge(self.members[member_id], self.members[into])
             case events.MemberLinked(member_id, user):
-                self.users[user] = self.users_before_merges[user] = member_id
+                self.users[user] = self.merged(member_id)
+                self.users_before_merges[user] = member_id
+                self.staff.discard(user)
+            case events.StaffSeen(user, member_id):
+                self.staff.add(user)
+                if member_id:
+                    self.members[member_id].is_staff = True
             case HandedIn():
                 self._hand_in(event, seq)
             case events.Attended(member_id):
@@ -202,6 +220,7 @@ class People:
                 self.members[member_id].client = client
 
     def forget_platform_users(self) -> None:
+        self.staff = set()
         self.users = {}
         self.users_before_merges = {}
         for member in self.members.values():
@@ -223,6 +242,19 @@ class People:
             member = self.members[member_id]
             member.hand_ins.setdefault(chapter_and_key, []).append(kept)
             member_id = member.into
+
+    def _note_teachers_edit(self, edit: events.MemberEdited, wall_ms: int) -> None:
+        """Note what a teacher sets, so that the platform doesn't replace it. An ID that they clear is free again."""
+        member = self.members[edit.member]
+        is_renamed = edit.name != member.name
+        if edit.by:
+            is_by_teacher = edit.by == "teacher"
+        else:
+            is_by_teacher = wall_ms != self._automatic_edits_ms and (is_renamed or not self.may_set_id(member))
+        if is_renamed and is_by_teacher:
+            member.is_named_by_teacher = True
+        if edit.student_id != member.student_id:
+            member.has_id_from_teacher = is_by_teacher and edit.student_id != ""
 
     def _edit(self, member: Member, name: str, student_id: str) -> None:
         """Set a student's name and ID. Each student that they were merged into gets the ID, too."""
@@ -254,6 +286,7 @@ class People:
     def _restore(self, member: Member) -> None:
         """Bring back a removed student. If they were merged, the other student loses what the merge had added."""
         member.removed = False
+        member.is_staff = False
         merge = member.merge
         if merge is None:
             return

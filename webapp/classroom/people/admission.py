@@ -250,9 +250,9 @@ def disconnect_platform(state: ClassState, *, students: bool) -> list[Event]:
     return [PlatformDisconnected(), *_new_links(devices)]
 
 
-def numbered_name(state: ClassState, valid_name: str) -> str:
-    """Return a name, with a number after it if a student already has it."""
-    taken = {lookalike_key(member.name) for member in state.people.students}
+def numbered_name(state: ClassState, valid_name: str, member: Member | None = None) -> str:
+    """Return a name, with a number after it if a student other than ``member`` already has it."""
+    taken = {lookalike_key(other.name) for other in state.people.students if other is not member}
     candidate = valid_name[:NAME_MAX].rstrip()
     number = 1
     while lookalike_key(candidate) in taken:

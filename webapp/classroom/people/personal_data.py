@@ -88,8 +88,14 @@ def _identities(state: ClassState, member: str) -> set[str]:
     return set(state.people.identities(state.people.merged(member)))
 
 
+def _platform_users(state: ClassState, member_ids: set[str]) -> set[str]:
+    return {user for user, member_id in state.people.users.items() if member_id in member_ids}
+
+
 class _Subject(Struct):
+    type: str
     member: str | None = None
+    user: str | None = None
 
 
 class _People(Struct):
@@ -108,9 +114,12 @@ def student_export(
         Refused: unknown_member.
     """
     member_ids = _identities(state, member)
+    users = _platform_users(state, member_ids)
 
     def is_own(line: bytes) -> bool:
         people = msgspec.json.decode(line, type=_People)
+        if people.event.type == "staff_seen" and people.event.member is None:
+            return people.event.user in users
         return people.actor in member_ids or people.event.member in member_ids
 
     def own_rooms() -> Iterator[dict[str, Any]]:
@@ -133,6 +142,7 @@ class StudentData:
 
     def __init__(self, state: ClassState, log: Iterable[ClassEntry], member: str) -> None:
         self._member_ids = _identities(state, member)
+        self._users = _platform_users(state, self._member_ids)
         self.member = state.people.merged(member)
         self._pseudonym = anonymous_name(self.member)
         # Each name that they've had, by the seq of the event that gave it to them.
@@ -160,6 +170,8 @@ class StudentData:
         self.copies = self.places.keys() - stages
 
     def _is_about(self, event: Event) -> bool:
+        if isinstance(event, events.StaffSeen) and event.member is None:
+            return event.user in self._users
         return getattr(event, "member", None) in self._member_ids
 
     def without_name(self, typed: str) -> str:

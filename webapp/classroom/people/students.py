@@ -21,7 +21,7 @@ def edit_member(state: ClassState, command: commands.EditMember) -> list[Event]:
     _check_names(member.name_count + new_names)
     student_id = _free_id(state, command.student_id, member) if command.student_id.strip() else ""
     name = admission.free_name(state, command.name, member)
-    return [events.MemberEdited(member.id, name, student_id)]
+    return [events.MemberEdited(member.id, name, student_id, by="teacher")]
 
 
 def set_own_id(state: ClassState, sender: Member, author: str | None, typed_id: str) -> list[Event]:

@@ -3,6 +3,7 @@
 For the threats, see docs/guides/security.md.
 """
 
+import re
 from base64 import b64encode
 from collections.abc import Iterable
 from hashlib import sha256
@@ -134,7 +135,20 @@ def _is_from_https(environ: WSGIEnvironment) -> bool:
 
 def is_embeddable() -> bool:
     """Return True if other sites can embed the requested page."""
-    return f"{request.path}/".startswith("/embed/") or request.endpoint == "lti.login"
+    return f"{request.path}/".startswith("/embed/") or g.get("allows_any_frame", False)
+
+
+def allow_any_frame() -> None:
+    """Let any site embed the answer to this request."""
+    g.allows_any_frame = True
+
+
+def allow(directive: str, *urls: str) -> None:
+    """Add this site and the origins of these URLs to a directive of the answer's Content-Security-Policy."""
+    for origin in map(_origin, urls):
+        # Other characters could add a wildcard, or another directive.
+        if origin and re.fullmatch(r"[\w.:/-]+", origin, re.ASCII):
+            g.setdefault("allowed_origins", {}).setdefault(directive, {"'self'"}).add(origin)
 
 
 def is_lab(path: str) -> bool:
@@ -191,9 +205,12 @@ def _policy(is_page: bool, embedded: bool) -> str:
             policy["style-src"] = f"'self' {DOCS_STYLES}"
     else:
         policy = dict(_NO_PAGE)
-    if not embedded:
-        # Embedded pages have no such rule. Even "*" would exclude slides that are opened from a disk.
-        policy["frame-ancestors"] = "'none'"
+    policy["frame-ancestors"] = "'none'"
+    for directive, origins in g.get("allowed_origins", {}).items():
+        policy[directive] = " ".join(sorted(origins))
+    if embedded:
+        # Even "*" would exclude slides that are opened from a disk.
+        del policy["frame-ancestors"]
     return "; ".join(f"{name} {value}" for name, value in policy.items())
 
 

@@ -1,0 +1,72 @@
+"""Start a login at a platform, and accept the launch that it answers with.
+
+In a tab, a cookie ties the launch to the browser that started it, so no one can slip their own launch to someone else.
+A frame may have no cookies. There, only a registered platform can show our pages, and the launch signs in nothing but
+that frame (static/js/assignments/frame_page.js).
+"""
+
+import secrets
+from urllib.parse import urlencode
+
+import jwt
+import msgspec
+from flask import g, redirect, request
+from werkzeug.wrappers import Response
+
+from webapp.assignments.lti import pages
+from webapp.assignments.lti.launches import Launch
+from webapp.assignments.lti.pages import blueprint
+from webapp.assignments.lti.platforms import Platforms, refused_launch
+from webapp.i18n.languages import answer_in
+from webapp.server.http.security import address
+from webapp.server.site import site
+
+
+@blueprint.route("/lti/login", methods=["GET", "POST"])
+def login() -> Response:
+    """Send the browser to the platform for an ID token. Raises Refused("unknown_platform")."""
+    platform = site()[Platforms].find(request.values.get("iss", ""), request.values.get("client_id"))
+    hints = {name: request.values[name] for name in ("login_hint", "lti_message_hint") if name in request.values}
+    nonce = secrets.token_urlsafe(16)
+    state = pages.sign("state", [nonce, pages.is_in_frame()])
+    query = hints | {"scope": "openid", "response_type": "id_token", "response_mode": "form_post", "prompt": "none"}
+    query |= {"client_id": platform.client_id, "redirect_uri": address("lti.launch"), "state": state, "nonce": nonce}
+    separator = "&" if "?" in platform.auth_login_url else "?"
+    response = redirect(platform.auth_login_url + separator + urlencode(query), 303)
+    pages.allow_frames()
+    return response if pages.is_in_frame() else pages.with_cookie(response, f"lti-{nonce}", nonce)
+
+
+def unverified() -> Launch:
+    """Return what the request's launch says, which is only good for finding its worker. Raises Refused."""
+    try:
+        claims = jwt.decode(request.form.get("id_token", ""), options={"verify_signature": False})
+        launch = msgspec.convert(claims, Launch)
+    except jwt.InvalidTokenError:
+        raise refused_launch("format") from None
+    except msgspec.ValidationError:
+        raise refused_launch("claims") from None
+    # These only choose the words of the answer.
+    g.lti_role = launch.role
+    answer_in(launch.presentation.locale)
+    return launch
+
+
+def accept() -> Launch:
+    """Return the request's launch after verifying it. That works once. Raises Refused("bad_launch")."""
+    claimed = unverified()
+    state = pages.read_signed("state", request.form.get("state", ""))
+    if state is None:
+        raise refused_launch("state")
+    nonce, began_in_frame = state
+    stays_in_frame = began_in_frame and pages.is_in_frame()
+    if not stays_in_frame and pages.cookie(f"lti-{nonce}") != nonce:
+        raise refused_launch("cookie")
+    if claimed.nonce != nonce:
+        raise refused_launch("nonce")
+
+    course, launch = site()[Platforms].verify(request.form["id_token"])
+    if course != launch.course:
+        raise refused_launch("registration")
+    pages.allow_frames(*launch.origins)
+    return launch

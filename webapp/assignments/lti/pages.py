@@ -1,0 +1,79 @@
+"""What all addresses of LTI share: their blueprint, their cookies, and pages that work in a platform's frame."""
+
+from typing import Any
+
+from flask import Blueprint, g, render_template, request
+from itsdangerous import BadData, URLSafeTimedSerializer
+from werkzeug.wrappers import Response
+
+from engine.model.outcomes import Refused
+from webapp.assignments.lti.platforms import Platforms
+from webapp.i18n.catalog import sentence
+from webapp.i18n.languages import current_language
+from webapp.server.http import responses, security
+from webapp.server.requests import http_status
+from webapp.server.site import site
+
+# How long a login can take, and how long a teacher has to confirm their course.
+VALID_S = 600
+FORM_MAX = 100_000
+
+blueprint = Blueprint("lti", __name__)
+blueprint.after_request(responses.no_store)
+
+
+@blueprint.before_request
+def _limit_forms() -> None:
+    request.max_content_length = FORM_MAX
+
+
+def is_in_frame() -> bool:
+    """Return True if the browser will show the answer in a frame. A page can't forge this header."""
+    return request.headers.get("Sec-Fetch-Dest") in ("iframe", "frame", "object", "embed")
+
+
+def allow_frames(*urls: str) -> None:
+    """Let the registered platforms, and the sites with these URLs, show the answer in a frame."""
+    for platform in site()[Platforms].all:
+        security.allow("frame-ancestors", platform.issuer, platform.auth_login_url)
+    security.allow("frame-ancestors", *urls)
+
+
+@blueprint.errorhandler(Refused)
+def refused(error: Refused) -> Any:
+    """Say what went wrong. A code can have another text for people who aren't learners, which ends in ``.staff``."""
+    if "text/html" not in request.accept_mimetypes.values():
+        return responses.refusal(error)
+    language = current_language()
+    key = f"refused.{error.code}"
+    if g.get("lti_role", "learner") != "learner" and f"{key}.staff" in language.words:
+        key += ".staff"
+    text = sentence(key, error.facts | {"field": error.field or "?"}, language)
+    # It has nothing to click, and an unknown platform must be able to show it, too.
+    security.allow_any_frame()
+    page = render_template("assignments/refusal.html", words=language.words, modules=(), text=text)
+    return page, http_status(error.code), responses.retry_after(error)
+
+
+def sign(purpose: str, value: object) -> str:
+    return site()[URLSafeTimedSerializer].dumps(value, salt=purpose)
+
+
+def read_signed(purpose: str, signed: str, valid_s: int = VALID_S) -> Any:
+    """Return the value that ``sign`` got, or None if it's forged or too old."""
+    try:
+        return site()[URLSafeTimedSerializer].loads(signed, valid_s, salt=purpose)
+    except BadData:
+        return None
+
+
+def with_cookie(response: Response, name: str, value: object) -> Response:
+    """Set a signed cookie that the browser also sends with the platform's form."""
+    path = site().settings.path or "/"
+    response.set_cookie(name, sign(name, value), VALID_S, path=path, secure=True, httponly=True, samesite="None")
+    return response
+
+
+def cookie(name: str) -> object:
+    """Return the value of a signed cookie, or None if it's missing, forged, or too old."""
+    return read_signed(name, request.cookies.get(name, ""))
