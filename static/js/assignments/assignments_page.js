@@ -13,15 +13,20 @@ import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.j
 import { byId, download, setText } from "../lib/dom.js";
 import { sharedUrlOf } from "../lib/links.js";
 import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
+import { platformFrame, readStored, writeStored } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
+import { addresses, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 /** How often to ask whether the class has gone live. */
 const LIVE_MS = 20_000;
 
 const { class_id: id, limits } = startReadingPage();
+/** Stores the chapter of the platform's activity, for when the student comes back from one of its items. */
+const ACTIVITY = `quorumscope.activity.${id}`;
+const activity = new URLSearchParams(location.search).get("chapter") ?? readStored(ACTIVITY, true);
+writeStored(ACTIVITY, activity, true);
 /** The token that this page has last seen working. */
 let workingToken = "";
 
@@ -43,6 +48,8 @@ async function load() {
   if (sheet.error === null && byId("assignments").childElementCount) return;
   // A removed student keeps their token, because the teacher can bring them back.
   if (sheet.error?.code === "unknown_class") void removeSignIns((signIn) => signIn.id === id);
+  if (platformFrame)
+    return show(html`<p class="lead">${reasonOf(sheet)}</p><p>${t("frame.reload")}</p>`, byId("assignments"));
   show(
     html`<p class="lead">${requests.token ? reasonOf(sheet) : t("assignment.join_first")}</p>
       <p class="row"><a class="button primary" href=${urlOf("join")}>${t("join.title")}</a>
@@ -59,11 +66,14 @@ function draw(sheet) {
   const sorted = assignments.toSorted(
     (a, b) => isOver(a) - isOver(b) || Math.abs(a.due_ms - now_ms) - Math.abs(b.due_ms - now_ms),
   );
+  sorted.sort((a, b) => Number(b.chapter === activity) - Number(a.chapter === activity));
+  const lacksActivity = activity && sorted.length > 0 && sorted[0]?.chapter !== activity;
   const live = urlOf(`class/${id}/live`);
   setText(byId("class-title"), sheet.title);
   show(
     html`${identity(sheet)}
       ${sheet.is_taught ? html`<p class="card small accent row notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
+      ${lacksActivity ? html`<p class="card small accent row notice">${t("assignment.not_assigned")}</p>` : nothing}
       ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}
       ${lectureList(sheet)}${about(sheet)}`,
     byId("assignments"),
@@ -89,7 +99,7 @@ function identity({ name, is_unconfirmed, can_confirm, claimants }) {
       ${button(t("assignment.claim_yes"), answer(true))}${button(t("assignment.claim_no"), answer(false))}</div>`;
   };
   return html`<p id="working-as"><b>${t("assignment.working_as", { name })}</b>
-      ${signOutLink()}${rememberButton(requests.token, load)}</p>
+      ${platformFrame ? nothing : signOutLink()}${rememberButton(requests.token, load)}</p>
     ${earlierStudents(id).length ? html`<p class="row">${switchButtons("small wraps")}</p>` : nothing}
     ${is_unconfirmed ? html`<p class="card small accent row notice">${unconfirmed}</p>` : nothing}${claimants.map(claim)}`;
 }
@@ -174,7 +184,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
     <button class="button">${t("class.save")}</button></div><small>${t("assignment.id_about")}</small></form>`;
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
-    ${copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    ${platformFrame ? nothing : copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
     <address-warning></address-warning>
     <p class="row">${button(t("assignment.receipts"), saveReceipts)}</p>
   </section>`;
@@ -190,7 +200,15 @@ function sendWaiting() {
   );
 }
 
-await entrance.enterClass(id, "student");
+/** A link from a platform's frame names the page to go on to. @param {string | null} next */
+function goOn(next) {
+  const isOtherPage = next?.startsWith(addresses.top()) && new URL(next).pathname !== location.pathname;
+  if (next && isOtherPage) location.replace(next);
+}
+
+const link = new URLSearchParams(location.hash.slice(1));
+const entered = await entrance.enterClass(id, "student");
+if (entered.token && entered.token === link.get("student")) goOn(link.get("next"));
 await updateNames((signIn) => signIn.id === id && !signIn.isCurrent);
 void load();
 // The student comes back from an item, or has done one in another tab.

@@ -11,7 +11,7 @@
  * @property {boolean} finished whether the learner completed the last step
  * @property {boolean} watched whether they saw the puzzle's solution before that
  */
-import { PROGRESS } from "../lib/storage.js";
+import { PROGRESS, storage } from "../lib/storage.js";
 
 const VERSION = 1;
 /** More than real progress can have. A file with more isn't a progress file. */
@@ -44,7 +44,7 @@ export class Progress {
   /** @param {string} [name] */
   static load(name = PROGRESS) {
     try {
-      return new Progress(localStorage, name);
+      return new Progress(storage(), name);
     } catch {
       return new Progress(null, name);
     }

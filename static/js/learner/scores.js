@@ -1,5 +1,5 @@
 /** The best score in each challenge, as a part of the file with a learner's progress. Lower is better. */
-import { readStored, writeStored } from "../lib/storage.js";
+import { readStored, storage, writeStored } from "../lib/storage.js";
 
 /** Followed by a challenge's slug, the name under which its score is stored. */
 export const SCORE = "quorumscope.challenge.";
@@ -8,7 +8,7 @@ const SCORES_MAX = 500;
 /** Return the scores by slug, if there are any. */
 export function exportScores() {
   try {
-    const names = Object.keys(localStorage).filter((name) => name.startsWith(SCORE));
+    const names = Object.keys(storage()).filter((name) => name.startsWith(SCORE));
     return names.length
       ? Object.fromEntries(names.map((name) => [name.slice(SCORE.length), Number(readStored(name))]))
       : undefined;

@@ -18,7 +18,7 @@
  * @property {boolean} isCurrent false: they have to confirm first, because another student came, or only a cookie knew them
  */
 import { engine, fetchFrom } from "./http.js";
-import { CLASSES, clearStored, readJson, readList, readStored, writeStored } from "./storage.js";
+import { CLASSES, clearStored, platformFrame, readJson, readList, readStored, writeStored } from "./storage.js";
 import { addresses } from "./urls.js";
 
 /** Up to version 3.0, it stored which classes came from an account. */
@@ -205,6 +205,8 @@ async function recover() {
 
 /** @param {object[] | null} keep null: all @returns {Promise<KeptToken[] | null>} null: that failed */
 async function exchangeCookies(keep) {
+  // If a frame has cookies at all, they can be another student's.
+  if (platformFrame) return [];
   const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ keep }) };
   try {
     // The cookies' path has no language.
@@ -242,7 +244,7 @@ function fromOlderVersion(id, { title, tokens }) {
 }
 
 /** Each class also gets the `tokens` that older versions read, in case the site goes back to one. @param {SignIn[]} list */
-function write(list) {
+export function storedList(list) {
   const classes = new Map();
   for (const signIn of list) {
     const known = classes.get(signIn.id) ?? { title: signIn.title, tokens: {}, signIns: [] };
@@ -250,7 +252,12 @@ function write(list) {
     if (signIn.isCurrent && signIn.lasts === "remembered") known.tokens[signIn.role] = signIn.token;
     classes.set(signIn.id, known);
   }
-  const text = JSON.stringify([...classes]);
+  return JSON.stringify([...classes]);
+}
+
+/** @param {SignIn[]} list */
+function write(list) {
+  const text = storedList(list);
   writeStored(CLASSES, text);
   unstored = readStored(CLASSES) === text ? null : list;
   if (!unstored) writeStored(FROM_ACCOUNT, null);

@@ -55,8 +55,12 @@ export function clearStored(prefix, session = false) {
   }
 }
 
-/** @param {boolean} session */
-function storage(session) {
+/** In a learning platform, the page around this one is its storage (assignments/frame_page.js). */
+export const platformFrame = /** @type {any} */ (globalThis.frameElement)?.platformFrame;
+
+/** Throws if the browser blocks it. @returns {Storage} */
+export function storage(session = false) {
+  if (platformFrame) return session ? platformFrame.session : platformFrame.local;
   return session ? sessionStorage : localStorage;
 }
 

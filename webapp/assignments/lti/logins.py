@@ -20,6 +20,7 @@ from webapp.assignments.lti.platforms import Platforms, refused_launch
 from webapp.i18n.languages import answer_in
 from webapp.server.http.security import address
 from webapp.server.site import site
+from webapp.store.platform_store import PlatformStore
 
 
 @blueprint.route("/lti/login", methods=["GET", "POST"])
@@ -68,5 +69,13 @@ def accept() -> Launch:
     course, launch = site()[Platforms].verify(request.form["id_token"])
     if course != launch.course:
         raise refused_launch("registration")
+    # Only now, so that a stranger can't make us store anything.
+    spend(nonce)
     pages.allow_frames(*launch.origins)
     return launch
+
+
+def spend(nonce: str) -> None:
+    """Raise Refused("bad_launch") if any worker has seen this nonce before."""
+    if not site()[PlatformStore].spend(f"nonce {nonce}", 2 * pages.VALID_S):
+        raise refused_launch("nonce")

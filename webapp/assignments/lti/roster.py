@@ -41,7 +41,7 @@ def is_staff(roles: Iterable[str]) -> bool:
 
 
 def is_student(state: ClassState, launch: Launch) -> bool:
-    """Return True if a launch is a learner's who isn't staff. If the teacher has restored or removed them, that wins."""
+    """Return True for a learner who isn't staff. If the teacher has restored or removed them, that wins."""
     if launch.role != "learner":
         return False
     member = _member(state, launch.sub)

@@ -5,10 +5,10 @@ import secrets
 from urllib.parse import urlencode
 
 import msgspec
-from flask import make_response, redirect, render_template, request
+from flask import g, make_response, redirect, render_template, request
 from werkzeug.wrappers import Response
 
-from webapp.assignments.lti import pages, roster
+from webapp.assignments.lti import logins, pages, roster
 from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import refused_launch
@@ -30,6 +30,7 @@ FRAMED_PAGES = (
 def _allow_framed_pages() -> None:
     if pages.is_in_frame() and re.match(FRAMED_PAGES, request.path[1:]):
         pages.allow_frames()
+        g.is_in_platform = True
 
 
 def enter(class_id: str, launch: Launch, chapter: str) -> Response:
@@ -111,7 +112,7 @@ def join_as_student(class_id: str) -> Response:
     if ticket is None:
         raise refused_launch("state")
     nonce, course, user, chapter = msgspec.convert(ticket, tuple[str, PlatformCourse, roster.User, str])
-    connection = site()[Classes].preload(class_id).state.platform
-    if connection is None or connection.course != course:
+    if site()[Classes].preload(class_id).state.platform.course != course:
         raise refused_launch("state")
+    logins.spend(nonce)
     return _sign_in(class_id, user, chapter)

@@ -1,0 +1,86 @@
+/**
+ * The page in a learning platform's frame, where a browser may allow neither cookies nor storage. It stays while the
+ * student moves between pages in an inner frame, and is their storage (lib/storage.js).
+ *
+ * So a launch signs in only this frame. It never sees who else uses the browser, and leaves no access behind.
+ */
+import { readBoot } from "../lib/boot.js";
+import { byId, createElement } from "../lib/dom.js";
+import { ending, storedList } from "../lib/sign_ins.js";
+import { CLASSES, PROGRESS } from "../lib/storage.js";
+import { addresses, urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+import { FrameStorage } from "./frame_storage.js";
+
+const { class_id: id, framed_pages } = readBoot();
+const token = new URLSearchParams(location.hash.slice(1)).get("student") ?? "";
+const home = urlOf(`class/${id}${location.search}`);
+
+/** Return an address that signs the student in to a tab. @param {string} [then] the page to go on to */
+const inNewTab = (then) => `${home}#${new URLSearchParams(then ? { student: token, next: then } : { student: token })}`;
+
+function showPages() {
+  // With this prefix, a sign-out deletes it together with the progress.
+  const local = new FrameStorage(`${PROGRESS}.frame.${ending(token)}.`);
+  const signIn = { id, token, title: "", name: "", isCurrent: true };
+  local.setItem(CLASSES, storedList([{ ...signIn, role: "student", lasts: "remembered" }]));
+
+  const frame = Object.assign(createElement("iframe"), { src: home, title: t("student.assignments") });
+  Object.assign(frame, { platformFrame: { local, session: new FrameStorage() } });
+  // The browser refuses the page if any site around it isn't a registered platform.
+  frame.addEventListener("load", () => (frame.contentDocument ? leadLinks(frame.contentDocument) : offerNewTab()));
+  byId("main").replaceChildren(frame);
+}
+
+/** @param {Document} page */
+function leadLinks(page) {
+  for (const link of page.querySelectorAll("a")) {
+    if ("home" in link.dataset) link.href = home;
+    if ("newTab" in link.dataset) link.href = inNewTab();
+  }
+  page.addEventListener("click", followLink);
+  page.addEventListener("auxclick", (event) => event.button === 1 && followLink(event));
+}
+
+/** Open a link in a new tab if its page can't be in a frame, or if the student wants that. @param {MouseEvent} event */
+function followLink(event) {
+  const link = /** @type {Element} */ (event.target).closest("a");
+  if (!link?.protocol?.startsWith("http") || link.hasAttribute("download") || event.defaultPrevented) return;
+  if (!canBeFramed(link)) {
+    link.target = "_blank";
+  } else if (link.target === "_blank" || event.button === 1 || event.ctrlKey || event.metaKey || event.shiftKey) {
+    // Otherwise, their work there would count for no one, or for the student who was at this computer before.
+    event.preventDefault();
+    open(inNewTab("newTab" in link.dataset ? link.ownerDocument.URL : link.href), "_blank", "noopener");
+  }
+}
+
+/** @param {HTMLAnchorElement} link */
+function canBeFramed({ href, origin, pathname }) {
+  if (!href.startsWith(addresses.top())) return false;
+  const parts = (origin + pathname).slice(addresses.top().length).split("/");
+  if (document.documentElement.dataset.languages?.split(" ").includes(parts[0] ?? "")) parts.shift();
+  return new RegExp(framed_pages).test(parts.join("/"));
+}
+
+function offerNewTab() {
+  const link = createElement("a", "button primary wraps", t("lti.new_tab"));
+  showMessage(Object.assign(link, { href: inNewTab(), target: "_blank" }));
+}
+
+/** @param {Node | string} content */
+function showMessage(content) {
+  const paragraph = createElement("p");
+  paragraph.append(content);
+  byId("main").className = "message-page";
+  byId("main").replaceChildren(createElement("h1", "", document.title), paragraph);
+}
+
+// The next person at this computer must not get in with the Back button.
+history.replaceState(null, "", location.pathname + location.search);
+addEventListener("pagehide", () => showMessage(t("frame.reload")));
+
+// Anyone can send a link to this page, and a tab asks before it signs someone in.
+if (window === top) location.replace(token ? inNewTab() : home);
+else if (token) showPages();
+else showMessage(t("frame.reload"));
