@@ -49,7 +49,7 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
         SettingError: The file with the LTI platforms has errors.
     """
     app = Application(FEATURES, ClassPolicy, Viewer, settings, async_mode)
-    if settings.lti:
+    if settings.offers_lti:
         # Its libraries are optional.
         from webapp.assignments.lti.views import set_up
 

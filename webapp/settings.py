@@ -193,6 +193,11 @@ class ServerSettings(Struct, frozen=True):
         return self.site or local_origin(self.host, self.port)
 
     @property
+    def offers_lti(self) -> bool:
+        """Whether learning platforms can register. That takes a public address, and the libraries."""
+        return bool(self.lti or self.site) and find_spec("pylti1p3") is not None
+
+    @property
     def is_shared(self) -> bool:
         """Whether other devices reach the server directly, at an address that it has to find."""
         return self.host == ALL_INTERFACES and not self.site and not self.proxies

@@ -263,7 +263,7 @@ def check_redis(url: str) -> Finding:
 def check_platforms(path: Path) -> Iterator[Finding]:
     """Fetch the keys of each learning platform, as for a launch, and an access token, as for a grade."""
     # Only a site with LTI has its libraries.
-    from webapp.assignments.lti.platforms import Platforms
+    from webapp.assignments.lti.platforms import Platforms, fetch_keys
 
     try:
         platforms = Platforms(path)
@@ -273,7 +273,7 @@ def check_platforms(path: Path) -> Iterator[Finding]:
     for platform in platforms.all:
         name = f"{platform.issuer} (client {platform.client_id})"
         try:
-            platforms.fetch_keys(platform)
+            fetch_keys(platform.key_set_url)
         except Exception as error:
             yield problem(
                 f"Can't get the keys of {name}, so no one can sign in from there ({_platform_reason(error)}). Check"

@@ -72,7 +72,7 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
 
 def _backend(settings: ServerSettings) -> Backend:
     """Start eventlet or gevent, which no other command needs."""
-    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer, settings.lti)):
+    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer, settings.offers_lti)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.
         os.environ.setdefault("EVENTLET_NO_GREENDNS", "yes")
     return import_module(f"webapp.server.transport.{settings.async_mode}_backend").serve

@@ -1,22 +1,27 @@
 """Create or upgrade the tables of a database, and refuse a database that has an unknown revision of them.
 
-A change to ``tables.py`` needs a new ``REVISION``. So far, revisions only add tables. A test upgrades a database of the
-first one, and compares it with ``tables.py``.
+A change to ``tables.py`` needs a new ``REVISION``, and an Alembic migration in ``migrations/versions``. A test upgrades
+a database of each revision, and compares it with ``tables.py``. Restoring assumes that revisions only add tables.
 """
 
 from contextlib import closing
+from pathlib import Path
 
 from sqlalchemy import Connection, Table, inspect
 
 from webapp.store.database import Database, lock_until_commit
 from webapp.store.log_store import StoreFailed
-from webapp.store.tables import BACKED_UP, class_pictures, metadata, pictures
+from webapp.store.tables import BACKED_UP, class_pictures, metadata, pictures, platform_classes, platforms, spent_values
 
-REVISION = "0010"
+REVISION = "0011"
+
+_SINCE_0011 = (platforms, platform_classes, spent_values)
+_SINCE_0010 = (pictures, class_pictures, *_SINCE_0011)
 
 # The revisions that this version can use, each with its tables. Versions 2.0 and 3.0 have the first.
 TABLES: dict[str, tuple[Table, ...]] = {
-    "0009": tuple(table for table in BACKED_UP if table not in (pictures, class_pictures)),
+    "0009": tuple(table for table in BACKED_UP if table not in _SINCE_0010),
+    "0010": tuple(table for table in BACKED_UP if table not in _SINCE_0011),
     REVISION: BACKED_UP,
 }
 
@@ -67,16 +72,23 @@ def revision_of(connection: Connection) -> str:
     return revision
 
 
-def upgrade(connection: Connection) -> None:
-    """Add the tables that an earlier revision lacks. Call this inside a transaction.
+def upgrade(connection: Connection, revision: str = REVISION) -> None:
+    """Run the migrations that a database lacks. Call this inside a transaction.
 
     The earlier version then refuses the database. So only a server and ``restore`` do this, and no other command.
     """
     lock_until_commit(connection, _CREATION_LOCK)
-    existing = TABLES[revision_of(connection)]
-    if missing := [table for table in TABLES[REVISION] if table not in existing]:
-        metadata.create_all(connection, missing, checkfirst=False)
-        connection.exec_driver_sql(f"UPDATE alembic_version SET version_num = '{REVISION}'")
+    if revision_of(connection) == revision:
+        return
+
+    # Alembic is slow to import, and most starts don't need it.
+    from alembic import command
+    from alembic.config import Config
+
+    config = Config(attributes={"connection": connection})
+    # In an option, % starts a variable.
+    config.set_main_option("script_location", str(Path(__file__).with_name("migrations")).replace("%", "%%"))
+    command.upgrade(config, revision)
 
 
 def ensure_tables(database: Database, *, create: bool = True) -> None:

@@ -37,7 +37,7 @@ from webapp.store.log_store import (
 )
 from webapp.store.pictures import add_pictures, drop_pictures, picture_digests
 from webapp.store.rows import struct_of
-from webapp.store.tables import SafeText, class_log, class_replays, classes, log, replaced_codes, rooms
+from webapp.store.tables import SafeText, class_log, class_replays, classes, log, platform_classes, replaced_codes, rooms
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
 _USED_EVERY_MS = 3_600_000
@@ -489,6 +489,9 @@ class SqlClassStore(SqlOwnership):
                 drop_pictures(class_id, connection, digests)
             for table in (class_replays, class_log, tables.account_classes, replaced_codes):
                 connection.execute(delete(table).where(table.c["class"] == class_id))
+            # The command line also works on a database that no server has upgraded yet.
+            if inspect(connection).has_table(platform_classes.name):
+                connection.execute(delete(platform_classes).where(platform_classes.c["class"] == class_id))
             connection.execute(delete(classes).where(classes.c.id == class_id))
         self.database.erase_deleted()
 

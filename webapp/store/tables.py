@@ -165,5 +165,29 @@ account_classes = _table(
     sqlite_with_rowid=False,
 )
 
+# The learning platforms that have registered themselves.
+platforms = _table(
+    "platforms",
+    Column("issuer", SafeText, primary_key=True),
+    Column("client_id", SafeText, primary_key=True),
+    # JSON, with the same fields as a platform in the file QUORUMSCOPE_LTI.
+    Column("registration", SafeText, nullable=False),
+)
+
+# An index of the classes' logs, to find the classes of a platform's course or teacher.
+platform_classes = _table(
+    "platform_classes",
+    Column("digest", SafeText, primary_key=True),
+    Column("class", SafeText, ForeignKey("classes.id"), primary_key=True),
+)
+
+# Values that work only once, such as nonces, and have been used.
+spent_values = _table(
+    "spent_values",
+    Column("digest", SafeText, primary_key=True),
+    Column("expires_ms", Int64, nullable=False),
+    Index("spent_by_expiry", "expires_ms"),
+)
+
 # The content of a backup, with parents before children.
 BACKED_UP: tuple[Table, ...] = tuple(metadata.sorted_tables)

@@ -1,6 +1,13 @@
 """The platforms that the operator has registered, and the messages that we exchange with them, using PyLTI1p3."""
 
 import logging
+import math
+import threading
+import time
+from collections import deque
+from collections.abc import Generator, Sequence
+from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -12,26 +19,40 @@ from msgspec import Struct
 from pylti1p3.assignments_grades import AssignmentsGradesService
 from pylti1p3.contrib.flask import FlaskMessageLaunch, FlaskRequest
 from pylti1p3.exception import LtiKeyException
-from pylti1p3.service_connector import REQUESTS_USER_AGENT, ServiceConnector
+from pylti1p3.registration import Registration
+from pylti1p3.service_connector import ServiceConnector, TServiceConnectorResponse
 from pylti1p3.tool_config import ToolConfDict
 
 from engine.model.outcomes import Refused
-from webapp.assignments.lti.launches import SCORE_SCOPE, Id, Launch, Url
-from webapp.classroom.model.events import PlatformCourse
+from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE, Id, Launch, Url
+from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
+from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
 from webapp.settings import SettingError
+from webapp.store.log_store import StoreFailed
+from webapp.store.platform_store import PlatformStore
 
-TIMEOUT_S = 10
+KEYS_FRESH_MS = 300_000
+# If a platform's keys can't be fetched, the last ones work for this long.
+KEYS_KEPT_MS = 3_600_000
+KEY_FETCHES_PER_MINUTE = 6
+PAGES_MAX = 200
 
 _log = logging.getLogger(__name__)
 
 
 class Platform(Struct, frozen=True, forbid_unknown_fields=True):
+    """A registration. If the platform has named no deployment, ``deployment_ids`` is None, and all are accepted."""
+
     issuer: Id
     client_id: Id
-    deployment_ids: list[Id]
+    deployment_ids: list[Id] | None
     auth_login_url: Url
     auth_token_url: Url
     key_set_url: Url
+    auth_audience: Id | None = None
+
+    def has_deployment(self, deployment: str) -> bool:
+        return self.deployment_ids is None or deployment in self.deployment_ids
 
 
 class _File(Struct, frozen=True, forbid_unknown_fields=True):
@@ -39,24 +60,105 @@ class _File(Struct, frozen=True, forbid_unknown_fields=True):
     platform: list[Platform]
 
 
-class _SessionWithTimeout(requests.Session):
-    """The library sets no timeout."""
-
-    def request(self, *args: Any, **options: Any) -> requests.Response:
-        self.headers["User-Agent"] = REQUESTS_USER_AGENT
-        return super().request(*args, **options | {"timeout": TIMEOUT_S})
-
-
 class _Connector(ServiceConnector):
-    """Uses one access token for a batch of grades."""
+    """Reuses its access tokens, and doesn't follow a list's pages to another server, or forever."""
 
-    _token: str | None = None
+    def __init__(self, registration: Registration) -> None:
+        super().__init__(registration, platform_session())
+        self._tokens: dict[str, str] = {}
 
     def _get_cached_access_token(self, scope_key: str) -> str | None:
-        return self._token
+        return self._tokens.get(scope_key)
 
     def _cache_access_token(self, scope_key: str, access_token: str, expires_in: float) -> None:
-        self._token = access_token
+        self._tokens[scope_key] = access_token
+
+    def make_service_request(self, scopes: Sequence[str], url: str, **options: Any) -> TServiceConnectorResponse:
+        answer = super().make_service_request(scopes, url, **options)
+        if answer["next_page_url"]:
+            check_stays(url, answer["next_page_url"])
+        return answer
+
+    def get_paginated_data(self, *args: Any, **options: Any) -> Generator[TServiceConnectorResponse]:
+        for number, page in enumerate(super().get_paginated_data(*args, **options), 1):
+            if number > PAGES_MAX:
+                raise BadAnswer("the list has too many pages")
+            yield page
+
+
+class _OneRegistration(ToolConfDict):
+    """Gives the library the registration that we've found for a launch."""
+
+    registration: Registration
+
+    def __init__(self) -> None:
+        super().__init__({})
+
+    def find_registration_by_issuer(self, *args: Any, **options: Any) -> Registration:
+        return self.registration
+
+    find_registration_by_params = find_registration_by_issuer
+
+
+class _KeySet(Struct, frozen=True):
+    keys: list[dict[str, Any]]
+
+
+def fetch_keys(url: str) -> list[dict[str, Any]]:
+    """Return a platform's public keys. Raises RequestException or ValueError."""
+    with platform_session() as session:
+        answer = session.get(url)
+    answer.raise_for_status()
+    keys = msgspec.convert(answer.json(), _KeySet).keys
+    if not keys:
+        raise ValueError("there are no keys")
+    return keys
+
+
+class _KeyCache:
+    """A platform's public keys. Anyone can send a launch that names an unknown one, so fetches are limited."""
+
+    def __init__(self, url: str) -> None:
+        self._url = url
+        self._keys: list[dict[str, Any]] = []
+        self._fetched_ms = -math.inf
+        self._attempts_ms = deque([-math.inf] * KEY_FETCHES_PER_MINUTE, KEY_FETCHES_PER_MINUTE)
+        self._fetching = threading.Lock()
+
+    def keys(self, key_id: object, now_ms: int) -> list[dict[str, Any]]:
+        """Return the keys, after fetching them if they're old or lack this one."""
+        if not self._has_fresh(key_id, now_ms):
+            # A whole class may arrive at once, and waits for the same fetch.
+            with self._fetching:
+                may_fetch = now_ms - self._attempts_ms[0] >= 60_000
+                if may_fetch and not self._has_fresh(key_id, now_ms):
+                    self._attempts_ms.append(now_ms)
+                    with suppress(requests.RequestException, ValueError):
+                        self._keys = fetch_keys(self._url)
+                        self._fetched_ms = now_ms
+        return self._keys if now_ms - self._fetched_ms < KEYS_KEPT_MS else []
+
+    def _has_fresh(self, key_id: object, now_ms: int) -> bool:
+        return now_ms - self._fetched_ms < KEYS_FRESH_MS and any(key.get("kid") == key_id for key in self._keys)
+
+
+@cache
+def _public_key(private_pem: bytes) -> str:
+    key = JWK.from_pem(private_pem)
+    if key["kty"] != "RSA" or not key.has_private:
+        raise ValueError("private_key must be a private RSA key")
+    return key.export_to_pem().decode()
+
+
+def _read_file(path: Path) -> tuple[list[Platform], bytes]:
+    """Return the platforms that are registered by hand, and our key for them. Raises SettingError."""
+    try:
+        file = msgspec.toml.decode(path.read_text(encoding="utf-8-sig"), type=_File)
+        pem = (path.parent / file.private_key).read_bytes()
+        _public_key(pem)
+    except (OSError, TypeError, ValueError) as error:
+        raise SettingError(f"Can't use QUORUMSCOPE_LTI ({path}): {error}") from None
+    return file.platform, pem
 
 
 def refused_launch(reason: str) -> Refused:
@@ -66,25 +168,36 @@ def refused_launch(reason: str) -> Refused:
 
 
 class Platforms:
-    """The content of the file that QUORUMSCOPE_LTI names. Raises SettingError."""
+    """The platforms in the file that QUORUMSCOPE_LTI names, and those in the database. Raises SettingError.
 
-    def __init__(self, path: Path) -> None:
-        try:
-            file = msgspec.toml.decode(path.read_text(encoding="utf-8-sig"), type=_File)
-            pem = (path.parent / file.private_key).read_bytes()
-            key = JWK.from_pem(pem)
-            if key["kty"] != "RSA" or not key.has_private:
-                raise ValueError("private_key must be a private RSA key")
-        except (OSError, TypeError, ValueError) as error:
-            raise SettingError(f"Can't use QUORUMSCOPE_LTI ({path}): {error}") from None
-        self.all = file.platform
-        by_issuer: dict[str, list[Platform]] = {}
-        for platform in self.all:
-            by_issuer.setdefault(platform.issuer, []).append(platform)
-        self.config = ToolConfDict(msgspec.to_builtins(by_issuer))
-        for platform in self.all:
-            self.config.set_private_key(platform.issuer, pem.decode(), platform.client_id)
-            self.config.set_public_key(platform.issuer, key.export_to_pem().decode(), platform.client_id)
+    Each group has its own private key, so removing the file doesn't affect the others.
+    """
+
+    def __init__(self, path: Path | None, store: PlatformStore | None = None) -> None:
+        self.in_file, self._file_key = _read_file(path) if path else ([], None)
+        self._store = store
+        self._key_caches: dict[str, _KeyCache] = {}
+
+    @property
+    def all(self) -> list[Platform]:
+        """This reads the database each time, because another process may have changed it. The file wins."""
+        registrations = self._store.registrations() if self._store else []
+        stored = [msgspec.json.decode(registration, type=Platform) for registration in registrations]
+        taken = {(platform.issuer, platform.client_id) for platform in self.in_file}
+        return self.in_file + [platform for platform in stored if (platform.issuer, platform.client_id) not in taken]
+
+    def index_earlier_courses(self) -> None:
+        """Index the connections of version 3.0, which only had the file. They may come from a restored backup."""
+        if self._store and self.in_file:
+            for class_id, event in self._store.events_of_type(snake_case(PlatformConnected.__name__)):
+                self._store.index_class(msgspec.json.decode(event, type=PlatformConnected).course, class_id)
+
+    def _stored_key(self) -> bytes | None:
+        return self._store.private_key() if self._store else None
+
+    def jwks(self) -> dict[str, Any]:
+        """Return the site's public keys."""
+        return {"keys": [Registration.get_jwk(_public_key(pem)) for pem in (self._file_key, self._stored_key()) if pem]}
 
     def find(self, issuer: str, client_id: str | None) -> Platform:
         """Return a platform. A login doesn't have to name its client. Raises Refused("unknown_platform")."""
@@ -102,22 +215,27 @@ class Platforms:
         """
         # The library keeps nonces in the browser's session, where a replay brings them along.
         request = FlaskRequest(cookies={}, session={}, request_data={"id_token": id_token}, request_is_secure=True)
-        message = FlaskMessageLaunch(request, self.config, requests_session=_SessionWithTimeout()).set_auto_validation(
-            False
-        )
+        config = _OneRegistration()
+        message = FlaskMessageLaunch(request, config).set_auto_validation(False)
         # The library checks the audience itself. A platform's clock may be a second ahead of ours.
         message.set_jwt_verify_options({"verify_aud": False, "verify_iat": False, "require": ["exp"]})
         step = "format"
         try:
             message.validate_jwt_format()
             step = "registration"
+            platform = self.find(message.get_iss(), message.get_client_id())
+            config.registration = self.registration(platform)
             message.validate_registration()
             step = "signature"
+            config.registration.set_key_set(self._key_set(platform, id_token))
             message.validate_jwt_signature()
             step = "deployment"
-            message.validate_deployment()
+            if not platform.has_deployment(dict(message.get_launch_data())[f"{CLAIM}deployment_id"]):
+                raise LookupError
             step = "claims"
             launch = msgspec.convert(message.validate_message().get_launch_data(), Launch)
+        except StoreFailed:
+            raise
         except Exception as error:
             # The library raises all kinds of errors for a malformed token. Their texts can quote it.
             if isinstance(error, LtiKeyException):
@@ -127,16 +245,32 @@ class Platforms:
             raise refused_launch(step) from None
         return PlatformCourse(message.get_iss(), message.get_client_id(), launch.deployment, launch.context.id), launch
 
-    def fetch_keys(self, platform: Platform) -> jwt.PyJWKSet:
-        """Return a platform's public keys. Raises an error if it has none."""
-        answer = _SessionWithTimeout().get(platform.key_set_url)
-        answer.raise_for_status()
-        return jwt.PyJWKSet.from_dict(answer.json())
+    def _key_set(self, platform: Platform, id_token: str) -> Any:
+        key_cache = self._key_caches.setdefault(platform.key_set_url, _KeyCache(platform.key_set_url))
+        now_ms = self._store.wall_ms() if self._store else time.time_ns() // 1_000_000
+        return {"keys": key_cache.keys(jwt.get_unverified_header(id_token).get("kid"), now_ms)}
+
+    def registration(self, course: PlatformCourse | Platform) -> Registration:
+        """Return what the library needs to sign a message to a platform. Raises Refused("unknown_platform")."""
+        platform = self.find(course.issuer, course.client_id)
+        pem = self._file_key if platform in self.in_file else self._stored_key()
+        assert pem, "an invitation creates the key"
+        return (
+            Registration()
+            .set_issuer(platform.issuer)
+            .set_client_id(platform.client_id)
+            .set_auth_token_url(platform.auth_token_url)
+            .set_auth_audience(platform.auth_audience or platform.auth_token_url)
+            .set_tool_private_key(pem.decode())
+            .set_tool_public_key(_public_key(pem))
+        )
+
+    def connector(self, course: PlatformCourse | Platform) -> ServiceConnector:
+        """Return a connector for one batch of requests to a platform. Raises Refused("unknown_platform")."""
+        return _Connector(self.registration(course))
 
     def grade_service(self, course: PlatformCourse | Platform) -> AssignmentsGradesService:
         """Get an access token from a platform, and return a service that uses it."""
-        connector = _Connector(
-            self.config.find_registration_by_params(course.issuer, course.client_id), _SessionWithTimeout()
-        )
+        connector = self.connector(course)
         connector.get_access_token([SCORE_SCOPE])
         return AssignmentsGradesService(connector, {"scope": [SCORE_SCOPE]})

@@ -27,6 +27,7 @@ from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
 from webapp.server.http.security import address
 from webapp.server.site import Site, site
+from webapp.store.platform_store import PlatformStore
 
 # How long a login can take, and how long a teacher has to confirm their course.
 VALID_S = 600
@@ -42,9 +43,12 @@ blueprint.register_error_handler(Refused, refused)
 blueprint.after_request(responses.no_store)
 
 
-def set_up(site: Site, path: Path) -> None:
+def set_up(site: Site, path: Path | None) -> None:
     """Add LTI to a site that has classes. Raises SettingError."""
-    platforms = Platforms(path)
+    store = PlatformStore(site[Classes].store.database, site[Classes].wall_ms, site[Classes].rooms.lock)
+    platforms = Platforms(path, store)
+    platforms.index_earlier_courses()
+    site.add(store)
     sender = GradeSender(site[Classes], platforms, site.settings.worker)
     site.add(platforms)
     site.add(URLSafeTimedSerializer(site.secret("lti")))
@@ -76,7 +80,7 @@ def _cookie(name: str, valid_s: int = VALID_S) -> object:
 
 @blueprint.get("/lti/jwks")
 def jwks() -> Response:
-    return JsonResponse(site()[Platforms].config.get_jwks())
+    return JsonResponse(site()[Platforms].jwks())
 
 
 @blueprint.route("/lti/login", methods=["GET", "POST"])
