@@ -378,6 +378,7 @@ def privacy() -> str:
         "accounts/privacy",
         script="lessons/glossary",
         settings=settings,
+        has_platforms=site().has_platforms(),
         provider=urlsplit(settings.oidc_issuer or "").hostname,
         contact=contact,
         contact_link=f"mailto:{contact}" if is_email else contact,

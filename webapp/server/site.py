@@ -24,6 +24,7 @@ from webapp.server.policy import Policy
 from webapp.server.transport.sockets import Connection, Sockets
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_upgraded
+from webapp.store.platform_store import PlatformStore
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 TICK_S = 0.03
@@ -128,6 +129,10 @@ class Site(Parts):
     def monitored(self, store: T) -> T:
         """Return a store of the site's database with monitoring."""
         return decorated(store, self._store_monitor)
+
+    def has_platforms(self) -> bool:
+        """Return True if a learning platform is registered."""
+        return PlatformStore in self and bool(self.settings.lti or self[PlatformStore].registrations())
 
     def _check_store(self) -> None:
         with self.lock:

@@ -102,6 +102,10 @@ class PlatformStore:
             connection.execute(delete(spent_values).where(spent_values.c.expires_ms < now_ms - _CLOCK_SKEW_MS))
         return self._insert(spent_values, {"digest": _digest(value), "expires_ms": now_ms + 1000 * valid_s})
 
+    def is_spent(self, value: str) -> bool:
+        with self._connect() as connection:
+            return connection.execute(select(spent_values).filter_by(digest=_digest(value))).first() is not None
+
     def refund(self, value: str) -> None:
         """Let a spent value work again, because what it was spent on has failed."""
         with self._connect() as connection:

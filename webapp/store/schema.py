@@ -72,6 +72,11 @@ def revision_of(connection: Connection) -> str:
     return revision
 
 
+def is_upgraded(database: Database) -> bool:
+    with database.connect() as connection:
+        return revision_of(connection) == REVISION
+
+
 def upgrade(connection: Connection, revision: str = REVISION) -> None:
     """Run the migrations that a database lacks. Call this inside a transaction.
 

@@ -86,3 +86,16 @@ def check_stays(url: str, next_url: str) -> None:
     """Raise BadAnswer if a redirect or a next page is on another server."""
     if not is_same_origin(url, next_url):
         raise BadAnswer("the answer leads to another server")
+
+
+def failure_reason(error: Exception) -> str:
+    """Name an error without its text, which can quote the platform's answer."""
+    if isinstance(error, BadAnswer):
+        return str(error)
+    if isinstance(error, requests.exceptions.SSLError):
+        return "TLS failed. For a private CA, set REQUESTS_CA_BUNDLE"
+    if (answer := getattr(error, "response", None)) is not None and not answer.ok:
+        return f"status {answer.status_code}"
+    # An answer that isn't JSON is both.
+    is_network = isinstance(error, OSError) and not isinstance(error, ValueError)
+    return type(error).__name__ if is_network else "unexpected answer"

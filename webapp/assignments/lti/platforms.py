@@ -3,7 +3,6 @@
 import logging
 import math
 import threading
-import time
 from collections import deque
 from collections.abc import Generator, Sequence
 from contextlib import suppress
@@ -15,7 +14,7 @@ import jwt
 import msgspec
 import requests
 from jwcrypto.jwk import JWK
-from msgspec import Struct
+from msgspec import Struct, structs
 from pylti1p3.assignments_grades import AssignmentsGradesService
 from pylti1p3.contrib.flask import FlaskMessageLaunch, FlaskRequest
 from pylti1p3.exception import LtiKeyException
@@ -27,6 +26,7 @@ from engine.model.outcomes import Refused
 from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE, Id, Launch, Url
 from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
 from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
+from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
 from webapp.store.platform_store import PlatformStore
@@ -186,6 +186,19 @@ class Platforms:
         taken = {(platform.issuer, platform.client_id) for platform in self.in_file}
         return self.in_file + [platform for platform in stored if (platform.issuer, platform.client_id) not in taken]
 
+    def add(self, platform: Platform) -> None:
+        """Store a platform, but never change one. Raises Refused("registration_exists").
+
+        When Moodle updates a tool, it repeats the registration that we have. That's fine.
+        """
+        assert self._store
+        if not any((known.issuer, known.client_id) == (platform.issuer, platform.client_id) for known in self.in_file):
+            self._store.add_platform(platform.issuer, platform.client_id, msgspec.json.encode(platform).decode())
+        known = self.find(platform.issuer, platform.client_id)
+        has_same_addresses = known == structs.replace(platform, deployment_ids=known.deployment_ids)
+        if not has_same_addresses or not all(map(known.has_deployment, platform.deployment_ids or ())):
+            raise Refused("registration_exists")
+
     def index_earlier_courses(self) -> None:
         """Index the connections of version 3.0, which only had the file. They may come from a restored backup."""
         if self._store and self.in_file:
@@ -247,7 +260,7 @@ class Platforms:
 
     def _key_set(self, platform: Platform, id_token: str) -> Any:
         key_cache = self._key_caches.setdefault(platform.key_set_url, _KeyCache(platform.key_set_url))
-        now_ms = self._store.wall_ms() if self._store else time.time_ns() // 1_000_000
+        now_ms = self._store.wall_ms() if self._store else wall_ms()
         return {"keys": key_cache.keys(jwt.get_unverified_header(id_token).get("kid"), now_ms)}
 
     def registration(self, course: PlatformCourse | Platform) -> Registration:

@@ -1,46 +1,18 @@
 """The addresses of LTI. A site only has them if it has platforms."""
 
-import re
-import secrets
-from hashlib import sha256
 from pathlib import Path
-from urllib.parse import urlencode
 
-import jwt
-import msgspec
-from flask import Blueprint, redirect, render_template, request, url_for
-from itsdangerous import BadData, URLSafeTimedSerializer
+from itsdangerous import URLSafeTimedSerializer
 from werkzeug.wrappers import Response
 
-from engine.model.outcomes import Refused
-from webapp.assignments.answers import PlatformOffer
+from webapp.assignments.lti import courses  # noqa: F401 (it adds its routes)
 from webapp.assignments.lti.grades import GradeSender
-from webapp.assignments.lti.launches import CLAIM, sign_in
-from webapp.assignments.lti.platforms import Platforms, refused_launch
-from webapp.classroom.model.commands import TITLE_MAX
-from webapp.classroom.model.events import DoorSet, Launched, PlatformConnected
+from webapp.assignments.lti.pages import blueprint
+from webapp.assignments.lti.platforms import Platforms
 from webapp.classroom.registry import Classes
-from webapp.classroom.views import allowed, refused
-from webapp.i18n.languages import current_language
-from webapp.i18n.text_validation import mark_hidden
-from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
-from webapp.server.http.security import address
 from webapp.server.site import Site, site
 from webapp.store.platform_store import PlatformStore
-
-# How long a login can take, and how long a teacher has to confirm their course.
-VALID_S = 600
-# How long a frame's button opens its page again.
-BUTTON_S = 86_400
-FORM_MAX = 100_000
-OFFER_COOKIE = "lti-course"
-
-_TARGET = re.compile(r"\bchapter=([\w-]{12})\.(\w{1,40})\b", re.ASCII)
-
-blueprint = Blueprint("lti", __name__)
-blueprint.register_error_handler(Refused, refused)
-blueprint.after_request(responses.no_store)
 
 
 def set_up(site: Site, path: Path | None) -> None:
@@ -57,29 +29,9 @@ def set_up(site: Site, path: Path | None) -> None:
     site.app.register_blueprint(blueprint)
 
 
-@blueprint.before_request
-def _limit_forms() -> None:
-    request.max_content_length = FORM_MAX
-
-
-def _with_cookie(response: Response, name: str, value: object, valid_s: int = VALID_S) -> Response:
-    """Set a signed cookie that the browser also sends with the platform's form."""
-    signed = site()[URLSafeTimedSerializer].dumps(value, salt=name)
-    path = site().settings.path or "/"
-    response.set_cookie(name, signed, valid_s, path=path, secure=True, httponly=True, samesite="None")
-    return response
-
-
-def _cookie(name: str, valid_s: int = VALID_S) -> object:
-    """Return the value of a signed cookie, or None if it's missing, forged, or too old."""
-    try:
-        return site()[URLSafeTimedSerializer].loads(request.cookies.get(name, ""), valid_s, salt=name)
-    except BadData:
-        return None
-
-
 @blueprint.get("/lti/jwks")
 def jwks() -> Response:
+<<<<<<< HEAD
     return JsonResponse(site()[Platforms].jwks())
 
 
@@ -219,3 +171,6 @@ def connection(class_id: str) -> JsonResponse[PlatformOffer]:
             if classes.state(class_id).platform is None:
                 classes.record(class_id, access.actor, [offer, DoorSet("closed")])
     return JsonResponse(PlatformOffer(offer.title if offer else None))
+=======
+    return JsonResponse(site()[Platforms].config.get_jwks())
+>>>>>>> frame
