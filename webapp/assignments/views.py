@@ -232,7 +232,7 @@ def _summary_context(class_id: str) -> lectures.SummaryContext:
 
 @feature.get("/teach/<class_id>")
 def teacher_page(class_id: str) -> str:
-    boot = with_account({"has_lti": bool(site().settings.lti)})
+    boot = with_account({"has_lti": site().has_platforms()})
     return class_page("assignments/class", class_id, boot, chapters=BUILT_IN)
 
 

@@ -43,6 +43,7 @@ COMMANDS = {
     "backup": Subcommand("admin", "Back up the site while it runs."),
     "restore": Subcommand("admin", "Restore a backup into a new site."),
     "accounts": Subcommand("admin", "Manage the teachers' accounts."),
+    "lti": Subcommand("lti", "Register Moodle or another learning platform."),
 }
 
 

@@ -9,7 +9,7 @@ import sys
 import time
 from base64 import b64encode
 from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from email.utils import parsedate_to_datetime
 from functools import partial
 from pathlib import Path
@@ -30,6 +30,7 @@ from webapp.paths import lab_runtime
 from webapp.server import DOCTOR, SOCKETS
 from webapp.server.jobs.enforced import unenforced_limits
 from webapp.server.jobs.pool import JOB_S_MAX
+from webapp.server.limits.retention import wall_ms
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
@@ -37,7 +38,8 @@ from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import database_file, existing_file
-from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables, revision_of
+from webapp.store.platform_store import PlatformStore
+from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables, is_upgraded, revision_of
 from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import secrets
 
@@ -108,8 +110,10 @@ def _findings() -> Iterator[Finding]:
     yield from check_server(settings, secret)
     if settings.site:
         yield from check_site(settings, settings.site, secret)
-    if settings.lti:
-        yield from check_platforms(settings.lti)
+    try:
+        yield from check_lti(settings, has_database=finding.state == "OK")
+    except StoreFailed as error:
+        yield unknown(f"Can't check the learning platforms: {error}")
 
 
 def check_settings(settings: ServerSettings) -> Iterator[Finding]:
@@ -260,44 +264,60 @@ def check_redis(url: str) -> Finding:
     return ok("Redis responds.")
 
 
-def check_platforms(path: Path) -> Iterator[Finding]:
+def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Finding]:
+    """Check the platforms that are registered by hand, and those in the database."""
+    with spare_space(settings.data_dir), ExitStack() as stack:
+        store = None
+        if has_database:
+            url = settings.database_url or sqlite_url(database_file(settings))
+            database = stack.enter_context(closing(Database(url, read_only=True)))
+            store = PlatformStore(database, wall_ms) if is_upgraded(database) else None
+        if not settings.lti and not (store and store.registrations()):
+            return
+        if settings.offers_lti:
+            yield from check_platforms(settings.lti, store)
+        else:
+            yield problem(
+                "A learning platform is registered, but can't use this site. Set QUORUMSCOPE_SITE, and run: pip install"
+                " 'quorumscope[lti]'"
+            )
+
+
+def check_platforms(path: Path | None, store: PlatformStore | None = None) -> Iterator[Finding]:
     """Fetch the keys of each learning platform, as for a launch, and an access token, as for a grade."""
     # Only a site with LTI has its libraries.
-    from webapp.assignments.lti.platforms import Platforms
+    from webapp.assignments.lti.launches import SCORE_SCOPE
+    from webapp.assignments.lti.outgoing import failure_reason
+    from webapp.assignments.lti.platforms import Platforms, fetch_keys
 
     try:
-        platforms = Platforms(path)
+        platforms = Platforms(path, store)
     except SettingError as error:
         yield problem(str(error))
         return
     for platform in platforms.all:
         name = f"{platform.issuer} (client {platform.client_id})"
+        if platform in platforms.in_file:
+            keys_advice = f"Check key_set_url in {path}."
+            token_advice = f"Check client_id and auth_token_url in {path}."
+        else:
+            keys_advice = f"Check that this computer can reach {platform.key_set_url}."
+            token_advice = "If the tool was deleted there, use `quorumscope lti remove`."
         try:
-            platforms.fetch_keys(platform)
+            fetch_keys(platform.key_set_url)
         except Exception as error:
-            yield problem(
-                f"Can't get the keys of {name}, so no one can sign in from there ({_platform_reason(error)}). Check"
-                f" key_set_url in {path}."
-            )
+            reason = failure_reason(error)
+            yield problem(f"Can't get the keys of {name}, so no one can sign in from there ({reason}). {keys_advice}")
             continue
         try:
-            platforms.grade_service(platform)
+            platforms.connector(platform).get_access_token([SCORE_SCOPE])
         except Exception as error:
             yield problem(
-                f"{name} gives no access token, so it gets no grades ({_platform_reason(error)}). Check client_id and"
-                f" auth_token_url in {path}. The platform must accept grades, and reach this site's /lti/jwks."
+                f"{name} gives no access token, so it gets no grades ({failure_reason(error)}). The platform must"
+                f" accept grades, and reach this site's /lti/jwks. {token_advice}"
             )
         else:
             yield ok(f"{name} sends its keys, and an access token for grades.")
-
-
-def _platform_reason(error: Exception) -> str:
-    """Name an error without its text, which can quote the platform's answer."""
-    if (answer := getattr(error, "response", None)) is not None:
-        return f"status {answer.status_code}"
-    # An answer that isn't JSON is both.
-    is_network = isinstance(error, OSError) and not isinstance(error, ValueError)
-    return type(error).__name__ if is_network else "unexpected answer"
 
 
 # Requests: to the server directly, and through the site's proxies
