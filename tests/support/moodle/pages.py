@@ -67,7 +67,8 @@ def authorize() -> str:
 
 @pages.get("/modedit.php")
 def activity_form() -> str:
-    form = """<form method="post" hidden><input type="hidden" name="JWT"><button>Save and return to course</button></form>
+    form = """<form method="post" hidden><input type="hidden" name="JWT">
+        <button>Save and return to course</button></form>
         <script>function processContentItemReturnData(token) {
             document.querySelector("iframe").remove();
             document.forms[0].JWT.value = token;
