@@ -503,7 +503,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
     other_account = _other_account(class_id, state)
     # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
     check(access, state)
-    is_empty = not (state.people.members or state.coursework.known_items or state.platform)
+    is_empty = not (state.people.members or state.coursework.known_items or state.platform.course)
     next_access = Access(class_id, "teacher", token_id=state.token_id, next_id=new_token_id())
     deleted_titles = {
         chapter_id: versions[-1].chapter.title
@@ -521,7 +521,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             code=classroom.row.code or "",
             door=state.people.door,
             waiting=classroom.waiting.requests,
-            platform=state.platform.title if state.platform else None,
+            platform=state.platform.title if state.platform.course else None,
             other_account=other_account,
             projector=classes.tokens.issue(class_id, state, "viewer"),
             next_token=classes.tokens.sign(next_access),

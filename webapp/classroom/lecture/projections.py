@@ -187,7 +187,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         title=state.title,
         code="" if state.people.door == "closed" else code,
         door=state.people.door,
-        has_platform=state.platform is not None,
+        has_platform=state.platform.course is not None,
         has_assignments=bool(state.coursework.assignments),
         is_live=live.is_on,
         is_taught=live.is_on and has_teacher,

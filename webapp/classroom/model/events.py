@@ -20,6 +20,7 @@ Door: TypeAlias = Literal["open", "ask", "closed"]
 Mode: TypeAlias = Literal["watch", "solo", "together"]
 Phase: TypeAlias = Literal["voting", "voting_again", "running", "answered", "closed"]
 Reply: TypeAlias = Literal["correct", "silent", Misbehavior]
+TermSign: TypeAlias = Literal["start_moved", "students_gone", "grades_gone"]
 
 Outcome: TypeAlias = Literal["solved", "wrong", "self_reported", "not_passing"]
 """The server has checked that a hand-in is ``solved`` or ``wrong``. For the lab, the student's browser says that the
@@ -314,20 +315,68 @@ class PlatformCourse(Struct, frozen=True):
     context: str
 
 
+class PlatformUser(Struct, frozen=True):
+    """A user of a learning platform, as one of its registrations of this site names them."""
+
+    issuer: str
+    client_id: str
+    user: str
+
+
+class PlatformServices(Struct, frozen=True):
+    """The URLs of a course's columns and of its members, and the scopes that we have for grades."""
+
+    line_items: str | None = None
+    members: str | None = None
+    scopes: tuple[str, ...] = ()
+
+
 class PlatformConnected(_Event, frozen=True):
+    """A teacher has chosen this class for a course, or has said that its term goes on."""
+
     course: PlatformCourse
     title: str
+    start_ms: int | None = None
 
 
 class PlatformDisconnected(_Event, frozen=True):
     pass
 
 
-class Launched(_Event, frozen=True):
-    """A launch was accepted, and the chapter's points go to the URL ``line_item``.
+class CourseDescribed(_Event, frozen=True):
+    """A launch has said something new about the connected course."""
 
-    This names no student, so erasing one doesn't allow a replay.
-    """
+    title: str
+    services: PlatformServices
+    start_ms: int | None = None
+
+
+class ColumnFound(_Event, frozen=True):
+    """A launch has shown which chapter a column is for. None: not for one of this class."""
+
+    line_item: str
+    chapter: str | None
+
+
+class NewTermSuspected(_Event, frozen=True):
+    sign: TermSign
+
+
+class ChapterAliased(_Event, frozen=True):
+    """Activities with these references, which were made for other classes, open this chapter."""
+
+    chapter: str
+    references: tuple[str, ...]
+
+
+class TeacherLinked(_Event, frozen=True):
+    """A platform's user has proved that they teach this class. That holds until the link for teachers is replaced."""
+
+    user: PlatformUser
+
+
+class Launched(_Event, frozen=True):
+    """Version 3.0 logged each launch. It means the same as ``ColumnFound``."""
 
     nonce: str
     chapter: str
@@ -352,6 +401,7 @@ class GradeSent(_Event, frozen=True):
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
+    | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent

@@ -71,8 +71,8 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return size_of(event) + 2 * _ENTRY_BYTES * len(receipts)
         case events.GradeSent(user=user, line_item=line_item) if (user, line_item) in state.grades_sent:
             return 0
-        case events.Launched(nonce, chapter_id, line_item) if state.line_items.get(chapter_id) == line_item:
-            return 2 * _ENTRY_BYTES + size_of(nonce)
+        case events.Launched(line_item=line_item) if line_item is None or line_item in state.platform.columns:
+            return 0
     return _ENTRY_BYTES + size_of(event)
 
 

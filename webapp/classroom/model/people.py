@@ -101,6 +101,7 @@ class People:
         # The platform's users, each with their student.
         self.users: dict[str, str] = {}
         self.users_before_merges: dict[str, str] = {}
+        self._issuer: str | None = None
 
     @property
     def students(self) -> list[Member]:
@@ -194,6 +195,11 @@ class People:
                     self._merge(self.members[member_id], self.members[into])
             case events.MemberLinked(member_id, user):
                 self.users[user] = self.users_before_merges[user] = member_id
+            case events.PlatformConnected(course):
+                # Another platform can have the same IDs for other people.
+                if self._issuer not in (None, course.issuer):
+                    self._forget_platform_users()
+                self._issuer = course.issuer
             case HandedIn():
                 self._hand_in(event, seq)
             case events.Attended(member_id):
@@ -201,7 +207,7 @@ class People:
             case MemberPlaced(member_id, _, str(client)):
                 self.members[member_id].client = client
 
-    def forget_platform_users(self) -> None:
+    def _forget_platform_users(self) -> None:
         self.users = {}
         self.users_before_merges = {}
         for member in self.members.values():

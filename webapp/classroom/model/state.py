@@ -8,10 +8,11 @@ from webapp.classroom.model.coursework import Coursework
 from webapp.classroom.model.events import Event
 from webapp.classroom.model.lectures import Lectures, Live
 from webapp.classroom.model.people import People
+from webapp.classroom.model.platform import PlatformConnection
 
 
 class ClassState:
-    """The state of a class after ``seq`` events. Each of its three parts gets every event, and changes only itself."""
+    """The state of a class after ``seq`` events. Each of its parts gets every event, and changes only itself."""
 
     def __init__(self) -> None:
         self.seq = 0
@@ -23,12 +24,8 @@ class ClassState:
         self.people = People()
         self.coursework = Coursework()
         self.lectures = Lectures(self.coursework.chapters)
+        self.platform = PlatformConnection(self.coursework)
 
-        self.platform: events.PlatformConnected | None = None
-        self.last_course: events.PlatformCourse | None = None
-        self.nonces: set[str] = set()
-        # By chapter: the URL that takes its points.
-        self.line_items: dict[str, str] = {}
         # By user and line item: the points that were last sent, and their maximum.
         self.grades_sent: dict[tuple[str, str], tuple[int, int]] = {}
 
@@ -47,6 +44,7 @@ class ClassState:
         self.people.apply(event, self.seq, wall_ms)
         self.coursework.apply(event, wall_ms)
         self.lectures.apply(event, self.seq, wall_ms)
+        self.platform.apply(event)
         match event:
             case events.ClassNamed(title):
                 self.title = title
@@ -55,24 +53,8 @@ class ClassState:
                 self.token_id = token_id or str(int(self.token_id) + 1)
             case events.AddedToAccount():
                 self.was_added_to_account = True
-            case events.PlatformConnected():
-                self._connect(event)
-            case events.PlatformDisconnected():
-                self.platform = None
-                self.line_items = {}
-            case events.Launched(nonce, chapter_id, line_item):
-                self.nonces.add(nonce)
-                if line_item is not None:
-                    self.line_items[chapter_id] = line_item
             case events.GradeSent(_, user, line_item, points, points_max):
                 self.grades_sent[user, line_item] = points, points_max
-
-    def _connect(self, event: events.PlatformConnected) -> None:
-        # Another platform can have the same IDs for other people.
-        if self.last_course not in (None, event.course):
-            self.people.forget_platform_users()
-        self.platform = event
-        self.last_course = event.course
 
 
 ReadState: TypeAlias = Callable[[], ClassState]

@@ -243,7 +243,7 @@ def end_leaked_access(state: ClassState, command: ReplaceLink) -> list[Event]:
 
 def disconnect_platform(state: ClassState, *, students: bool) -> list[Event]:
     """Return the events that disconnect a class's platform, and perhaps revoke the tokens of its ``students``."""
-    if state.platform is None:
+    if state.platform.course is None:
         return []
     from_platform = set(state.people.users.values()) if students else set()
     devices = (member_id for member_id in state.people.members if state.people.merged(member_id) in from_platform)

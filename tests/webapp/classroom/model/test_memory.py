@@ -122,7 +122,7 @@ HOSTILE: dict[str, Callable[[], Iterable[Event]]] = {
     "cards": lambda: [events.QuestionAsked(("A", "B"), card=draw("crashes", 1, lambda: None).card)] * 30,
     "lectures": lambda: [events.ItemStarted("replication", 0, "lesson-one-leader"), events.LiveChanged(False)] * 500,
     "late work": late_work,
-    "launches": lambda: (events.Launched(f"{number:032}", "c1", "column") for number in range(2_000)),
+    "columns": lambda: (events.ColumnFound(f"{number:080}", "c1") for number in range(2_000)),
     "grades": lambda: (events.GradeSent("m1", f"user {number}", "a" * 200, 1, 2) for number in range(1_000)),
     "be the node": be_the_node,
 }

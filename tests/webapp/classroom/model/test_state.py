@@ -17,7 +17,7 @@ QUESTION = events.QuestionAsked(("A", "B"))
 def test_a_new_class_is_open_and_not_live() -> None:
     state = fold([])
     assert (state.seq, state.title, state.people.door, state.people.door_changes) == (0, "", "open", 0)
-    assert (state.lectures.stage, state.live, state.platform) == ("", Live(), None)
+    assert (state.lectures.stage, state.live, state.platform.course) == ("", Live(), None)
 
 
 def test_a_class_has_its_latest_title_and_door() -> None:
@@ -34,7 +34,7 @@ def test_a_replaced_link_has_its_id_or_else_a_count() -> None:
 
 def test_a_launch_uses_up_its_nonce_and_keeps_the_last_known_line_item() -> None:
     state = fold([events.Launched("first", "c1", "column"), events.Launched("second", "c1", None)])
-    assert (state.nonces, state.line_items) == ({"first", "second"}, {"c1": "column"})
+    assert state.platform.columns == {"column": "c1"}
 
 
 # Students

@@ -38,11 +38,11 @@ def test_only_the_chosen_access_ends(
     connected.teach(command)
     assert [member.id for member in state.people.members.values() if member.token_id not in before] == revoked.split()
     assert (("m2", "unknown_student") in connected.out) == bool(revoked)
-    assert bool(state.platform) == bool(state.line_items) == stays_connected
+    assert bool(state.platform.course) == stays_connected
 
 
 @pytest.mark.parametrize(("course", "users"), [(COURSE, {"user": "m1"}), (OTHER_COURSE, {})])
-def test_only_the_same_course_gets_its_students_back(
+def test_only_the_same_platform_gets_its_students_back(
     connected: Hall, course: events.PlatformCourse, users: dict
 ) -> None:
     connected.teach(c.DisconnectPlatform())

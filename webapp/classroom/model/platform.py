@@ -1,0 +1,78 @@
+"""A class's connection to a course on a learning platform, such as Moodle.
+
+An activity there names its chapter by a *reference*: ``quorums``, or ``CLASS.c1``. Every class can have a ``c1``, so a
+teacher's own chapter needs the ID of the class for which the activity was made.
+"""
+
+from webapp.classroom.model import events
+from webapp.classroom.model.coursework import Coursework
+from webapp.classroom.model.events import Event, PlatformCourse, PlatformServices, PlatformUser, TermSign
+
+
+class PlatformConnection:
+    """What a class knows from launches, and from its teachers' choices. Without a ``course``, it isn't connected."""
+
+    def __init__(self, coursework: Coursework) -> None:
+        self._coursework = coursework
+        self.course: PlatformCourse | None = None
+        # These two stay after a disconnection.
+        self.last_course: PlatformCourse | None = None
+        self.title = ""
+        # How often a teacher has chosen this class for a course.
+        self.choices = 0
+        # When the course began, as of the latest choice.
+        self.start_ms: int | None = None
+        # Why the course may be in a new term. The next choice answers that.
+        self.new_term_sign: TermSign | None = None
+
+        self.services = PlatformServices()
+        # By its URL: the chapter of each column whose activity someone has opened.
+        self.columns: dict[str, str] = {}
+        # By a reference to another class: the chapter that it means here.
+        self.aliases: dict[str, str] = {}
+        # Those who have proved that they teach this class.
+        self.teachers: set[PlatformUser] = set()
+
+    def chapter_of(self, class_id: str, reference: str) -> str | None:
+        """Return the chapter that a reference means in this class, which has this ID. Return None if it has none."""
+        named_class, _, chapter_id = reference.rpartition(".")
+        if reference in self.aliases:
+            chapter_id = self.aliases[reference]
+        elif chapter_id in self._coursework.versions and named_class not in ("", class_id):
+            return None
+        return chapter_id if chapter_id in self._coursework.chapters else None
+
+    def reference_to(self, class_id: str, chapter_id: str) -> str:
+        return f"{class_id}.{chapter_id}" if chapter_id in self._coursework.versions else chapter_id
+
+    def apply(self, event: Event) -> None:
+        """Apply what an event means for the connection, if anything."""
+        match event:
+            case events.PlatformConnected(course, title, start_ms):
+                if course != self.last_course:
+                    self.services = PlatformServices()
+                    self.columns = {}
+                self.course = self.last_course = course
+                self.title = title
+                self.start_ms = start_ms
+                self.new_term_sign = None
+                self.choices += 1
+            case events.PlatformDisconnected():
+                self.course = None
+                self.new_term_sign = None
+            case events.CourseDescribed(title, services, start_ms):
+                self.title = title
+                self.services = services
+                self.start_ms = start_ms
+            case events.Launched(_, chapter_id, str(line_item)) | events.ColumnFound(line_item, str(chapter_id)):
+                self.columns[line_item] = chapter_id
+            case events.ColumnFound(line_item, None):
+                self.columns.pop(line_item, None)
+            case events.NewTermSuspected(sign):
+                self.new_term_sign = sign
+            case events.ChapterAliased(chapter_id, references):
+                self.aliases |= dict.fromkeys(references, chapter_id)
+            case events.TeacherLinked(user):
+                self.teachers.add(user)
+            case events.LinkReplaced():
+                self.teachers = set()
