@@ -1,5 +1,7 @@
 """What the HTTP requests about assignments return. Times are in milliseconds since 1970."""
 
+from typing import Literal, TypeAlias
+
 from msgspec import Struct
 
 from engine.checks.history import Note
@@ -132,6 +134,54 @@ class ClassResults(Struct, frozen=True):
     seq: int
     students: list[StudentResults]
     removed: list[RemovedStudent]
+
+
+GradeReason: TypeAlias = Literal[
+    "waiting", "not_enrolled", "refused", "locked", "overridden", "not_linked", "removed", "two_accounts"
+]
+ColumnReason: TypeAlias = Literal[
+    "no_column", "no_known_column", "two_columns", "unknown_column", "withdrawn", "other_grades", "hidden", "scaled"
+]
+
+
+class GradeDifference(Struct, frozen=True):
+    """Why a platform doesn't have a student's points in the ``column`` with this URL, and its HTTP ``status``."""
+
+    reason: GradeReason
+    member: str
+    name: str
+    chapter: str
+    column: str | None = None
+    status: int | None = None
+
+
+class ColumnNote(Struct, frozen=True):
+    """Something about whole ``columns`` of a platform's gradebook, with their ``labels`` if we can read them."""
+
+    reason: ColumnReason
+    chapter: str | None
+    columns: list[str]
+    labels: list[str]
+
+
+class GradebookReport(Struct, frozen=True):
+    """How a platform's gradebook differs from the results. Grades have only ``arrived`` if we've read them there.
+
+    Attributes:
+        is_checking: Whether a newer report will soon be ready.
+        notes: The differences that are intended.
+        not_opened: The names of the course's learners who aren't in the class.
+    """
+
+    status: Literal[
+        "checking", "arrived", "differs", "unverified", "unreachable", "denied", "new_term", "not_connected"
+    ]
+    checked_ms: int | None = None
+    is_checking: bool = False
+    differences: list[GradeDifference] = []
+    warnings: list[ColumnNote] = []
+    notes: list[ColumnNote] = []
+    not_opened: list[str] = []
 
 
 class LiveAnswer(Struct, frozen=True):

@@ -2,6 +2,7 @@
 
 import logging
 import math
+import re
 import threading
 from collections import deque
 from collections.abc import Generator, Sequence
@@ -21,6 +22,7 @@ from pylti1p3.exception import LtiKeyException
 from pylti1p3.registration import Registration
 from pylti1p3.service_connector import ServiceConnector, TServiceConnectorResponse
 from pylti1p3.tool_config import ToolConfDict
+from requests.structures import CaseInsensitiveDict
 
 from engine.model.outcomes import Refused
 from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE, Id, Launch, Url
@@ -36,6 +38,8 @@ KEYS_FRESH_MS = 300_000
 KEYS_KEPT_MS = 3_600_000
 KEY_FETCHES_PER_MINUTE = 6
 PAGES_MAX = 200
+# Moodle's Link header has curly quotes and &amp;, so the library would stop after the first page.
+_NEXT_LINK = re.compile(r"<([^<>]*)>;\s*rel=[^a-z,]{0,3}next")
 
 _log = logging.getLogger(__name__)
 
@@ -75,6 +79,9 @@ class _Connector(ServiceConnector):
 
     def make_service_request(self, scopes: Sequence[str], url: str, **options: Any) -> TServiceConnectorResponse:
         answer = super().make_service_request(scopes, url, **options)
+        links = CaseInsensitiveDict(answer["headers"]).get("Link", "")
+        if next_link := _NEXT_LINK.search(links):
+            answer["next_page_url"] = next_link[1].replace("&amp;", "&")
         if answer["next_page_url"]:
             check_stays(url, answer["next_page_url"])
         return answer

@@ -400,12 +400,45 @@ class MemberLinked(_Event, frozen=True):
     user: str
 
 
+class Score(Struct, frozen=True, gc=False):
+    """What a platform should know about an assignment: its visible points, and when it was handed in, if at all."""
+
+    points: int | None
+    points_max: int
+    submitted_ms: int | None = None
+
+
 class GradeSent(_Event, frozen=True):
+    """The platform has accepted a ``Score``."""
+
     member: str
     user: str
     line_item: str
-    points: int
+    points: int | None
     points_max: int
+    submitted_ms: int | None = None
+
+
+class Refusal(Struct, frozen=True, gc=False):
+    """Why a score hasn't arrived.
+
+    Attributes:
+        status: The platform's HTTP status, or 0 without an answer. With 200, it has kept another grade anyway.
+        found: The grade that it had instead.
+        is_enrolled: Whether it listed the user as a learner, if it has such a list.
+    """
+
+    status: int
+    found: float | None = None
+    is_enrolled: bool | None = None
+
+
+class GradeRefused(_Event, frozen=True):
+    member: str
+    user: str
+    line_item: str
+    score: Score
+    refusal: Refusal
 
 
 Event: TypeAlias = (
@@ -414,7 +447,7 @@ Event: TypeAlias = (
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
     | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
-    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
+    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered | GradeRefused
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
 )  # fmt: skip
 

@@ -27,6 +27,7 @@ _ITEM_BYTES = 500
 _POLL_BYTES = 510
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
+_DELIVERY_BYTES = 340
 # An entry of a dictionary or a set, or a number in a list.
 _ENTRY_BYTES = 40
 # A student's list of hand-ins for one item.
@@ -69,8 +70,8 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return _POLL_BYTES + size_of(event)
         case events.LateWorkCounted(receipts=receipts):
             return size_of(event) + 2 * _ENTRY_BYTES * len(receipts)
-        case events.GradeSent(user=user, line_item=line_item) if (user, line_item) in state.grades_sent:
-            return 0
+        case events.GradeSent(_, user, line_item) | events.GradeRefused(_, user, line_item):
+            return 0 if (user, line_item) in state.grades.deliveries else _DELIVERY_BYTES + size_of(user)
         case events.Launched(line_item=line_item) if line_item is None or line_item in state.platform.columns:
             return 0
     return _ENTRY_BYTES + size_of(event)

@@ -6,6 +6,7 @@ from typing import TypeAlias
 from webapp.classroom.model import events
 from webapp.classroom.model.coursework import Coursework
 from webapp.classroom.model.events import Event
+from webapp.classroom.model.grades import SentGrades
 from webapp.classroom.model.lectures import Lectures, Live
 from webapp.classroom.model.people import People
 from webapp.classroom.model.platform import PlatformConnection
@@ -25,9 +26,7 @@ class ClassState:
         self.coursework = Coursework()
         self.lectures = Lectures(self.coursework.chapters)
         self.platform = PlatformConnection(self.coursework)
-
-        # By user and line item: the points that were last sent, and their maximum.
-        self.grades_sent: dict[tuple[str, str], tuple[int, int]] = {}
+        self.grades = SentGrades()
 
     @property
     def live(self) -> Live:
@@ -45,6 +44,7 @@ class ClassState:
         self.coursework.apply(event, wall_ms)
         self.lectures.apply(event, self.seq, wall_ms)
         self.platform.apply(event)
+        self.grades.apply(event, self.seq, wall_ms)
         match event:
             case events.ClassNamed(title):
                 self.title = title
@@ -53,8 +53,6 @@ class ClassState:
                 self.token_id = token_id or str(int(self.token_id) + 1)
             case events.AddedToAccount():
                 self.was_added_to_account = True
-            case events.GradeSent(_, user, line_item, points, points_max):
-                self.grades_sent[user, line_item] = points, points_max
 
 
 ReadState: TypeAlias = Callable[[], ClassState]

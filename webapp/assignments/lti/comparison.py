@@ -1,0 +1,230 @@
+"""Compare a platform's gradebook with a class's results. Pure.
+
+A *column* is what LTI calls a line item, and is known by its URL. A *user* is the platform's ID for a student.
+"""
+
+import math
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from msgspec import Struct, structs
+
+from webapp.assignments import results
+from webapp.classroom.model.chapters import Item
+from webapp.classroom.model.events import Score
+from webapp.classroom.model.grades import CellKey, Delivery
+from webapp.classroom.model.people import Member
+from webapp.classroom.model.state import ClassState
+from webapp.i18n.text_validation import mark_hidden
+
+NO_SCORE = Score(None, 0)
+
+# Instead of an HTTP status. The score may have arrived.
+NO_ANSWER = 0
+# These may go away without any change that we can see. Moodle answers 500 both for a fault and for a locked grade.
+_MAY_PASS = (401, 403, 409, 500)
+# After the last of these pauses, such a refusal is final, too.
+RETRY_PAUSES_MS = (2_000, 60_000, 3_600_000, 86_400_000)
+
+# Platforms round to two decimals, or more.
+_ROUNDING = 0.00501
+_TEXT_MAX = 100
+
+
+class Column(Struct, frozen=True, rename="camel"):
+    """If the platform doesn't let us read it, it only has its ``id``."""
+
+    id: str
+    label: str | None = None
+    score_maximum: float | None = None
+    resource_id: str | None = None
+    tag: str | None = None
+
+
+class Result(Struct, frozen=True, gc=False):
+    score: float
+    maximum: float
+
+
+class Reading(Struct, frozen=True):
+    """What a platform has told us about a course.
+
+    Attributes:
+        is_listed: Whether these are all of our ``columns``, and not only those of opened activities.
+        results: By column, and then by user. Unreadable columns and empty cells are left out.
+        learners: Their names by user, if the platform lists them.
+    """
+
+    columns: list[Column]
+    is_listed: bool = False
+    results: dict[str, dict[str, Result]] = {}
+    learners: dict[str, str] | None = None
+
+    def is_enrolled(self, user: str) -> bool | None:
+        return None if self.learners is None else user in self.learners
+
+
+class Cell(Struct, frozen=True):
+    """A cell of the gradebook: the score that it should have, the ``last`` one that we sent, and its ``result``."""
+
+    member: str
+    user: str
+    chapter: str
+    column: str
+    score: Score
+    last: Delivery | None
+    is_readable: bool = False
+    result: Result | None = None
+    is_enrolled: bool | None = None
+
+    @property
+    def key(self) -> CellKey:
+        return self.user, self.column
+
+    @property
+    def found(self) -> float | None:
+        return self.result.score if self.result else None
+
+    def as_in(self, reading: Reading) -> "Cell":
+        return structs.replace(
+            self,
+            is_readable=self.column in reading.results,
+            result=reading.results.get(self.column, {}).get(self.user),
+            is_enrolled=reading.is_enrolled(self.user),
+        )
+
+    @property
+    def is_verified(self) -> bool:
+        """Whether we've read the right grade. The platform scales points to the column's maximum."""
+        if self.result is None or self.score.points is None:
+            return self.is_readable and self.result is None and self.score.points is None
+        one_point = self.result.maximum / self.score.points_max
+        return abs(self.result.score - self.score.points * one_point) <= min(_ROUNDING, one_point / 2)
+
+    @property
+    def differs(self) -> bool:
+        """Whether we've read another grade."""
+        return self.is_readable and not self.is_verified
+
+    @property
+    def is_unanswered(self) -> bool:
+        return bool(self.last and self.last.refusal and self.last.refusal.status == NO_ANSWER)
+
+    @property
+    def due_ms(self) -> float:
+        """When to send the score: 0 for now, and infinity for not until something changes."""
+        last = self.last
+        if last is None:
+            # We only take back our own grades.
+            return math.inf if self.score == NO_SCORE else 0
+        if last.is_outdated or not _says_the_same(last.score, self.score):
+            return 0
+        if last.refusal is None:
+            return 0 if self.differs and self.score.points is not None else math.inf
+        if self.is_unanswered:
+            # A result doesn't show whether the time of the hand-in has arrived, so try once more in any case.
+            return math.inf if self.is_verified and last.refusals > 1 else 0
+        if self.is_verified:
+            return math.inf
+
+        is_back = self.is_enrolled and not last.refusal.is_enrolled
+        has_changed = self.is_readable and self.found != last.refusal.found
+        if is_back or has_changed:
+            return 0
+        if last.refusal.status in _MAY_PASS and last.refusals <= len(RETRY_PAUSES_MS):
+            return last.at_ms + RETRY_PAUSES_MS[last.refusals - 1]
+        return math.inf
+
+
+def for_display(text: str | None) -> str:
+    return mark_hidden((text or "")[:_TEXT_MAX])
+
+
+def _says_the_same(sent: Score, score: Score) -> bool:
+    # Version 3.0 logged points without a time. An upgrade shouldn't write to the gradebooks of all earlier terms.
+    if sent.points and sent.submitted_ms is None:
+        return (sent.points, sent.points_max) == (score.points, score.points_max)
+    return sent == score
+
+
+def score_of(state: ClassState, member: Member, chapter: str, items: Mapping[str, Item], now_ms: int) -> Score:
+    """Return a student's score in an assignment. Like their own page, it doesn't show hidden results."""
+    item_results = results.results(state, member, chapter, items, now_ms)
+    if not item_results:
+        # Platforms leave empty grades out of their totals, so missing work needs a 0.
+        is_open = state.coursework.assignments[chapter].is_on_time(now_ms)
+        return NO_SCORE if is_open else Score(0, results.points_max(items))
+
+    # Practice after the deadline mustn't make the earlier work look late.
+    counting = [result for result in item_results.values() if result.is_counted or not result.is_late]
+    submitted_ms = max(result.at_ms for result in counting or item_results.values())
+    points = results.points(item_results)
+    if points == 0 and any(result.word == "answered" for result in item_results.values()):
+        return Score(None, 0, submitted_ms)
+    return Score(points, results.points_max(items), submitted_ms)
+
+
+def graded_chapters(state: ClassState) -> dict[str, dict[str, Item]]:
+    """Return the items of the assignments that give points."""
+    return {chapter: items for chapter, items in results.assigned(state).items() if results.points_max(items)}
+
+
+def without_reading(state: ClassState) -> Reading:
+    """Return what launches alone say about a course."""
+    return Reading([Column(url) for url in state.platform.columns])
+
+
+def columns_by_chapter(class_id: str, state: ClassState, reading: Reading) -> dict[str | None, list[Column]]:
+    """Return the unknown columns under None. A label says nothing, because a teacher can type anything there."""
+    by_chapter: dict[str | None, list[Column]] = {}
+    for column in reading.columns:
+        chapter = state.platform.columns.get(column.id) or state.platform.chapter_of(class_id, column.resource_id or "")
+        by_chapter.setdefault(chapter, []).append(column)
+    return by_chapter
+
+
+def cells(
+    class_id: str, state: ClassState, reading: Reading, now_ms: int, yield_control: Callable[[], Any] = lambda: None
+) -> Iterator[Cell]:
+    """Yield a cell for each student from the platform in each column of each assignment."""
+    columns = columns_by_chapter(class_id, state, reading)
+    for chapter, items in graded_chapters(state).items():
+        if chapter not in columns:
+            continue
+        for user, member_id in list(state.people.users.items()):
+            yield_control()  # Other tasks may withdraw the assignment.
+            member = state.people.members[member_id]
+            if member.removed or chapter not in state.coursework.assignments:
+                continue
+            score = score_of(state, member, chapter, items, now_ms)
+            for column in columns[chapter]:
+                last = state.grades.deliveries.get((user, column.id))
+                yield Cell(member_id, user, chapter, column.id, score, last).as_in(reading)
+
+
+def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:
+    """Return the grades that had arrived in the readable columns: those that are gone, and those that are kept."""
+    arrived = {
+        (user, column)
+        for (user, column), delivery in state.grades.deliveries.items()
+        if delivery.has_grade and not delivery.is_outdated and column in reading.results
+    }
+    kept = {(user, column) for user, column in arrived if user in reading.results[column]}
+    return arrived - kept, kept
+
+
+def maximum_tag(points_max: float) -> str:
+    """Return the tag with which a column remembers the maximum that we gave it, even in a copy of its course."""
+    return f"max={points_max:g}"
+
+
+def outdated_maxima(class_id: str, state: ClassState, reading: Reading) -> dict[str, int]:
+    """Return the new maximum of each column whose chapter has changed, unless a teacher has set their own."""
+    columns = columns_by_chapter(class_id, state, reading)
+    maxima = {}
+    for chapter, items in graded_chapters(state).items():
+        for column in columns.get(chapter, ()):
+            is_ours = column.tag == maximum_tag(column.score_maximum or 0)
+            if is_ours and column.score_maximum != results.points_max(items):
+                maxima[column.id] = results.points_max(items)
+    return maxima

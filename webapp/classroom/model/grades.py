@@ -1,0 +1,76 @@
+"""The scores that a class has sent to a learning platform, and what became of them."""
+
+from sys import intern
+from typing import TypeAlias
+
+from msgspec import Struct, structs
+
+from webapp.classroom.model import events
+from webapp.classroom.model.events import Event, GradeRefused, GradeSent, Score
+
+CellKey: TypeAlias = tuple[str, str]
+"""The platform's ID for a student, and the URL of a column."""
+
+# A lecture has thousands of these, and they change no grade.
+_UNRELATED = (
+    events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
+    | events.ModeChanged | events.GroupJoined | events.MessageAnswered | events.ActivityAdvanced | events.MemberEdited
+)  # fmt: skip
+
+
+class Delivery(Struct, frozen=True, gc=False):
+    """The latest attempt to write one cell of the gradebook.
+
+    Attributes:
+        has_grade: Whether the cell had a grade afterward.
+        refusals: How often in a row the platform has given this ``refusal`` for this score.
+        is_outdated: Whether a teacher has connected the class again since. The course may have been reset.
+    """
+
+    score: Score
+    at_ms: int
+    has_grade: bool
+    refusal: events.Refusal | None = None
+    refusals: int = 0
+    is_outdated: bool = False
+
+
+class SentGrades:
+    def __init__(self) -> None:
+        self.deliveries: dict[CellKey, Delivery] = {}
+        # The columns whose latest answer was 404.
+        self.missing_columns: set[str] = set()
+        # The latest event that may have changed a grade, and its time.
+        self.changed_seq = 0
+        self.changed_ms = 0
+        # The latest event after which the platform may have other columns or students.
+        self.course_seq = 0
+
+    def repeats(self, event: GradeRefused) -> int:
+        """Return how often in a row the same has already happened."""
+        last = self.deliveries.get((event.user, event.line_item))
+        is_same = last and not last.is_outdated and (last.score, last.refusal) == (event.score, event.refusal)
+        return last.refusals if last and is_same else 0
+
+    def apply(self, event: Event, seq: int, wall_ms: int) -> None:
+        """Apply what the event with the number ``seq`` means for grades, if anything."""
+        match event:
+            case GradeSent(_, user, line_item, points, points_max, submitted_ms):
+                score = Score(points, points_max, submitted_ms)
+                self.deliveries[intern(user), intern(line_item)] = Delivery(score, wall_ms, points is not None)
+                self.missing_columns.discard(line_item)
+            case GradeRefused(_, user, line_item, score, refusal):
+                has_grade = refusal.found is not None and score.points is not None
+                delivery = Delivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
+                self.deliveries[intern(user), intern(line_item)] = delivery
+                if refusal.status == 404:
+                    self.missing_columns.add(line_item)
+            case events.PlatformConnected():
+                for key, delivery in self.deliveries.items():
+                    self.deliveries[key] = structs.replace(delivery, is_outdated=True)
+                self.course_seq = seq
+            case events.CourseDescribed() | events.ColumnFound() | events.Launched() | events.ChapterAliased():
+                self.course_seq = seq
+        if not isinstance(event, (GradeSent, GradeRefused, _UNRELATED)):
+            self.changed_seq = seq
+            self.changed_ms = wall_ms
