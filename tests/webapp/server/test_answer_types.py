@@ -29,6 +29,7 @@ FILES = {
 PAGES_OR_REDIRECTS = {
     "GET /",
     "GET /r/<room_id>",
+    "POST /class/<class_id>/lti/student",
     "GET /lti/login",
     "POST /lti/login",
     "POST /lti/launch",

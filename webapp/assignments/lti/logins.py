@@ -18,24 +18,33 @@ from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import Platforms, refused_launch
 from webapp.i18n.languages import answer_in
-from webapp.server.http.security import address
+from webapp.server.http import responses, security
 from webapp.server.site import site
 from webapp.store.platform_store import PlatformStore
 
 
 @blueprint.route("/lti/login", methods=["GET", "POST"])
-def login() -> Response:
+def login() -> Response | str:
     """Send the browser to the platform for an ID token. Raises Refused("unknown_platform")."""
     platform = site()[Platforms].find(request.values.get("iss", ""), request.values.get("client_id"))
     hints = {name: request.values[name] for name in ("login_hint", "lti_message_hint") if name in request.values}
     nonce = secrets.token_urlsafe(16)
     state = pages.sign("state", [nonce, pages.is_in_frame()])
     query = hints | {"scope": "openid", "response_type": "id_token", "response_mode": "form_post", "prompt": "none"}
-    query |= {"client_id": platform.client_id, "redirect_uri": address("lti.launch"), "state": state, "nonce": nonce}
+    query |= {"client_id": platform.client_id, "redirect_uri": security.address("lti.launch")}
+    query |= {"state": state, "nonce": nonce}
     separator = "&" if "?" in platform.auth_login_url else "?"
-    response = redirect(platform.auth_login_url + separator + urlencode(query), 303)
-    pages.allow_frames()
-    return response if pages.is_in_frame() else pages.with_cookie(response, f"lti-{nonce}", nonce)
+    onward = platform.auth_login_url + separator + urlencode(query)
+    if not pages.is_in_frame():
+        return pages.with_cookie(redirect(onward, 303), f"lti-{nonce}", nonce)
+
+    security.allow_any_frame()
+    is_platforms_form = platform.auth_login_url.startswith(f"{request.origin}/")
+    if is_platforms_form or not request.referrer:
+        return redirect(onward, 303)
+    # Canvas and Open edX show courses on hosts that their registrations don't name. Only the browser knows those.
+    again = "?" + urlencode(hints | {"iss": platform.issuer, "client_id": platform.client_id})
+    return responses.page("assignments/login", {"platforms": pages.platform_urls()}, onward=onward, again=again)
 
 
 def unverified() -> Launch:

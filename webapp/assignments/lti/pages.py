@@ -34,9 +34,13 @@ def is_in_frame() -> bool:
 
 def allow_frames(*urls: str) -> None:
     """Let the registered platforms, and the sites with these URLs, show the answer in a frame."""
-    for platform in site()[Platforms].all:
-        security.allow("frame-ancestors", platform.issuer, platform.auth_login_url)
-    security.allow("frame-ancestors", *urls)
+    security.allow("frame-ancestors", *platform_urls(), *urls)
+
+
+def platform_urls() -> list[str]:
+    """Return a URL on each site that belongs to a registered platform."""
+    urls = (url for platform in site()[Platforms].all for url in (platform.issuer, platform.auth_login_url))
+    return [url for url in urls if url.startswith(("http://", "https://"))]
 
 
 @blueprint.errorhandler(Refused)

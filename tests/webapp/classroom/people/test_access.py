@@ -215,7 +215,7 @@ PAGES = routes("GET", """
     /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
     /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
-    /teach/<class_id>/lectures/<lecture> /class/<class_id>/lectures/<lecture>
+    /teach/<class_id>/lectures/<lecture> /class/<class_id>/lectures/<lecture> /class/<class_id>/frame
 """)  # fmt: skip
 
 OF_ROOMS = routes("GET", """
