@@ -6,6 +6,8 @@ from itertools import count
 from msgspec.structs import replace
 
 from tests.support import ROOT
+from webapp.store.schema import REVISION, TABLES
+from webapp.store.tables import metadata
 from webapp.store.database import Database
 from webapp.store.log_store import ClassEntry, Entry, RoomRow
 
@@ -27,3 +29,10 @@ def class_entry(seq: int, wall_ms: int = 5) -> ClassEntry:
 
 
 SAMPLES = ROOT / "tests" / "webapp" / "store" / "samples"
+
+
+def downgrade(database: Database, revision: str) -> None:
+    """Drop the tables that an earlier revision didn't have."""
+    with database.transaction() as connection:
+        metadata.drop_all(connection, [table for table in TABLES[REVISION] if table not in TABLES[revision]])
+        connection.exec_driver_sql(f"UPDATE alembic_version SET version_num = '{revision}'")

@@ -77,13 +77,13 @@ def is_upgraded(database: Database) -> bool:
         return revision_of(connection) == REVISION
 
 
-def upgrade(connection: Connection, revision: str = REVISION) -> None:
+def upgrade(connection: Connection) -> None:
     """Run the migrations that a database lacks. Call this inside a transaction.
 
     The earlier version then refuses the database. So only a server and ``restore`` do this, and no other command.
     """
     lock_until_commit(connection, _CREATION_LOCK)
-    if revision_of(connection) == revision:
+    if revision_of(connection) == REVISION:
         return
 
     # Alembic is slow to import, and most starts don't need it.
@@ -93,7 +93,7 @@ def upgrade(connection: Connection, revision: str = REVISION) -> None:
     config = Config(attributes={"connection": connection})
     # In an option, % starts a variable.
     config.set_main_option("script_location", str(Path(__file__).with_name("migrations")).replace("%", "%%"))
-    command.upgrade(config, revision)
+    command.upgrade(config, REVISION)
 
 
 def ensure_tables(database: Database, *, create: bool = True) -> None:

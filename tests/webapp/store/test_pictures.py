@@ -9,16 +9,16 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import inspect, select
 
-from tests.support.store import Empty, class_entry
+from tests.support.store import Empty, class_entry, downgrade
 from webapp.cli import main
 from webapp.settings import ServerSettings
 from webapp.store.backup import NotEmpty, read_backup, write_backup
 from webapp.store.database import Database
 from webapp.store.log_store import ClassRow, SeqTaken, StoreFailed
 from webapp.store.opening import open_file, open_upgraded
-from webapp.store.schema import REVISION, ensure_tables, revision_of
+from webapp.store.schema import REVISION, TABLES, ensure_tables, revision_of
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
-from webapp.store.tables import class_pictures, pictures
+from webapp.store.tables import class_pictures, metadata, pictures
 
 
 def add_class(database: Database, class_id: str, **urls: str) -> SqlClassStore:
@@ -84,12 +84,9 @@ def test_a_backup_has_the_pictures(database: Database, empty: Empty) -> None:
 # The upgrade
 
 
-def downgrade(database: Database) -> None:
+def make_old(database: Database) -> None:
     """Make it a database of version 3.0, with one class."""
-    with database.transaction() as connection:
-        class_pictures.drop(connection)
-        pictures.drop(connection)
-        connection.exec_driver_sql("UPDATE alembic_version SET version_num = '0009'")
+    downgrade(database, "0009")
     add_class(database, "old")
 
 
@@ -103,7 +100,7 @@ def start_server(database: Database) -> None:
 
 
 def test_workers_that_start_together_upgrade_once(database: Database) -> None:
-    downgrade(database)
+    make_old(database)
     with ThreadPoolExecutor(3) as workers:
         list(workers.map(start_server, [database] * 3))
     assert schema(database) == (REVISION, True)
@@ -111,7 +108,7 @@ def test_workers_that_start_together_upgrade_once(database: Database) -> None:
 
 
 def test_a_failed_upgrade_changes_nothing(database: Database) -> None:
-    downgrade(database)
+    make_old(database)
     with database.connect() as connection:
         connection.exec_driver_sql("CREATE TABLE class_pictures (id TEXT)")
     with pytest.raises(StoreFailed):
@@ -120,7 +117,7 @@ def test_a_failed_upgrade_changes_nothing(database: Database) -> None:
 
 
 def test_an_old_database_stays_old_without_a_server(database: Database, empty: Empty) -> None:
-    downgrade(database)
+    make_old(database)
     backup = list(write_backup(database))
     assert b'"schema":"0009"' in backup[0]
     assert restored(database, empty()).class_length("old") == 1
@@ -133,7 +130,7 @@ def test_an_old_database_stays_old_without_a_server(database: Database, empty: E
 def test_doctor_and_backup_change_no_byte_of_an_old_database(tmp_path: Path) -> None:
     file = tmp_path / "rooms.sqlite3"
     with closing(open_file(file)) as database:
-        downgrade(database)
+        make_old(database)
     before = file.read_bytes()
     runner = CliRunner(env={"QUORUMSCOPE_DATA": str(tmp_path), "PORT": "0"})
     assert "The server will add tables" in runner.invoke(main, ["doctor"]).output

@@ -16,7 +16,11 @@ from webapp.settings import ServerSettings
 from webapp.store.database import Database
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
-from webapp.store.schema import ensure_tables, upgrade
+from webapp.store.schema import REVISION, TABLES, ensure_tables, revision_of, upgrade
+from webapp.store.backup import read_backup, write_backup
+from webapp.store.log_store import ClassRow, StoreFailed
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
+from tests.support.store import Empty, downgrade
 from webapp.store.tables import metadata
 
 REFUSAL = "from another version of Quorumscope"
@@ -106,3 +110,29 @@ def test_an_upgraded_database_has_the_tables_in_the_code(tmp_path: Path) -> None
         with old.transaction() as connection:
             upgrade(connection)
         assert structure(old) == structure(new), "a change to a table needs a new revision, and a migration"
+
+
+@pytest.mark.parametrize("revision", TABLES)
+def test_each_revision_upgrades_and_restores(database: Database, empty: Empty, revision: str) -> None:
+    downgrade(database, revision)
+    SqlClassStore(SqlLogStore(database)).create_class(ClassRow("old", "CODE"))
+    restored = empty()
+    ensure_tables(restored)
+    assert read_backup(restored, list(write_backup(database)))["classes"] == 1
+
+    with database.transaction() as connection:
+        upgrade(connection)
+        assert revision_of(connection) == REVISION
+    assert structure(database) == structure(restored)
+    assert list(write_backup(database))[1:] == list(write_backup(restored))[1:]
+
+
+def test_a_failed_migration_undoes_the_earlier_ones(database: Database) -> None:
+    downgrade(database, "0009")
+    with database.connect() as connection:
+        connection.exec_driver_sql("CREATE TABLE spent_values (id TEXT)")
+    with pytest.raises(StoreFailed), database.transaction() as connection:
+        upgrade(connection)
+    with database.connect() as connection:
+        assert revision_of(connection) == "0009"
+        assert not inspect(connection).has_table("pictures")

@@ -124,19 +124,24 @@ class _KeyCache:
         self._fetched_ms = -math.inf
         self._attempts_ms = deque([-math.inf] * KEY_FETCHES_PER_MINUTE, KEY_FETCHES_PER_MINUTE)
         self._fetching = threading.Lock()
+        self._finished_fetches = 0
 
     def keys(self, key_id: object, now_ms: int) -> list[dict[str, Any]]:
         """Return the keys, after fetching them if they're old or lack this one."""
         if not self._has_fresh(key_id, now_ms):
-            # A whole class may arrive at once, and waits for the same fetch.
+            # A whole class may arrive at once. It waits for a single fetch, even if that fails.
+            finished_before = self._finished_fetches
             with self._fetching:
-                may_fetch = now_ms - self._attempts_ms[0] >= 60_000
-                if may_fetch and not self._has_fresh(key_id, now_ms):
-                    self._attempts_ms.append(now_ms)
-                    with suppress(requests.RequestException, ValueError):
-                        self._keys = fetch_keys(self._url)
-                        self._fetched_ms = now_ms
+                if self._finished_fetches == finished_before and now_ms - self._attempts_ms[0] >= 60_000:
+                    self._fetch(now_ms)
         return self._keys if now_ms - self._fetched_ms < KEYS_KEPT_MS else []
+
+    def _fetch(self, now_ms: int) -> None:
+        self._attempts_ms.append(now_ms)
+        with suppress(requests.RequestException, ValueError):
+            self._keys = fetch_keys(self._url)
+            self._fetched_ms = now_ms
+        self._finished_fetches += 1
 
     def _has_fresh(self, key_id: object, now_ms: int) -> bool:
         return now_ms - self._fetched_ms < KEYS_FRESH_MS and any(key.get("kid") == key_id for key in self._keys)

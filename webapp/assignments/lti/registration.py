@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 import requests
-from flask import Blueprint, Response, render_template, request, send_from_directory
+from flask import Blueprint, render_template, request
 from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, field
 from pylti1p3.dynamic_registration import DynamicRegistration, generate_key_pair
@@ -23,7 +23,6 @@ from webapp.assignments.lti.outgoing import failure_reason, is_same_origin, plat
 from webapp.assignments.lti.platforms import Platform, Platforms
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
-from webapp.paths import STATIC
 from webapp.server.http import responses
 from webapp.server.http.security import address, allow_any_frame
 from webapp.server.logs import emit
@@ -145,7 +144,7 @@ class _Registration(DynamicRegistration):
         return sentence("app.tagline")
 
     def get_logo_uri(self) -> str:
-        return address("lti_registration.icon")
+        return ""
 
     def get_domain(self) -> str:
         return urlsplit(self.get_target_link_uri()).netloc
@@ -174,6 +173,8 @@ class _Registration(DynamicRegistration):
     def lti_registration_data(self) -> dict[str, Any]:
         registration = super().lti_registration_data()
         registration[_TOOL_CONFIGURATION]["custom_parameters"] = _CUSTOM_PARAMETERS
+        # The library insists on a logo, but other sites can't load our pictures.
+        del registration["logo_uri"]
         return registration
 
     def complete_registration(
@@ -231,14 +232,6 @@ def register() -> str:
         raise
     emit(_log, "platform_registered", issuer=platform.issuer, client_id=platform.client_id)
     return _page("registered")
-
-
-@blueprint.get("/lti/icon.svg")
-def icon() -> Response:
-    """Return the icon for a platform's pages. The addresses of static files change with their content."""
-    # This also lets other sites load it.
-    allow_any_frame()
-    return send_from_directory(STATIC, "icon.svg")
 
 
 @blueprint.errorhandler(Refused)

@@ -203,7 +203,7 @@ PUBLIC = routes("GET", """
     /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password
-    /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console
+    /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console /lti/register
 """) | routes("POST", """
     /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
     /lti/login /ticket
