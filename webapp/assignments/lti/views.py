@@ -1,4 +1,4 @@
-"""The addresses of LTI. A site only has them if it has platforms."""
+"""The addresses of LTI. A site only has them if platforms can register."""
 
 from pathlib import Path
 
@@ -9,6 +9,7 @@ from webapp.assignments.lti import courses  # noqa: F401 (it adds its routes)
 from webapp.assignments.lti.grades import GradeSender
 from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import Platforms
+from webapp.assignments.lti.registration import blueprint as registration
 from webapp.classroom.registry import Classes
 from webapp.server.http.responses import JsonResponse
 from webapp.server.site import Site, site
@@ -27,6 +28,7 @@ def set_up(site: Site, path: Path | None) -> None:
     site.ticks.append(sender.tick)
     site.tasks.append(sender.send_forever)
     site.app.register_blueprint(blueprint)
+    site.app.register_blueprint(registration)
 
 
 @blueprint.get("/lti/jwks")
