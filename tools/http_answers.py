@@ -11,7 +11,7 @@ from flask import Flask
 from msgspec import Struct
 
 from webapp.app import create_app
-from webapp.assignments.answers import PlatformOffer
+from webapp.assignments.answers import GradebookReport, PlatformOffer
 from webapp.challenges.rules import AttackResult, DesignResult
 from webapp.histories.charts import CheckedText
 from webapp.rooms.counterexamples import Demonstration
@@ -25,6 +25,7 @@ _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResu
 
 # These need optional libraries, so the application here doesn't have them.
 _WITH_LTI = ("GET /classes/<class_id>/lti", "POST /classes/<class_id>/lti")
+_GRADEBOOK = ("GET /classes/<class_id>/gradebook", "POST /classes/<class_id>/gradebook")
 
 
 class HttpAnswer(Struct, frozen=True):
@@ -42,6 +43,7 @@ def http_answers() -> dict[str, HttpAnswer]:
         with closing(site):
             answers = {request: answer_of(view) for request, view in views_of(app).items()}
     answers |= dict.fromkeys(_WITH_LTI, HttpAnswer(PlatformOffer))
+    answers |= dict.fromkeys(_GRADEBOOK, HttpAnswer(GradebookReport))
     return {request: answer for request, answer in answers.items() if answer}
 
 

@@ -20,6 +20,7 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { ClassDialogs } from "./class_dialogs.js";
+import { Gradebook } from "./gradebook.js";
 
 /** How often to ask who is at the door, and at most how often to load the results. */
 const DOOR_MS = 3000;
@@ -36,6 +37,7 @@ class ClassPage {
     this.boot = boot;
     this.requests = requests;
     this.dialogs = new ClassDialogs(this);
+    this.gradebook = new Gradebook(this, this.dialogs.dialog);
     this.summary = /** @type {ClassSummary} */ (/** @type {unknown} */ (null));
     /** @type {StudentResults[]} */
     this.students = [];
@@ -80,6 +82,7 @@ class ClassPage {
         this.loaded = { seq, ms: summary.now_ms };
       }
     }
+    void this.gradebook.update(this.loaded.seq);
     this.draw();
   }
 
@@ -109,6 +112,7 @@ class ClassPage {
         </div>
         <address-warning></address-warning>
         ${this.notices()}
+        ${this.gradebook.line()}
         <section class="card flush class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
           <thead><tr><td><a href=${urlOf(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>
             ${chapters.map((chapter) => this.heading(chapter))}</tr></thead>

@@ -59,6 +59,8 @@ class Moodle(Site):
         self.fetch_keys: Callable[[str], Any] = lambda url: requests.get(url).json()
         # While this is set, every request gets 503.
         self.is_down = False
+        # This runs before each request, and can answer it as another platform would.
+        self.intercept: Callable[[], Any] = lambda: None
         # This many of the next scores are handled, but their connection ends without an answer.
         self.answers_to_lose = 0
         # The real one only splits a list if the request has a limit.
@@ -72,7 +74,7 @@ class Moodle(Site):
         app.extensions["moodle"] = self
         app.register_blueprint(services)
         app.register_blueprint(pages)
-        app.before_request(lambda: abort(503) if self.is_down else None)
+        app.before_request(lambda: abort(503) if self.is_down else self.intercept())
         app.after_request(self._deliver)
         self._server = make_server("127.0.0.1", port, app, threaded=True, request_handler=_SilentHandler)
         # For a browser, this is another site than 127.0.0.1.

@@ -212,8 +212,9 @@ class Reconciler:
         """Start the due rounds. Each platform has one thread, so it gets one request at a time, and delays no other."""
         for issuer in self._due_issuers():
             if issuer not in self._threads or not self._threads[issuer].is_alive():
-                self._threads[issuer] = threading.Thread(target=self._run_platform, args=(issuer,), daemon=True)
-                self._threads[issuer].start()
+                thread = threading.Thread(target=self._run_platform, args=(issuer,), name="grades", daemon=True)
+                self._threads[issuer] = thread
+                thread.start()
 
     def run_due(self) -> None:
         """Run the due rounds in this thread."""

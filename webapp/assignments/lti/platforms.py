@@ -16,7 +16,6 @@ import msgspec
 import requests
 from jwcrypto.jwk import JWK
 from msgspec import Struct, structs
-from pylti1p3.assignments_grades import AssignmentsGradesService
 from pylti1p3.contrib.flask import FlaskMessageLaunch, FlaskRequest
 from pylti1p3.exception import LtiKeyException
 from pylti1p3.registration import Registration
@@ -25,7 +24,7 @@ from pylti1p3.tool_config import ToolConfDict
 from requests.structures import CaseInsensitiveDict
 
 from engine.model.outcomes import Refused
-from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE, Id, Launch, Url
+from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url
 from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
 from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
 from webapp.server.limits.retention import wall_ms
@@ -293,9 +292,3 @@ class Platforms:
     def connector(self, course: PlatformCourse | Platform) -> ServiceConnector:
         """Return a connector for one batch of requests to a platform. Raises Refused("unknown_platform")."""
         return _Connector(self.registration(course))
-
-    def grade_service(self, course: PlatformCourse | Platform) -> AssignmentsGradesService:
-        """Get an access token from a platform, and return a service that uses it."""
-        connector = self.connector(course)
-        connector.get_access_token([SCORE_SCOPE])
-        return AssignmentsGradesService(connector, {"scope": [SCORE_SCOPE]})

@@ -2,15 +2,21 @@
 
 from pathlib import Path
 
+from flask import request
 from itsdangerous import URLSafeTimedSerializer
 from werkzeug.wrappers import Response
 
+from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti import courses  # noqa: F401 (it adds its routes)
-from webapp.assignments.lti.grades import GradeSender
+from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.registration import blueprint as registration
 from webapp.classroom.registry import Classes
+from webapp.classroom.views import allowed
+from webapp.rooms.registry import Rooms
+from webapp.server.endpoints import Cost, costs
+from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
 from webapp.server.site import Site, site
 from webapp.store.platform_store import PlatformStore
@@ -22,11 +28,12 @@ def set_up(site: Site, path: Path | None) -> None:
     platforms = Platforms(path, store)
     platforms.index_earlier_courses()
     site.add(store)
-    sender = GradeSender(site[Classes], platforms, site.settings.worker)
+    reconciler = Reconciler(site[Classes], platforms, site.settings.worker, store.indexed_classes())
+    site.add(reconciler)
     site.add(platforms)
     site.add(URLSafeTimedSerializer(site.secret("lti")))
-    site.ticks.append(sender.tick)
-    site.tasks.append(sender.send_forever)
+    site.ticks.append(reconciler.tick)
+    site.tasks.append(reconciler.run_forever)
     site.app.register_blueprint(blueprint)
     site.app.register_blueprint(registration)
 
@@ -34,3 +41,14 @@ def set_up(site: Site, path: Path | None) -> None:
 @blueprint.get("/lti/jwks")
 def jwks() -> Response:
     return JsonResponse(site()[Platforms].jwks())
+
+
+@blueprint.route("/classes/<class_id>/gradebook", methods=["GET", "POST"])
+@costs(Cost.LONG)
+def gradebook(class_id: str) -> JsonResponse[GradebookReport]:
+    """Return how the platform's gradebook differs from the results. A POST checks it again, in the background."""
+    allowed(class_id, "manage")
+    reconciler = site()[Reconciler]
+    if request.method == "POST":
+        reconciler.check_now(class_id)
+    return responses.large_json(reconciler.report(class_id, site()[Rooms].yield_control))

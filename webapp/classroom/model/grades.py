@@ -22,7 +22,7 @@ class Delivery(Struct, frozen=True, gc=False):
     """The latest attempt to write one cell of the gradebook.
 
     Attributes:
-        has_grade: Whether the cell had a grade afterward.
+        has_grade: Whether the cell had a grade from us afterward.
         refusals: How often in a row the platform has given this ``refusal`` for this score.
         is_outdated: Whether a teacher has connected the class again since. The course may have been reset.
     """
@@ -60,7 +60,10 @@ class SentGrades:
                 self.deliveries[intern(user), intern(line_item)] = Delivery(score, wall_ms, points is not None)
                 self.missing_columns.discard(line_item)
             case GradeRefused(_, user, line_item, score, refusal):
-                has_grade = refusal.found is not None and score.points is not None
+                last = self.deliveries.get((user, line_item))
+                had_grade = last is not None and last.has_grade and not last.is_outdated
+                # A teacher's own grade (200) isn't ours.
+                has_grade = had_grade and refusal.status != 200 and None not in (refusal.found, score.points)
                 delivery = Delivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
                 self.deliveries[intern(user), intern(line_item)] = delivery
                 if refusal.status == 404:

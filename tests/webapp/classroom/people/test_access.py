@@ -227,11 +227,11 @@ FOR_TEACHERS = routes("GET", """
     /classes/<class_id> /classes/<class_id>/chapters/<chapter_id> /classes/<class_id>/code.zip
     /classes/<class_id>/export /classes/<class_id>/lti /classes/<class_id>/members/<member>
     /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
-    /classes/<class_id>/lectures/<lecture>
+    /classes/<class_id>/lectures/<lecture> /classes/<class_id>/gradebook
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
     /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/question
-    /classes/<class_id>/sandbox
+    /classes/<class_id>/sandbox /classes/<class_id>/gradebook
 """) | routes("DELETE", "/classes/<class_id> /classes/<class_id>/members/<member>")  # fmt: skip
 
 ACCOUNT_FORMS = routes("POST", """

@@ -1,0 +1,178 @@
+/**
+ * How a learning platform's gradebook differs from the results: one line on the teacher's page, and its details.
+ *
+ * @import { ColumnNote, GradebookReport, GradeDifference } from "../wire.js"
+ * @import { Dialog } from "../classroom/forms.js"
+ * @import { Page } from "./class_dialogs.js"
+ */
+import { html, nothing } from "lit";
+import { button } from "../classroom/forms.js";
+import { moment, reasonOf } from "../lib/class_requests.js";
+import { toast } from "../lib/dom.js";
+import { t } from "../lib/words.js";
+
+/** How often to load the report if the class doesn't change. Each time, the server reads the platform. */
+const IDLE_MS = 300_000;
+const OUTAGE_MS = 15_000;
+/** Longer lists of names start closed. */
+const NAMES_SHOWN = 8;
+const NAMES_IN_LINE = 3;
+
+/** @param {Iterable<string>} texts */
+const listOf = (texts) => new Intl.ListFormat(document.documentElement.lang).format(texts);
+
+export class Gradebook {
+  /** @param {Page} page @param {Dialog} dialog */
+  constructor(page, dialog) {
+    this.page = page;
+    this.dialog = dialog;
+    /** @type {GradebookReport | null} */
+    this.report = null;
+    /** The results that the report belongs to, and when it was requested. */
+    this.loaded = { seq: -1, ms: 0 };
+    this.isLoading = false;
+  }
+
+  /** Load the report if it may have changed. @param {number} seq that of the results on the page */
+  async update(seq) {
+    const { boot, summary } = this.page;
+    if (!boot.has_lti || !summary.platform) {
+      this.report = null;
+      return;
+    }
+    const { report, loaded } = this;
+    const isDown = report?.status === "unreachable" || report?.status === "denied";
+    const isOld = summary.now_ms - loaded.ms > (isDown ? OUTAGE_MS : IDLE_MS);
+    const isCurrent = report && !report.is_checking && seq === loaded.seq && !isOld;
+    if (isCurrent || this.isLoading) return;
+
+    this.isLoading = true;
+    const answer = await this.page.requests.ask("gradebook");
+    this.isLoading = false;
+    this.loaded = { seq, ms: summary.now_ms };
+    // An earlier report might wrongly say that all grades have arrived.
+    this.report = "error" in answer ? null : answer;
+    this.page.draw();
+  }
+
+  async checkNow() {
+    const answer = await this.page.requests.ask("gradebook", "POST");
+    if ("error" in answer) return toast(reasonOf(answer));
+    this.report = answer;
+    this.page.draw();
+  }
+
+  line() {
+    const { report } = this;
+    if (!report || report.status === "not_connected") return nothing;
+    const needsTeacher = ["unreachable", "denied"].includes(report.status) || this.problems(report).length > 0;
+    const open = () => this.dialog.open(t("gradebook.title"), () => this.details());
+    return html`<p id="gradebook" class="card small row notice ${needsTeacher ? "accent" : ""}">
+      <span>${this.headline(report)}${this.absent(report)} <small class="soft">${checked(report)}</small></span>
+      ${report.status === "new_term" ? nothing : button(t("gradebook.details"), open, "small")}</p>`;
+  }
+
+  /** @param {GradebookReport} report */
+  absent({ not_opened, status }) {
+    return not_opened.length && status === "arrived" ? ` ${t("gradebook.not_opened", {}, not_opened.length)}` : "";
+  }
+
+  /** @param {GradebookReport} report */
+  headline(report) {
+    if (report.status !== "differs") return t(`gradebook.status.${report.status}`);
+    const problems = this.problems(report);
+    if (problems.length === 0) return t("gradebook.sending");
+    const more = problems.length > 2 ? [t("gradebook.more", {}, problems.length - 2)] : [];
+    return [...problems.slice(0, 2), ...more].join(" ");
+  }
+
+  /** Return a sentence for each thing that won't go away by itself. @param {GradebookReport} report */
+  problems({ differences, warnings }) {
+    const names = new Set(differences.filter(({ reason }) => reason !== "waiting").map(({ name }) => name));
+    const who = names.size > NAMES_IN_LINE ? t("class.students", {}, names.size) : listOf(names);
+    const ofColumns = groups(warnings, ({ reason }) => reason).map((notes) => this.aboutColumns(notes));
+    return names.size ? [t("gradebook.differs", { who }), ...ofColumns] : ofColumns;
+  }
+
+  /** @param {[ColumnNote, ...ColumnNote[]]} notes with the same reason */
+  aboutColumns(notes) {
+    const titles = notes.flatMap(({ chapter, labels }) => (chapter ? [this.titleOf(chapter, labels[0])] : labels));
+    return t(`gradebook.column.${notes[0].reason}`, { titles: quoted(titles) });
+  }
+
+  /** @param {string} chapter @param {string} [fallback] for a deleted chapter */
+  titleOf(chapter, fallback = chapter) {
+    return this.page.summary.chapters.find(({ id }) => id === chapter)?.title ?? fallback;
+  }
+
+  details() {
+    const { report } = this;
+    if (!report) return nothing;
+    const { status, warnings, differences, notes, not_opened } = report;
+    const hasAdvice = ["unreachable", "denied", "unverified"].includes(status);
+    const columnParts = (/** @type {readonly ColumnNote[]} */ all) =>
+      groups(all, ({ reason }) => reason).map((group) => this.columnPart(group));
+    const absent = () =>
+      part(t("gradebook.not_opened", {}, not_opened.length), t("gradebook.advice.not_opened"), not_opened);
+    return html`<div class="form gradebook">
+      ${status === "differs" ? nothing : part(this.headline(report), hasAdvice ? t(`gradebook.advice.${status}`) : "")}
+      ${columnParts(warnings)}
+      ${groups(differences, ({ reason, status }) => (reason === "refused" ? status : reason)).map((group) => this.studentPart(group))}
+      ${not_opened.length ? absent() : nothing}
+      ${columnParts(notes)}
+      <p class="row">${button(t("gradebook.check"), () => this.checkNow())}<small class="soft">${checked(report)}</small></p>
+    </div>`;
+  }
+
+  /** @param {[ColumnNote, ...ColumnNote[]]} notes with the same reason */
+  columnPart(notes) {
+    const [{ reason }] = notes;
+    const labels = reason === "two_columns" ? notes.map((note) => quoted(note.labels)).filter(Boolean) : [];
+    return part(this.aboutColumns(notes), t(`gradebook.advice.${reason}`), labels);
+  }
+
+  /** @param {[GradeDifference, ...GradeDifference[]]} differences with the same reason */
+  studentPart(differences) {
+    const [{ reason, status }] = differences;
+    const students = groups(differences, ({ member }) => member).map((own) => {
+      const titles = new Set(own.map(({ chapter }) => this.titleOf(chapter)));
+      return html`${own[0].name} <span class="soft">· ${[...titles].join(" · ")}</span>`;
+    });
+    const advice = t(`gradebook.advice.${reason === "refused" ? adviceFor(status) : reason}`);
+    return part(t(`gradebook.grade.${reason}`, { status: status ?? 0 }), advice, students);
+  }
+}
+
+/** @param {number | null} status of a refused grade */
+function adviceFor(status) {
+  if (status === 401 || status === 403) return "denied";
+  if (status === 404) return "deleted";
+  return status === 409 ? "clock" : "refused";
+}
+
+/** @param {readonly string[]} titles */
+const quoted = (titles) => listOf(titles.map((title) => t("gradebook.quoted", { title })));
+
+/** @param {GradebookReport} report */
+function checked({ status, is_checking, checked_ms }) {
+  if (is_checking && status !== "checking") return t("gradebook.checking");
+  return checked_ms === null ? "" : t("gradebook.checked", { at: moment(checked_ms) });
+}
+
+/** @param {string} heading @param {string} advice @param {readonly unknown[]} items */
+function part(heading, advice, items = []) {
+  const list = items.length ? html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>` : nothing;
+  const closed = html`<details><summary>${t("gradebook.show_all", {}, items.length)}</summary>${list}</details>`;
+  return html`<div><h3>${heading}</h3><p class="soft">${advice}</p>${items.length > NAMES_SHOWN ? closed : list}</div>`;
+}
+
+/** @template T @param {readonly T[]} items @param {(item: T) => unknown} keyOf @returns {[T, ...T[]][]} */
+function groups(items, keyOf) {
+  const byKey = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!byKey.has(key)) byKey.set(key, []);
+    byKey.get(key).push(item);
+  }
+  return [...byKey.values()];
+}
