@@ -6,10 +6,10 @@ from itertools import count
 from msgspec.structs import replace
 
 from tests.support import ROOT
-from webapp.store.schema import REVISION, TABLES
-from webapp.store.tables import metadata
 from webapp.store.database import Database
 from webapp.store.log_store import ClassEntry, Entry, RoomRow
+from webapp.store.schema import REVISION, TABLES
+from webapp.store.tables import metadata
 
 NUMBERS = count(1)
 

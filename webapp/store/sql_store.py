@@ -37,7 +37,16 @@ from webapp.store.log_store import (
 )
 from webapp.store.pictures import add_pictures, drop_pictures, picture_digests
 from webapp.store.rows import struct_of
-from webapp.store.tables import SafeText, class_log, class_replays, classes, log, platform_classes, replaced_codes, rooms
+from webapp.store.tables import (
+    SafeText,
+    class_log,
+    class_replays,
+    classes,
+    log,
+    platform_classes,
+    replaced_codes,
+    rooms,
+)
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
 _USED_EVERY_MS = 3_600_000

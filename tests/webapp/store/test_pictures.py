@@ -16,9 +16,9 @@ from webapp.store.backup import NotEmpty, read_backup, write_backup
 from webapp.store.database import Database
 from webapp.store.log_store import ClassRow, SeqTaken, StoreFailed
 from webapp.store.opening import open_file, open_upgraded
-from webapp.store.schema import REVISION, TABLES, ensure_tables, revision_of
+from webapp.store.schema import REVISION, ensure_tables, revision_of
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
-from webapp.store.tables import class_pictures, metadata, pictures
+from webapp.store.tables import pictures
 
 
 def add_class(database: Database, class_id: str, **urls: str) -> SqlClassStore:

@@ -9,18 +9,16 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import inspect
 
-from tests.support.store import SAMPLES
+from tests.support.store import SAMPLES, Empty, downgrade
 from webapp.app import create_app
 from webapp.cli import main
 from webapp.settings import ServerSettings
+from webapp.store.backup import read_backup, write_backup
 from webapp.store.database import Database
-from webapp.store.log_store import StoreFailed
+from webapp.store.log_store import ClassRow, StoreFailed
 from webapp.store.opening import open_file
 from webapp.store.schema import REVISION, TABLES, ensure_tables, revision_of, upgrade
-from webapp.store.backup import read_backup, write_backup
-from webapp.store.log_store import ClassRow, StoreFailed
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
-from tests.support.store import Empty, downgrade
 from webapp.store.tables import metadata
 
 REFUSAL = "from another version of Quorumscope"
