@@ -11,7 +11,6 @@ from flask import Flask
 from msgspec import Struct
 
 from webapp.app import create_app
-from webapp.assignments.answers import PlatformOffer
 from webapp.challenges.rules import AttackResult, DesignResult
 from webapp.histories.charts import CheckedText
 from webapp.rooms.counterexamples import Demonstration
@@ -22,9 +21,6 @@ from webapp.settings import ServerSettings
 
 # Jobs name these in quotes, because they only import them when they run.
 _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResult, CheckedText, Demonstration)}
-
-# These need optional libraries, so the application here doesn't have them.
-_WITH_LTI = ("GET /classes/<class_id>/lti", "POST /classes/<class_id>/lti")
 
 
 class HttpAnswer(Struct, frozen=True):
@@ -41,7 +37,6 @@ def http_answers() -> dict[str, HttpAnswer]:
         app, site = create_app(ServerSettings(data_dir=Path(data)), "threading")
         with closing(site):
             answers = {request: answer_of(view) for request, view in views_of(app).items()}
-    answers |= dict.fromkeys(_WITH_LTI, HttpAnswer(PlatformOffer))
     return {request: answer for request, answer in answers.items() if answer}
 
 

@@ -244,9 +244,3 @@ class LectureSummary(Struct, frozen=True):
     now_ms: int
     chapters: list[LectureChapter]
     questions: list[LectureQuestion]
-
-
-class PlatformOffer(Struct, frozen=True):
-    """The title of the learning platform's course that a class can be connected to, if there is one."""
-
-    offered: str | None

@@ -94,6 +94,7 @@ class ClassSummary(Struct, frozen=True):
         seq: The number of its events so far.
         asks_homework: Whether showing the live question's answer ends its points in an assignment.
         platform: The title of its course on a learning platform, if it's connected.
+        may_be_new_term: Whether that course seems to have been reset, so that the teacher has to choose.
         other_account: The name of someone else's account that has added the class with the link for teachers.
         projector: The projector's access token.
         next_token: The teachers' token if they replace their link.
@@ -110,6 +111,7 @@ class ClassSummary(Struct, frozen=True):
     door: Door
     waiting: list[PendingJoin]
     platform: str | None
+    may_be_new_term: bool
     other_account: str | None
     projector: str
     next_token: str

@@ -47,7 +47,7 @@ def decide(state: ClassState, author: str | None, command: ClassCommand) -> list
         case commands.RestoreChapter(chapter_id):
             return editing.restore_chapter(state, chapter_id)
         case commands.Assign():
-            return _assign(state, command)
+            return assign(state, command)
         case commands.CountLateWork():
             return _count_late_work(state, command)
 
@@ -62,7 +62,7 @@ def decide(state: ClassState, author: str | None, command: ClassCommand) -> list
     raise Refused("not_now")
 
 
-def _assign(state: ClassState, command: commands.Assign) -> list[Event]:
+def assign(state: ClassState, command: commands.Assign) -> list[Event]:
     keys = state.coursework.keys_to_assign(command.chapter, state.coursework.chapter(command.chapter), command.extras)
     is_withdrawal = command.due_ms is None
     if not keys and not is_withdrawal:

@@ -139,8 +139,10 @@ class Classes:
 
     # Create and find
 
-    def create(self, title: str, shard: str = "", chapters: Iterable[ClassChapter] = ()) -> tuple[ClassRow, str]:
-        """Create a class with copies of these chapters. Returns it with its teachers' token.
+    def create(
+        self, title: str, shard: str = "", chapters: Iterable[tuple[str, ClassChapter]] = ()
+    ) -> tuple[ClassRow, str]:
+        """Create a class with copies of these chapters, which keep their IDs. Returns it with its teachers' token.
 
         Raises:
             Refused: empty_text, long_text, or hidden_text for the title, or like ``save_chapter``.
@@ -159,8 +161,10 @@ class Classes:
             room = self.rooms.open(next(iter(SCENARIOS)), None, class_id)
             first = [events.ClassNamed(title), events.StageChanged(room), events.LinkReplaced(access.token_id)]
             self.record(class_id, "teacher", first)
-            for chapter in chapters:
-                self.save_chapter(access, None, chapter)
+            for chapter_id, original in chapters:
+                chapter, pictures = without_pictures(original, self._picture_secret)
+                saved = editing.save(self._own(class_id).state, class_id, chapter_id, chapter, None)
+                self.record(class_id, "teacher", saved, pictures)
                 self.time_slice()
         except Refused:
             with suppress(Refused):
@@ -379,10 +383,10 @@ class Classes:
 
         return read
 
-    def chapter_files(self, class_id: str) -> Iterator[ClassChapter]:
-        """Yield a teacher's own chapters with their pictures, one at a time. Call this without the lock."""
-        for chapter in self.preload(class_id).state.coursework.own_chapters.values():
-            yield chapter_with_pictures(chapter, self.pictures(class_id))
+    def chapter_files(self, class_id: str) -> Iterator[tuple[str, ClassChapter]]:
+        """Yield a teacher's own chapters with their IDs and pictures, one at a time. Call this without the lock."""
+        for chapter_id, chapter in self.preload(class_id).state.coursework.own_chapters.items():
+            yield chapter_id, chapter_with_pictures(chapter, self.pictures(class_id))
 
     def own_lesson(self, slug: str) -> Lesson | None:
         """Return a lesson that a teacher has added to a chapter. Raises Refused("unknown_class")."""
@@ -543,7 +547,7 @@ class Classes:
             state = self._own(access.class_id).state
             if chapter_id is not None and chapter_id not in state.coursework.own_chapters:
                 raise Refused("unknown_chapter", "chapter")
-            chapter_id = chapter_id or f"c{state.coursework.saves + 1}"
+            chapter_id = chapter_id or state.coursework.next_chapter_id
             saved = editing.save(state, access.class_id, chapter_id, chapter, version)
             self.record(access.class_id, access.actor, saved, pictures)
         return chapter_id
@@ -632,7 +636,7 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
 
     # A launch is how a student comes from a platform, and removing students makes room.
-    if isinstance(first, events.Launched | events.MemberRemoved):
+    if isinstance(first, events.CourseDescribed | events.ColumnFound | events.MemberRemoved):
         return
     if isinstance(first, events.StaffSeen) or (isinstance(first, events.MemberEdited) and first.by == "platform"):
         return

@@ -78,6 +78,7 @@ from webapp.server.pieces import lazy
 from webapp.server.requests import Done, ErrorAnswer, http_status, rejected
 from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
+from webapp.store.account_store import AccountRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.sql_store import SqlClassStore
 
@@ -429,23 +430,30 @@ def create() -> JsonResponse[answers.CreatedClass]:
     form = body(CreateClass)
     classes = site()[Classes]
     account = require_account() if Accounts in site() else None
-    chapters_to_copy: Iterable[ClassChapter] = []
+    source_id = None
     if form.copy_of:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
-        chapters_to_copy = classes.chapter_files(source.class_id)
+        source_id = source.class_id
+    return JsonResponse(create_class(form.title, source_id, account))
+
+
+def create_class(title: str, source_id: str | None, account: AccountRow | None) -> answers.CreatedClass:
+    """Create a class within the site's limits, perhaps with another one's chapters. Raises Refused."""
+    classes = site()[Classes]
     site().limits.count_new_class(request.remote_addr or "")
-    row, token = classes.create(form.title, site().settings.worker, chapters_to_copy)
+    aliases = classes.preload(source_id).state.platform.inherited_by_copy(source_id) if source_id else []
+    row, token = classes.create(title, site().settings.worker, classes.chapter_files(source_id) if source_id else ())
     code = row.code or ""
     site()[JoinLimits].note_use(request.remote_addr or "", code)
-    if account is None:
-        return JsonResponse(answers.CreatedClass(row.id, code, token))
     try:
-        accounts().store.add_class(account.id, row.id)
+        classes.record(row.id, "teacher", aliases)
+        if account:
+            accounts().store.add_class(account.id, row.id)
     except Refused:
         classes.delete(row.id)
         raise
-    return JsonResponse(answers.CreatedClass(row.id, code, token, account.id))
+    return answers.CreatedClass(row.id, code, token, account.id if account else None)
 
 
 @feature.post("/classes/mine")
@@ -522,6 +530,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             door=state.people.door,
             waiting=classroom.waiting.requests,
             platform=state.platform.title if state.platform.course else None,
+            may_be_new_term=state.platform.new_term_sign is not None,
             other_account=other_account,
             projector=classes.tokens.issue(class_id, state, "viewer"),
             next_token=classes.tokens.sign(next_access),

@@ -20,8 +20,7 @@ import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-
-const MINUTE_MS = 60_000;
+import { deadlineOf, deadlineText } from "./deadlines.js";
 
 /** @param {ItemResult} result */
 const canBeCounted = ({ is_late, word }) => is_late && word !== "wrong";
@@ -229,6 +228,7 @@ export class ClassDialogs {
         <p class="row spread">${button(`${t("class.replace")}…`, replace)}${signOutLink()}</p>
         ${deleted.length ? html`<ul class="people section">${deleted}</ul>` : nothing}
         ${boot.has_lti ? html`<p class="section">${platform}</p>` : nothing}
+        ${boot.has_lti && summary.platform ? this.termButton(t("connect.change")) : nothing}
         <p class="section soft">${t("class.kept", {}, summary.kept_days)}</p>
         <p class="row">${button(`${t("class.next_term")}…`, () => this.nextTerm())}
           ${button(t("class.export"), () => requests.save("export", fileName(summary.title, "class.json")))}
@@ -236,22 +236,21 @@ export class ClassDialogs {
     );
   }
 
-  /** If the teacher has just come from a platform's course, ask whether to connect it. */
-  async offerConnection() {
-    const { offered } = await this.page.requests.ask("lti");
-    if (offered)
-      this.dialog.confirm(t("lti.connect"), t("lti.offered", { title: offered }), () => this.submit("lti", "POST"));
+  /** Return a button that leads to the same choice as in the platform's frame. @param {string} label */
+  termButton(label) {
+    const { id, token } = this.page.requests;
+    return html`<form method="post" action=${urlOf(`class/${id}/lti/teacher`)}>
+      <input type="hidden" name="token" value=${token}>
+      <button class="button" name="step" value="choose">${label}</button></form>`;
   }
 
   /** Edit an assignment's deadline and optional items, or withdraw it. @param {ChapterSummary} chapter */
   assignment({ id, title, assigned, extras, due_ms, number }) {
     const { boot, requests } = this.page;
-    const due = new Date(due_ms ?? 0);
-    const localDeadline = new Date(due.getTime() - due.getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
+    const localDeadline = deadlineText(due_ms ?? 0);
     const save = (/** @type {FormData} */ fields) => {
       const typed = String(fields.get("due"));
-      // A deadline of 23:59 includes that minute.
-      const chosen_ms = new Date(typed).getTime() + MINUTE_MS - 1;
+      const chosen_ms = deadlineOf(typed);
       const assign = () =>
         this.send({ type: "assign", chapter: id, due_ms: chosen_ms, extras: fields.getAll("extra").map(String) });
       if (typed === localDeadline || chosen_ms > this.page.summary.now_ms) void assign();

@@ -175,6 +175,10 @@ class ClassPage {
     const [signIn] = classesAs("teacher", this.requests.id);
     const claims = this.students.filter((student) => student.claims).length;
     return [
+      this.summary.may_be_new_term
+        ? html`<div class="card small accent row notice"><span>${t("lti.maybe_new_term")}</span>
+            ${dialogs.termButton(`${t("lti.choose_term")}…`)}</div>`
+        : nothing,
       isLinkSaved(this.requests)
         ? nothing
         : notice(
@@ -319,7 +323,6 @@ if (location.hash === "#own") {
   document.querySelector(".class-grid th:last-child")?.scrollIntoView({ block: "nearest" });
   history.replaceState(null, "", location.pathname + location.search);
 }
-if (boot.has_lti && page.summary && !page.summary.platform) void page.dialogs.offerConnection();
 addEventListener("pageshow", ({ persisted }) => persisted && page.load());
 (async function poll() {
   await new Promise((done) => setTimeout(done, DOOR_MS));

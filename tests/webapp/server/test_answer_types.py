@@ -33,6 +33,9 @@ PAGES_OR_REDIRECTS = {
     "GET /lti/login",
     "POST /lti/login",
     "POST /lti/launch",
+    "GET /lti/proof",
+    "POST /lti/teacher",
+    "POST /class/<class_id>/lti/teacher",
     "POST /class/<class_id>/lti",
 }
 FOR_OTHER_PROGRAMS = {

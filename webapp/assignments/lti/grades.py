@@ -345,7 +345,7 @@ class _Round:
         opened = list(self._state().platform.columns)
         self._reading = self._services.read(opened)
         # Before any score, which would cover up a reset.
-        self._record(lambda state: terms.suspect(state, self._reading))
+        self._record(lambda state: terms.suspect(state, self._reading, self._now_ms))
         if self._set_maxima():
             self._reading = self._services.read(opened)
         self._read_ms = self._now_ms

@@ -47,8 +47,8 @@ def login() -> Response | str:
     return responses.page("assignments/login", {"platforms": pages.platform_urls()}, onward=onward, again=again)
 
 
-def unverified() -> Launch:
-    """Return what the request's launch says, which is only good for finding its worker. Raises Refused."""
+def _unverified() -> Launch:
+    """Return what the request's launch says. Raises Refused."""
     try:
         claims = jwt.decode(request.form.get("id_token", ""), options={"verify_signature": False})
         launch = msgspec.convert(claims, Launch)
@@ -62,9 +62,9 @@ def unverified() -> Launch:
     return launch
 
 
-def accept() -> Launch:
-    """Return the request's launch after verifying it. That works once. Raises Refused("bad_launch")."""
-    claimed = unverified()
+def verified() -> Launch:
+    """Return the request's launch after verifying it, but don't spend it. Raises Refused("bad_launch")."""
+    claimed = _unverified()
     state = pages.read_signed("state", request.form.get("state", ""))
     if state is None:
         raise refused_launch("state")
@@ -78,8 +78,14 @@ def accept() -> Launch:
     course, launch = site()[Platforms].verify(request.form["id_token"])
     if course != launch.course:
         raise refused_launch("registration")
+    return launch
+
+
+def accept() -> Launch:
+    """Return the request's verified launch. That works once. Raises Refused("bad_launch")."""
+    launch = verified()
     # Only now, so that a stranger can't make us store anything.
-    spend(nonce)
+    spend(launch.nonce)
     pages.allow_frames(*launch.origins)
     return launch
 

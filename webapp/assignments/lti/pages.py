@@ -14,7 +14,7 @@ from webapp.server.http import responses, security
 from webapp.server.requests import http_status
 from webapp.server.site import site
 
-# How long a login can take, and how long a teacher has to confirm their course.
+# How long a login can take, and how long a signed value works by default.
 VALID_S = 600
 FORM_MAX = 100_000
 

@@ -2,6 +2,7 @@
 
 from bisect import bisect_left
 from collections.abc import Collection, Iterable
+from itertools import count
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -95,6 +96,11 @@ class Coursework:
     @property
     def own_chapters(self) -> dict[str, ClassChapter]:
         return {chapter_id: chapter for chapter_id, chapter in self.chapters.items() if chapter_id in self.versions}
+
+    @property
+    def next_chapter_id(self) -> str:
+        """A copied class keeps the IDs of its chapters, so some may be taken."""
+        return next(f"c{number}" for number in count(self.saves + 1) if f"c{number}" not in self.versions)
 
     def chapter(self, chapter_id: str) -> ClassChapter:
         """Return a chapter of the course, or a teacher's own. Raises Refused("unknown_chapter")."""

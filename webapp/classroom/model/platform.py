@@ -8,6 +8,9 @@ from webapp.classroom.model import events
 from webapp.classroom.model.coursework import Coursework
 from webapp.classroom.model.events import Event, PlatformCourse, PlatformServices, PlatformUser, TermSign
 
+# Each copy of a copy adds one to each chapter.
+ALIASES_MAX = 100
+
 
 class PlatformConnection:
     """What a class knows from launches, and from its teachers' choices. Without a ``course``, it isn't connected."""
@@ -20,7 +23,9 @@ class PlatformConnection:
         self.title = ""
         # How often a teacher has chosen this class for a course.
         self.choices = 0
-        # When the course began, as of the latest choice.
+        # The students who have first come from the platform since then.
+        self.newcomers: set[str] = set()
+        # When the course begins.
         self.start_ms: int | None = None
         # Why the course may be in a new term. The next choice answers that.
         self.new_term_sign: TermSign | None = None
@@ -45,6 +50,18 @@ class PlatformConnection:
     def reference_to(self, class_id: str, chapter_id: str) -> str:
         return f"{class_id}.{chapter_id}" if chapter_id in self._coursework.versions else chapter_id
 
+    def inherited_by_copy(self, class_id: str) -> list[events.ChapterAliased]:
+        """Return the events that make this class's activities work in its copy."""
+        coursework = self._coursework
+        used = coursework.own_chapters | coursework.assignments
+        references = {chapter_id: [f"{class_id}.{chapter_id}"] for chapter_id in used}
+        for reference, chapter_id in reversed(self.aliases.items()):
+            references.get(chapter_id, []).append(reference)
+        return [
+            events.ChapterAliased(chapter_id, tuple(reversed(newest_first[:ALIASES_MAX])))
+            for chapter_id, newest_first in references.items()
+        ]
+
     def apply(self, event: Event) -> None:
         """Apply what an event means for the connection, if anything."""
         match event:
@@ -57,6 +74,9 @@ class PlatformConnection:
                 self.start_ms = start_ms
                 self.new_term_sign = None
                 self.choices += 1
+                self.newcomers = set()
+            case events.MemberLinked(member_id):
+                self.newcomers.add(member_id)
             case events.PlatformDisconnected():
                 self.course = None
                 self.new_term_sign = None

@@ -56,7 +56,7 @@ def test_a_copy_of_an_old_class_has_references_and_outlives_it(hall: Hall) -> No
     copy, _ = classes.create("Next term", chapters=classes.chapter_files(hall.id))
     classes.delete(hall.id)
     assert "base64" not in str(classes.store.class_entries(copy.id))
-    assert list(classes.chapter_files(copy.id)) == [chapter]
+    assert list(classes.chapter_files(copy.id)) == [("c1", chapter)]
 
 
 def test_each_picture_counts_once_toward_the_limit(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,47 @@
+"""Look at the platform for signs of a reset, before someone new comes into a class."""
+
+from contextlib import suppress
+
+from webapp.assignments.lti import connections, terms
+from webapp.assignments.lti.platforms import Platforms
+from webapp.assignments.lti.services import CourseServices, Unavailable
+from webapp.classroom.registry import Classes
+from webapp.server.locks import LocksByKey
+from webapp.server.site import site
+
+# If this many students have just passed the check, the rest of the lecture hall doesn't wait for it.
+CROWD = 20
+CROWD_MS = 600_000
+# How long a launch waits for the checks before it.
+WAIT_S = 10
+
+_checking = LocksByKey()
+
+
+def check(class_id: str) -> None:
+    """Record a sign of a new term, if there's one. Call this without the lock.
+
+    A platform that doesn't answer keeps no one out. Grades are only sent after the same check.
+    """
+    lock = _checking[class_id]
+    if lock.acquire(timeout=WAIT_S):
+        try:
+            with suppress(Unavailable):
+                _check(class_id)
+        finally:
+            lock.release()
+
+
+def _check(class_id: str) -> None:
+    classes = site()[Classes]
+    state = connections.state_of(class_id)
+    platform = state.platform
+    now_ms = classes.wall_ms()
+    just_joined = sum(student.joined_ms > now_ms - CROWD_MS for student in state.people.students)
+    if platform.course is None or platform.new_term_sign or not state.people.users or just_joined >= CROWD:
+        return
+    choices = platform.choices
+    reading = CourseServices(site()[Platforms], platform.course, platform.services).read(list(platform.columns))
+    with connections.changing(class_id) as state:
+        if state.platform.course and state.platform.choices == choices:
+            classes.record(class_id, "class", terms.suspect(state, reading, now_ms))

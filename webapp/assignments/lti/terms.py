@@ -1,0 +1,79 @@
+"""Notice that a course may be in a new term, and suggest that term's deadlines. Pure.
+
+A reset keeps all of a course's IDs, so there are only signs of it. The teacher decides.
+"""
+
+import math
+from collections.abc import Collection
+from datetime import UTC, datetime
+
+from webapp.assignments.lti import comparison
+from webapp.assignments.lti.comparison import Reading
+from webapp.assignments.lti.launches import Launch
+from webapp.classroom.model.events import Event, NewTermSuspected
+from webapp.classroom.model.state import ClassState
+
+WEEK_MS = 7 * 86_400_000
+# A smaller move of the start date is a correction.
+START_MOVED_MS = 2 * WEEK_MS
+# A few students may take the course again.
+GONE_SHARE = 0.75
+
+
+def start_ms(launch: Launch) -> int | None:
+    """Return when a launch's course begins, if it says so."""
+    try:
+        start = datetime.fromisoformat(launch.parameter("course_start"))
+    except ValueError:
+        return None
+    return int(1000 * start.replace(tzinfo=start.tzinfo or UTC).timestamp())
+
+
+def overdue(state: ClassState, now_ms: int) -> int:
+    """Return for how many chapters a new student would get 0 right away."""
+    return sum(assignment.due_ms < now_ms for assignment in state.coursework.assignments.values())
+
+
+def suspect_start(state: ClassState, new_start_ms: int | None, now_ms: int) -> list[Event]:
+    """Return the event that asks the teacher, if the course of a class that's in use now begins much later."""
+    platform = state.platform
+    if platform.new_term_sign or platform.start_ms is None or new_start_ms is None:
+        return []
+    is_in_use = state.people.students or overdue(state, now_ms)
+    has_moved = new_start_ms - platform.start_ms >= START_MOVED_MS
+    return [NewTermSuspected("start_moved")] if is_in_use and has_moved else []
+
+
+def suspect(state: ClassState, reading: Reading, now_ms: int) -> list[Event]:
+    """Return the event that asks the teacher, if the platform has lost most of our students or their grades.
+
+    Only what happened since the teacher's latest choice counts, so they're never asked twice about the same loss.
+    """
+    if state.platform.new_term_sign:
+        return []
+    people = state.people
+    students = {user for user, member_id in people.users.items() if not people.members[member_id].removed}
+    lost, kept = comparison.lost_grades(state, reading)
+    graded = students & {user for user, _ in lost | kept}
+    joined = {user for user in students if people.users_before_merges[user] in state.platform.newcomers}
+    # Before the first deadline, a single student who leaves was probably the teacher's test.
+    gone_min = 1 if overdue(state, now_ms) else 2
+
+    def are_gone(users: set[str], remaining: Collection[str]) -> bool:
+        return len(users.difference(remaining)) >= max(gone_min, GONE_SHARE * len(users))
+
+    if reading.learners is not None and are_gone(graded | joined, reading.learners):
+        return [NewTermSuspected("students_gone")]
+    if are_gone(graded, {user for user, _ in kept}):
+        return [NewTermSuspected("grades_gone")]
+    return []
+
+
+def weeks_to_move(state: ClassState, new_start_ms: int | None, now_ms: int) -> int:
+    """Return by how many weeks a new term moves all deadlines. That keeps their weekdays and their order.
+
+    If they have to move, students get at least a week for the first one.
+    """
+    begin_ms = max(now_ms, new_start_ms or 0)
+    first_ms = min((assignment.due_ms for assignment in state.coursework.assignments.values()), default=math.inf)
+    return 0 if first_ms > begin_ms else 1 + math.ceil((begin_ms - first_ms) / WEEK_MS)
