@@ -617,6 +617,7 @@ export interface ClassResults {
  *     seq: The number of its events so far.
  *     asks_homework: Whether showing the live question's answer ends its points in an assignment.
  *     platform: The title of its course on a learning platform, if it's connected.
+ *     may_be_new_term: Whether that course seems to have been reset, so that the teacher has to choose.
  *     other_account: The name of someone else's account that has added the class with the link for teachers.
  *     projector: The projector's access token.
  *     next_token: The teachers' token if they replace their link.
@@ -633,6 +634,7 @@ export interface ClassSummary {
   readonly door: "ask" | "closed" | "open";
   readonly waiting: PendingJoin[];
   readonly platform: string | null;
+  readonly may_be_new_term: boolean;
   readonly other_account: string | null;
   readonly projector: string;
   readonly next_token: string;
@@ -769,6 +771,16 @@ export interface ClusterState {
   readonly earlier_operations: number;
   readonly own: Record<string, boolean | number | number | string>;
   readonly thresholds: Thresholds;
+}
+
+/**
+ * Something about whole `columns` of a platform's gradebook, with their `labels` if we can read them.
+ */
+export interface ColumnNote {
+  readonly reason: "hidden" | "no_column" | "no_known_column" | "other_grades" | "scaled" | "two_columns" | "unknown_column" | "withdrawn";
+  readonly chapter: string | null;
+  readonly columns: string[];
+  readonly labels: string[];
 }
 
 /**
@@ -1426,6 +1438,36 @@ export interface GoalState {
 export interface GossipCommand {
   readonly type: "gossip";
   readonly node?: string | null;
+}
+
+/**
+ * Why a platform doesn't have a student's points in the `column` with this URL, and its HTTP `status`.
+ */
+export interface GradeDifference {
+  readonly reason: "locked" | "not_enrolled" | "not_linked" | "overridden" | "refused" | "removed" | "two_accounts" | "waiting";
+  readonly member: string;
+  readonly name: string;
+  readonly chapter: string;
+  readonly column: string | null;
+  readonly status: number | null;
+}
+
+/**
+ * How a platform's gradebook differs from the results. Grades have only `arrived` if we've read them there.
+ *
+ * Attributes:
+ *     is_checking: Whether a newer report will soon be ready.
+ *     notes: The differences that are intended.
+ *     not_opened: The names of the course's learners who aren't in the class.
+ */
+export interface GradebookReport {
+  readonly status: "arrived" | "checking" | "denied" | "differs" | "new_term" | "not_connected" | "unreachable" | "unverified";
+  readonly checked_ms: number | null;
+  readonly is_checking: boolean;
+  readonly differences: GradeDifference[];
+  readonly warnings: ColumnNote[];
+  readonly notes: ColumnNote[];
+  readonly not_opened: string[];
 }
 
 /**
@@ -2370,13 +2412,6 @@ export interface Peeked {
 export interface PendingJoin {
   readonly number: number;
   readonly name: string;
-}
-
-/**
- * The title of the learning platform's course that a class can be connected to, if there is one.
- */
-export interface PlatformOffer {
-  readonly offered: string | null;
 }
 
 /**
@@ -3707,8 +3742,8 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
   Request extends `POST classes/${string}/solutions/${string}` ? JudgedSolution :
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :
+  Request extends `GET classes/${string}/gradebook` ? GradebookReport :
   Request extends `GET classes/${string}/item` ? LiveItem :
-  Request extends `GET classes/${string}/lti` ? PlatformOffer :
   Request extends `GET classes/${string}/me` ? TokenHolder :
   Request extends `GET classes/${string}/results` ? ClassResults :
   Request extends `GET r/${string}/history` ? HistoryPart | (HistoryEnd & { readonly done: true }) :
@@ -3718,8 +3753,8 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/account` ? Saved :
   Request extends `POST classes/${string}/chapters` ? Saved :
   Request extends `POST classes/${string}/commands` ? Done :
+  Request extends `POST classes/${string}/gradebook` ? GradebookReport :
   Request extends `POST classes/${string}/lesson` ? CheckedLesson :
-  Request extends `POST classes/${string}/lti` ? PlatformOffer :
   Request extends `POST classes/${string}/members` ? Admitted | AtTheDoor :
   Request extends `POST classes/${string}/question` ? AnswerKey :
   Request extends `POST classes/${string}/sandbox` ? PackedSandbox :

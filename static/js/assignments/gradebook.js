@@ -162,7 +162,7 @@ function checked({ status, is_checking, checked_ms }) {
 /** @param {string} heading @param {string} advice @param {readonly unknown[]} items */
 function part(heading, advice, items = []) {
   const list = items.length ? html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>` : nothing;
-  const closed = html`<details><summary>${t("gradebook.show_all", {}, items.length)}</summary>${list}</details>`;
+  const closed = html`<details><summary>${t("gradebook.show_all", { total: items.length })}</summary>${list}</details>`;
   return html`<div><h3>${heading}</h3><p class="soft">${advice}</p>${items.length > NAMES_SHOWN ? closed : list}</div>`;
 }
 
