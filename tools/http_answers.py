@@ -11,6 +11,7 @@ from flask import Flask
 from msgspec import Struct
 
 from webapp.app import create_app
+from webapp.assignments.answers import GradebookReport
 from webapp.challenges.rules import AttackResult, DesignResult
 from webapp.histories.charts import CheckedText
 from webapp.rooms.counterexamples import Demonstration
@@ -21,6 +22,9 @@ from webapp.settings import ServerSettings
 
 # Jobs name these in quotes, because they only import them when they run.
 _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResult, CheckedText, Demonstration)}
+
+# These need optional libraries, so the application here doesn't have them.
+_GRADEBOOK = ("GET /classes/<class_id>/gradebook", "POST /classes/<class_id>/gradebook")
 
 
 class HttpAnswer(Struct, frozen=True):
@@ -37,6 +41,7 @@ def http_answers() -> dict[str, HttpAnswer]:
         app, site = create_app(ServerSettings(data_dir=Path(data)), "threading")
         with closing(site):
             answers = {request: answer_of(view) for request, view in views_of(app).items()}
+    answers |= dict.fromkeys(_GRADEBOOK, HttpAnswer(GradebookReport))
     return {request: answer for request, answer in answers.items() if answer}
 
 
