@@ -4,13 +4,16 @@ import gc
 import os
 from importlib import import_module
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import click
 
 from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
-from webapp.server.transport.backend import Backend, CannotServe
 from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError
+
+if TYPE_CHECKING:
+    from webapp.server.transport.backend import Backend
 
 # How often to check whether a shared site has another address.
 CHECK_NETWORK_EVERY_S = 2
@@ -41,11 +44,12 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
     gc.disable()
     backend = _backend(settings)
     # Import these after the backend has patched the standard library. Locks created earlier would block all green
-    # threads.
+    # threads, and requests over HTTPS would fail.
     from webapp.app import create_app
     from webapp.i18n.translations import BadTranslation
     from webapp.lessons.experiment import BrokenLesson
     from webapp.server.lifecycle import run
+    from webapp.server.transport.backend import CannotServe
 
     strategies = protocols_or_fail(protocols or settings.protocols or ())
 
@@ -70,7 +74,7 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
         fail(f"cannot use the translation {error}")
 
 
-def _backend(settings: ServerSettings) -> Backend:
+def _backend(settings: ServerSettings) -> "Backend":
     """Start eventlet or gevent, which no other command needs."""
     if not any((settings.database_url, settings.redis_url, settings.oidc_issuer, settings.offers_lti)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.

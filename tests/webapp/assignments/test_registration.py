@@ -13,13 +13,14 @@ import requests
 from click.testing import CliRunner, Result
 from joserfc.jwk import RSAKey
 from werkzeug import Request, Response
-from werkzeug.serving import make_server
+from werkzeug.serving import make_server, make_ssl_devcert
 from werkzeug.test import TestResponse
 
 from engine.model.outcomes import Refused
 from tests.support.lti import register
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import Tool
+from tests.support.server import Server
 from webapp.app import create_app
 from webapp.assignments.lti import outgoing, platforms
 from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE
@@ -68,9 +69,10 @@ class Worker:
 class OddPlatform:
     """A platform whose answers a test can change. It names no deployment."""
 
-    def __init__(self) -> None:
-        self.server = make_server("127.0.0.1", 0, Request.application(self._answer), threaded=True)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
+    def __init__(self, certificate: tuple[str, str] | None = None) -> None:
+        app = Request.application(self._answer)
+        self.server = make_server("127.0.0.1", 0, app, threaded=True, ssl_context=certificate)
+        self.url = f"{'https://localhost' if certificate else 'http://127.0.0.1'}:{self.server.server_port}"
         self.paths: list[str] = []
         self.configuration: dict[str, Any] = {
             "issuer": f"{self.url}/school",
@@ -84,6 +86,11 @@ class OddPlatform:
             "/register": lambda: {"client_id": "odd", TOOL_CONFIGURATION: {}},
             "/token": lambda: {"access_token": "token"},
         }
+        threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
+
+    def close(self) -> None:
+        self.server.shutdown()
+        self.server.server_close()
 
     def _answer(self, request: Request) -> Response:
         self.paths.append(request.path)
@@ -108,11 +115,8 @@ def moodle() -> Iterator[Moodle]:
 
 @pytest.fixture
 def odd() -> Iterator[OddPlatform]:
-    platform = OddPlatform()
-    threading.Thread(target=platform.server.serve_forever, args=(0.02,), daemon=True).start()
-    yield platform
-    platform.server.shutdown()
-    platform.server.server_close()
+    with closing(OddPlatform()) as platform:
+        yield platform
 
 
 def id_token(moodle: Moodle, tool: Tool, **changes: str) -> str:
@@ -194,6 +198,27 @@ def test_a_site_with_https_fetches_nothing_without_it(tmp_path: Path, odd: OddPl
     with closing(Worker(tmp_path, QUORUMSCOPE_SITE="https://quorum.example")) as worker:
         assert "must use HTTPS" in worker.get(odd.registration_url(worker.invite())).text
     assert odd.paths == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("backend", ["eventlet", "gevent"])
+def test_a_real_server_keeps_serving_while_it_waits_over_https(tmp_path: Path, backend: str) -> None:
+    """That fails if urllib3 is imported before the backend has patched ssl."""
+    certificate = make_ssl_devcert(str(tmp_path / "platform"), host="localhost")
+    site = "https://quorum.example"
+    settings = {"QUORUMSCOPE_SITE": site, "QUORUMSCOPE_ASYNC": backend, "REQUESTS_CA_BUNDLE": certificate[0]}
+    with closing(OddPlatform(certificate)) as odd, Server(tmp_path / "data", **settings) as server:
+
+        def get(url: str) -> requests.Response:
+            return requests.get(url.replace(f"{site}/", server.address), headers={"Host": "quorum.example"}, timeout=30)
+
+        def answer_after_fetching_keys() -> object:
+            assert get(f"{site}/lti/jwks").json()["keys"]
+            return odd.configuration
+
+        odd.answers["/school/openid"] = answer_after_fetching_keys
+        address = CliRunner().invoke(main, ["lti", "invite"], env=server.environment).stdout.strip()
+        assert get(odd.registration_url(address)).status_code == 200
 
 
 def test_a_configuration_must_be_its_issuers(worker: Worker, odd: OddPlatform, moodle: Moodle) -> None:

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 import requests
-from flask import Blueprint, render_template, request
+from flask import Blueprint, Response, render_template, request
 from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, field
 from pylti1p3.dynamic_registration import DynamicRegistration, generate_key_pair
@@ -232,6 +232,13 @@ def register() -> str:
         raise
     emit(_log, "platform_registered", issuer=platform.issuer, client_id=platform.client_id)
     return _page("registered")
+
+
+@blueprint.after_request
+def _keep_opener(response: Response) -> Response:
+    """A platform may open the page in a window, and wait for its message."""
+    response.headers["Cross-Origin-Opener-Policy"] = "unsafe-none"
+    return response
 
 
 @blueprint.errorhandler(Refused)
