@@ -29,9 +29,13 @@ FILES = {
 PAGES_OR_REDIRECTS = {
     "GET /",
     "GET /r/<room_id>",
+    "POST /class/<class_id>/lti/student",
     "GET /lti/login",
     "POST /lti/login",
     "POST /lti/launch",
+    "GET /lti/proof",
+    "POST /lti/teacher",
+    "POST /class/<class_id>/lti/teacher",
     "POST /class/<class_id>/lti",
 }
 FOR_OTHER_PROGRAMS = {

@@ -109,6 +109,7 @@ class People:
         self.staff: set[str] = set()
         # The time of the last launch or restoration. The edits that were logged with it aren't the teacher's.
         self._automatic_edits_ms: int | None = None
+        self._issuer: str | None = None
 
     @property
     def students(self) -> list[Member]:
@@ -212,6 +213,11 @@ class People:
                 self.staff.add(user)
                 if member_id:
                     self.members[member_id].is_staff = True
+            case events.PlatformConnected(course):
+                # Another platform can have the same IDs for other people.
+                if self._issuer not in (None, course.issuer):
+                    self._forget_platform_users()
+                self._issuer = course.issuer
             case HandedIn():
                 self._hand_in(event, seq)
             case events.Attended(member_id):
@@ -219,7 +225,7 @@ class People:
             case MemberPlaced(member_id, _, str(client)):
                 self.members[member_id].client = client
 
-    def forget_platform_users(self) -> None:
+    def _forget_platform_users(self) -> None:
         self.staff = set()
         self.users = {}
         self.users_before_merges = {}
