@@ -24,7 +24,7 @@ from webapp.settings import ServerSettings
 _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResult, CheckedText, Demonstration)}
 
 # These need optional libraries, so the application here doesn't have them.
-_WITH_LTI = ("GET /classes/<class_id>/gradebook", "POST /classes/<class_id>/gradebook")
+_GRADEBOOK = ("GET /classes/<class_id>/gradebook", "POST /classes/<class_id>/gradebook")
 
 
 class HttpAnswer(Struct, frozen=True):
@@ -41,7 +41,7 @@ def http_answers() -> dict[str, HttpAnswer]:
         app, site = create_app(ServerSettings(data_dir=Path(data)), "threading")
         with closing(site):
             answers = {request: answer_of(view) for request, view in views_of(app).items()}
-    answers |= dict.fromkeys(_WITH_LTI, HttpAnswer(GradebookReport))
+    answers |= dict.fromkeys(_GRADEBOOK, HttpAnswer(GradebookReport))
     return {request: answer for request, answer in answers.items() if answer}
 
 

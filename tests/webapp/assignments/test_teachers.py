@@ -354,8 +354,11 @@ def test_replacing_the_links_ends_a_teachers_access(campus: Campus) -> None:
         assert "Secret" not in refused.text
 
 
-def test_the_limit_on_new_classes_applies_in_a_frame(new_campus: Callable[..., Campus]) -> None:
-    campus = new_campus(classes_created="1/day")
+def test_the_limit_on_new_classes_applies_in_a_frame(
+    new_campus: Callable[..., Campus], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("webapp.server.limits.rates.NEW_CLASSES", "1/day")
+    campus = new_campus()
     page = campus.deep_link().submit("create")
     assert page.submit("choose").new_term().status == 429
     assert campus.deep_link().access == page.access
