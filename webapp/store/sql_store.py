@@ -337,10 +337,6 @@ class SqlClassStore(SqlOwnership):
         """Return all classes, the oldest first."""
         return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.created_ns, classes.c.id))]
 
-    def classes_with(self, event_type: str) -> list[str]:
-        """Return the classes whose log has an event of this type. This reads all logs."""
-        return self.database.fetch_column(select(class_log.c["class"]).where(is_of_type(event_type)).distinct())
-
     def class_length(self, class_id: str) -> int:
         return self.database.fetch_value(_class_length(class_id))
 
