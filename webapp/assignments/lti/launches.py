@@ -49,7 +49,7 @@ class MemberService(Struct, frozen=True):
     context_memberships_url: Url | None = None
 
 
-class ResourceLink(Struct, frozen=True):
+class ResourceLink(Struct, frozen=True, omit_defaults=True):
     id: Id = ""
     title: str | None = None
 
