@@ -35,6 +35,7 @@ SANDBOX = GoToItem("replication", 5)
 
 # Posing a question replays its run many times, and many tests pose the same ones.
 _posed_questions: dict[bytes, bytes] = {}
+_answers: dict[str, Any] = {}
 
 
 def run_job(job: Job) -> Answer:
@@ -50,6 +51,13 @@ def run_job(job: Job) -> Answer:
 
 def _answer_of(job: Job) -> bytes:
     return msgspec.json.encode(job.run(lambda _: None))
+
+
+def run_once(job: Job) -> Any:
+    """Jobs are pure, and all histories need the same few."""
+    if repr(job) not in _answers:
+        _answers[repr(job)] = run_job(job)
+    return _answers[repr(job)]
 
 
 class School:

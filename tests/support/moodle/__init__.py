@@ -17,7 +17,7 @@ import threading
 import time
 from collections.abc import Callable
 from functools import cache
-from typing import Any, NamedTuple, Self
+from typing import Any, NamedTuple, Self, cast
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import requests
@@ -39,9 +39,13 @@ class Exchange(NamedTuple):
     status: int
 
 
-class _SilentHandler(WSGIRequestHandler):
+class _Handler(WSGIRequestHandler):
     def log(self, *_: Any) -> None:
         pass
+
+    def date_time_string(self, timestamp: float | None = None) -> str:
+        """The Date header follows the platform's clock."""
+        return super().date_time_string(cast(Flask, self.server.app).extensions["moodle"].now())
 
 
 @cache
@@ -74,7 +78,7 @@ class Moodle(Site):
         app.register_blueprint(pages)
         app.before_request(lambda: abort(503) if self.is_down else None)
         app.after_request(self._deliver)
-        self._server = make_server("127.0.0.1", port, app, threaded=True, request_handler=_SilentHandler)
+        self._server = make_server("127.0.0.1", port, app, threaded=True, request_handler=_Handler)
         # For a browser, this is another site than 127.0.0.1.
         self.url = f"http://localhost:{self._server.server_port}"
         self.urls = Addresses(self.url)

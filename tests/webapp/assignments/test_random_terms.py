@@ -25,7 +25,7 @@ from msgspec import structs
 from engine.model.outcomes import Refused
 from tests.support.http_client import Answer
 from tests.support.ledger import Ledger, Record
-from tests.support.school import LESSONS, School, run_job
+from tests.support.school import LESSONS, School, run_once
 from tests.support.server import UNLIMITED, create_database
 from tests.support.shared_computer import Pages, SharedComputer
 from tests.support.term import HOUR_MS, MY_LESSON, MY_QUESTION, OWN, OWN_ITEMS, Term, edited
@@ -33,7 +33,6 @@ from webapp.app import create_app
 from webapp.assignments.hand_ins import HandIns
 from webapp.classroom.model import chapters
 from webapp.lessons import outline
-from webapp.server.jobs import Job
 from webapp.settings import from_environment
 from webapp.store.backup import read_backup, write_backup
 from webapp.store.opening import open_file
@@ -44,15 +43,6 @@ T = TypeVar("T")
 NAMES = st.sampled_from(["Cam", "Dev", "Eli"])
 CHAPTERS = ["replication", "quorums", OWN]
 FROM_COURSE = ["lesson-sleeping-node", "lesson-read-by-majority", "lesson-one-random-node", "challenge-slow_mail"]
-
-_answers: dict[str, Any] = {}
-
-
-def run_once(job: Job) -> Any:
-    """Jobs are pure, and all histories need the same few."""
-    if repr(job) not in _answers:
-        _answers[repr(job)] = run_job(job)
-    return _answers[repr(job)]
 
 
 def set_course(course: Iterable[outline.CourseChapter]) -> None:

@@ -1,0 +1,104 @@
+"""The whole site in this process, and the test Moodle, on one clock that the test controls."""
+
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+from unittest.mock import patch
+
+from werkzeug.test import TestResponse
+
+from tests.support.lti_teacher import TeacherPage
+from tests.support.moodle import Moodle
+from tests.support.moodle.model import Json, Tool
+from tests.support.oidc_provider import rsa_key
+from tests.support.school import run_once
+from tests.support.server import UNLIMITED, create_database
+from webapp.app import create_app
+from webapp.assignments.hand_ins import HandIns
+from webapp.assignments.lti.grades import Reconciler
+from webapp.assignments.lti.registration import invite
+from webapp.classroom.registry import Classes
+from webapp.settings import from_environment
+from webapp.store.platform_store import PlatformStore
+
+ADDRESS = "http://127.0.0.1:5000"
+IN_FRAME = {"Sec-Fetch-Dest": "iframe", "Accept": "text/html"}
+
+
+class Campus:
+    """Requests come from a frame without cookies. Nothing happens in the background until you call ``work``."""
+
+    def __init__(self, folder: Path, moodle: Moodle) -> None:
+        self.folder = folder
+        self.moodle = moodle
+        self.now_s = int(time.time())
+        moodle.now = lambda: self.now_s
+        moodle.fetch_keys = lambda url: self.send("GET", url).json
+        self._settings = UNLIMITED | {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": ADDRESS}
+        create_database(folder)
+        self._start()
+
+    def _start(self) -> None:
+        with patch("webapp.classroom.views.wall_ms", lambda: 1000 * self.now_s):
+            self.app, self.site = create_app(from_environment(self._settings), "threading")
+        # Child processes take too long to start.
+        self.site[Classes].run_job = run_once
+        self.site.add(HandIns(self.site[Classes], run_once, b"secret"))
+        self.site.reserved_pool.warm = lambda: None
+        self.reconciler = self.site[Reconciler]
+
+    def restart(self) -> None:
+        self.site.close()
+        self._start()
+
+    def work(self, after_s: int = 0) -> None:
+        """Let time pass, and do what's due."""
+        self.now_s += after_s
+        self.reconciler.tick()
+        self.reconciler.run_due()
+
+    def send(self, method: str, url: str, **options: Any) -> TestResponse:
+        client = self.app.test_client(use_cookies=False)
+        return client.open(url.removeprefix(ADDRESS), ADDRESS, method=method, buffered=True, **options)
+
+    def ask(self, method: str, path: str, token: str = "", body: object = None) -> Any:
+        """Send a request that must succeed, and return its JSON or its text."""
+        answer = self.send(method, path, json=body, headers={"Authorization": f"Bearer {token}"})
+        assert answer.status_code == 200, answer.text
+        return answer.json if answer.is_json else answer.text
+
+    def register_by_hand(self, client_id: str | None = None) -> Tool:
+        tool = self.moodle.add_tool(ADDRESS, client_id)
+        (self.folder / "lti.pem").write_bytes(rsa_key("tool").as_pem(private=True))
+        (self.folder / "lti.toml").write_text(self.moodle.settings(tool))
+        self._settings["QUORUMSCOPE_LTI"] = str(self.folder / "lti.toml")
+        self.restart()
+        return tool
+
+    def register_by_address(self, client_id: str | None = None) -> Tool:
+        invitation = invite(self.site[PlatformStore], self.site.secret("lti"))
+        self.ask("GET", self.moodle.registration_url(f"{ADDRESS}/lti/register?invitation={invitation}", client_id))
+        return self.moodle.activate()
+
+    def launch(self, claims: Json) -> TestResponse:
+        headers = IN_FRAME | {"Origin": self.moodle.url, "Sec-Fetch-Site": "cross-site"}
+        action, fields = self.moodle.login(claims)
+        action, fields = self.moodle.authorize(self.send("POST", action, data=fields, headers=headers).location)
+        answer = self.send("POST", action, data=fields, headers=headers)
+        return self.send("POST", answer.location, data=fields, headers=headers) if answer.status_code == 307 else answer
+
+    def page(self, claims: Json) -> TeacherPage:
+        return TeacherPage(self.launch(claims), lambda url, form: self.send("POST", url, data=form, headers=IN_FRAME))
+
+
+@contextmanager
+def open_campus() -> Iterator[Campus]:
+    with TemporaryDirectory() as folder, Moodle() as moodle:
+        campus = Campus(Path(folder), moodle)
+        try:
+            yield campus
+        finally:
+            campus.site.close()
