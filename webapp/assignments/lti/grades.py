@@ -212,8 +212,9 @@ class Reconciler:
         """Start the due rounds. Each platform has one thread, so it gets one request at a time, and delays no other."""
         for issuer in self._due_issuers():
             if issuer not in self._threads or not self._threads[issuer].is_alive():
-                self._threads[issuer] = threading.Thread(target=self._run_platform, args=(issuer,), daemon=True)
-                self._threads[issuer].start()
+                thread = threading.Thread(target=self._run_platform, args=(issuer,), name="grades", daemon=True)
+                self._threads[issuer] = thread
+                thread.start()
 
     def run_due(self) -> None:
         """Run the due rounds in this thread."""
@@ -345,7 +346,7 @@ class _Round:
         opened = list(self._state().platform.columns)
         self._reading = self._services.read(opened)
         # Before any score, which would cover up a reset.
-        self._record(lambda state: terms.suspect(state, self._reading))
+        self._record(lambda state: terms.suspect(state, self._reading, self._now_ms))
         if self._set_maxima():
             self._reading = self._services.read(opened)
         self._read_ms = self._now_ms
