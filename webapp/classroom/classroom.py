@@ -43,6 +43,7 @@ class Classroom(Loaded):
         event_counts: The number of events by actor.
         teacher_bytes: The size of teachers' events in the log or in memory, whichever is larger, and of each picture.
         teaching_bytes: The memory for their events that don't save a chapter.
+        gradebook_bytes: The memory for the latest reading of its platform's gradebook.
         here: Each connection's access.
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
@@ -65,6 +66,7 @@ class Classroom(Loaded):
         self.event_counts = Counter[str]()
         self.teacher_bytes = 0
         self.teaching_bytes = 0
+        self.gradebook_bytes = 0
         self._state_bytes = EMPTY_CLASS_BYTES
         self._picture_digests: set[str] = set()
         self.here: dict[str, Access] = {}
@@ -93,7 +95,8 @@ class Classroom(Loaded):
         """About how much memory the class takes, without its connections and rooms. It errs on the high side."""
         activity = self.state.live.activity
         groups = len(activity.groups) + 1 if activity else 0
-        return self._state_bytes + GROUP_BYTES * groups + PICTURE_BYTES * len(self._picture_digests)
+        picture_bytes = PICTURE_BYTES * len(self._picture_digests)
+        return self._state_bytes + GROUP_BYTES * groups + picture_bytes + self.gradebook_bytes
 
     @property
     def members_here(self) -> set[str]:

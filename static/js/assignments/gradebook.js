@@ -18,6 +18,9 @@ const OUTAGE_MS = 15_000;
 const NAMES_SHOWN = 8;
 const NAMES_IN_LINE = 3;
 
+/** For a connected class on a site that no longer has any platform. @type {GradebookReport} */
+const UNREGISTERED = { status: "denied", checked_ms: null, is_checking: false, differences: [], warnings: [], notes: [], not_opened: [] };
+
 /** @param {Iterable<string>} texts */
 const listOf = (texts) => new Intl.ListFormat(document.documentElement.lang).format(texts);
 
@@ -37,7 +40,7 @@ export class Gradebook {
   async update(seq) {
     const { boot, summary } = this.page;
     if (!boot.has_lti || !summary.platform) {
-      this.report = null;
+      this.report = summary.platform ? UNREGISTERED : null;
       return;
     }
     const { report, loaded } = this;
@@ -64,12 +67,13 @@ export class Gradebook {
 
   line() {
     const { report } = this;
-    if (!report || report.status === "not_connected") return nothing;
+    // The question about a new term has its own notice.
+    if (!report || report.status === "not_connected" || report.status === "new_term") return nothing;
     const needsTeacher = ["unreachable", "denied"].includes(report.status) || this.problems(report).length > 0;
     const open = () => this.dialog.open(t("gradebook.title"), () => this.details());
     return html`<p id="gradebook" class="card small row notice ${needsTeacher ? "accent" : ""}">
       <span>${this.headline(report)}${this.absent(report)} <small class="soft">${checked(report)}</small></span>
-      ${report.status === "new_term" ? nothing : button(t("gradebook.details"), open, "small")}</p>`;
+      ${button(t("gradebook.details"), open, "small")}</p>`;
   }
 
   /** @param {GradebookReport} report */
@@ -107,7 +111,7 @@ export class Gradebook {
 
   details() {
     const { report } = this;
-    if (!report) return nothing;
+    if (!report || report.status === "not_connected") return nothing;
     const { status, warnings, differences, notes, not_opened } = report;
     const hasAdvice = ["unreachable", "denied", "unverified"].includes(status);
     const columnParts = (/** @type {readonly ColumnNote[]} */ all) =>

@@ -137,11 +137,8 @@ class _Snapshots:
 
     def keep(self, class_id: str, snapshot: _Snapshot) -> None:
         classroom = self._classes.preload(class_id)
-        with self._classes.storage():
-            if earlier := self._by_state.get(classroom.state):
-                classroom.memory_bytes -= earlier.memory_bytes
-            classroom.memory_bytes += snapshot.memory_bytes
-            self._by_state[classroom.state] = snapshot
+        classroom.gradebook_bytes = snapshot.memory_bytes
+        self._by_state[classroom.state] = snapshot
 
 
 class Reconciler:
