@@ -374,7 +374,7 @@ class _Round:
             self._classes.time_slice()
             # Even if the log is full, grades go on.
             with suppress(Refused):
-                self._record(partial(roster.follow_member, member=member))
+                self._record(partial(roster.follow_member, listed=member))
 
     def _read_columns(self, cells: Iterable[Cell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""
