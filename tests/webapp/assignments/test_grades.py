@@ -236,7 +236,7 @@ def test_an_unopened_activity_gets_a_score_after_a_hand_in(course: ConnectedClas
     assert course.reconciler.is_quiet()
 
 
-def test_a_moved_deadline_takes_back_zeros_and_hides_points_again(course: ConnectedClass) -> None:
+def test_a_hidden_result_is_pending_and_a_moved_deadline_takes_back_a_zero(course: ConnectedClass) -> None:
     def progress() -> list[tuple[str, str, bool]]:
         scores = [score.body for score in course.moodle.scores]
         return [(score["activityProgress"], score["gradingProgress"], "submission" in score) for score in scores]
@@ -244,14 +244,15 @@ def test_a_moved_deadline_takes_back_zeros_and_hides_points_again(course: Connec
     course.assign(LESSON, OWN_QUESTION)
     course.solve(ADA, OWN_QUESTION)
     assert course.sent_at(HOUR_S) == ["dev 200"]
+    assert progress() == [("Submitted", "Pending", True)]
     assert course.report() == ["arrived", "hidden"]
     course.sent_at(HOUR_S + 0.001)
     assert progress() == [("Submitted", "FullyGraded", True), ("Initialized", "FullyGraded", False)]
     assert [grade.points for grade in course.column.grades.values()] == [1, 0]
     course.assign(LESSON, OWN_QUESTION)
     course.sent_at(HOUR_S + 5)
-    assert progress() == [("Submitted", "Pending", True), ("Initialized", "NotReady", False)]
-    assert [grade.points for grade in course.column.grades.values()] == [None, None]
+    assert progress() == [("Initialized", "NotReady", False)]
+    assert [grade.points for grade in course.column.grades.values()] == [1, None]
 
 
 def test_each_column_of_a_chapter_gets_the_points_and_two_or_none_are_a_warning(course: ConnectedClass) -> None:

@@ -76,6 +76,9 @@ class _Connector(ServiceConnector):
     def _cache_access_token(self, scope_key: str, access_token: str, expires_in: float) -> None:
         self._tokens[scope_key] = access_token
 
+    def encode_jwt(self, message: dict[str, str | int], private_key: str, headers: dict[str, str]) -> str:
+        return super().encode_jwt(message, _signing_key(private_key), headers)
+
     def make_service_request(self, scopes: Sequence[str], url: str, **options: Any) -> TServiceConnectorResponse:
         answer = super().make_service_request(scopes, url, **options)
         links = CaseInsensitiveDict(answer["headers"]).get("Link", "")
@@ -90,6 +93,12 @@ class _Connector(ServiceConnector):
             if number > PAGES_MAX:
                 raise BadAnswer("the list has too many pages")
             yield page
+
+
+@cache
+def _signing_key(private_pem: str) -> Any:
+    """Loading a key checks its primes. That would block the server for each access token."""
+    return jwt.get_algorithm_by_name("RS256").prepare_key(private_pem)
 
 
 class _OneRegistration(ToolConfDict):

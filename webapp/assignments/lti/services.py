@@ -91,7 +91,7 @@ class CourseServices:
 
     def columns(self) -> list[Column] | None:
         url = self._offered.line_items
-        if not url:
+        if not url or self._scopes == [SCORE_SCOPE]:
             return None
         listed = self._read(lambda: convert(list(self._grades().get_lineitems()), list[Column], strict=False))
         # Our access token must not go to another server.

@@ -11,10 +11,11 @@ from webapp.classroom.model.events import Event, GradeRefused, GradeSent, Score
 CellKey: TypeAlias = tuple[str, str]
 """The platform's ID for a student, and the URL of a column."""
 
-# A lecture has thousands of these, and they change no grade.
+# These change no grade, and a lecture has thousands of them.
 _UNRELATED = (
     events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
     | events.ModeChanged | events.GroupJoined | events.MessageAnswered | events.ActivityAdvanced | events.MemberEdited
+    | events.StaffSeen
 )  # fmt: skip
 
 
