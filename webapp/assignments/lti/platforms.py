@@ -254,7 +254,7 @@ class Platforms:
             config.registration.set_key_set(self._key_set(platform, id_token))
             message.validate_jwt_signature()
             step = "deployment"
-            if not platform.has_deployment(dict(message.get_launch_data())[f"{CLAIM}deployment_id"]):
+            if not platform.has_deployment(str(message.get_launch_data().get(f"{CLAIM}deployment_id"))):
                 raise LookupError
             step = "claims"
             launch = msgspec.convert(message.validate_message().get_launch_data(), Launch)
