@@ -203,8 +203,9 @@ class Benchmark:
         options: dict[str, Any] = {"cookies": self.large.session}
         if re.match("POST .*/lti", route):
             options = self.site.launch(self.large.known.id, "Instructor")
-        if route == "POST /classes/<class_id>/lti":
-            options = {"cookies": self.large.send("POST /class/<class_id>/lti", "", **options).cookies.get_dict()}
+        if route.endswith("/lti/teacher"):
+            _, fields = self.site.teacher_page(self.large.known.id).forms[0]
+            options = {"data": fields | {"link": self.large.known.token}}
         return outcome_of(self.large.send(route, self.large.token_for(route), f"m{number + 10}", **options))
 
     def commands(self, kinds: list[str]) -> None:

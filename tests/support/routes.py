@@ -27,6 +27,7 @@ from tests.support.assignments import (
 from tests.support.classroom import Class, chapter_of
 from tests.support.oidc_provider import rsa_key
 from tests.support.server import UNLIMITED, Server
+from tests.support.lti_teacher import TeacherPage
 from tests.support.services import free_port
 from webapp.app import create_app
 from webapp.assignments.lti.launches import CLAIM
@@ -43,7 +44,7 @@ ISSUER = "https://platform.example"
 # The routes that reach a class, although their path names nothing of it.
 _INDIRECT = {
     "POST /classes", "POST /classes/mine", "POST /classes/find", "GET /account", "GET /account/classes", "GET /teach",
-    "GET /staleness", "POST /lti/launch",
+    "GET /staleness", "POST /lti/launch", "POST /lti/teacher",
 }  # fmt: skip
 
 _ARGUMENTS = {"inspect": "?node=n1", "ring": "?key=x", "staleness": "?room=<room>&trials=10"}
@@ -155,6 +156,11 @@ class FullSite:
         }
         id_token = jwt.encode(claims, self._key, "RS256", {"kid": self._key_id})
         return {"data": {"state": query["state"], "id_token": id_token}, "cookies": login.cookies.get_dict()}
+
+    def teacher_page(self, class_id: str) -> TeacherPage:
+        """Return what a new instructor gets for an activity of this class."""
+        answer = self.send("POST", f"/class/{class_id}/lti", **self.launch(class_id, "Instructor"))
+        return TeacherPage(answer, lambda path, fields: self.send("POST", path, data=fields))
 
 
 class FullClass:

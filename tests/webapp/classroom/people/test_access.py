@@ -203,7 +203,7 @@ PUBLIC = routes("GET", """
     /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password
-    /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console /lti/register
+    /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console /lti/proof /lti/register
 """) | routes("POST", """
     /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
     /lti/login /ticket
@@ -225,12 +225,12 @@ OF_ROOMS = routes("GET", """
 
 FOR_TEACHERS = routes("GET", """
     /classes/<class_id> /classes/<class_id>/chapters/<chapter_id> /classes/<class_id>/code.zip
-    /classes/<class_id>/export /classes/<class_id>/lti /classes/<class_id>/members/<member>
+    /classes/<class_id>/export /classes/<class_id>/members/<member>
     /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
     /classes/<class_id>/lectures/<lecture> /classes/<class_id>/gradebook
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
-    /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/question
+    /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/question
     /classes/<class_id>/sandbox /classes/<class_id>/gradebook
 """) | routes("DELETE", "/classes/<class_id> /classes/<class_id>/members/<member>")  # fmt: skip
 
@@ -243,7 +243,7 @@ STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
 FOR_MEMBERS = {"GET /classes/<class_id>/item", "GET /classes/<class_id>/me"}
 WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
-WITH_LAUNCH = routes("POST", "/lti/launch /class/<class_id>/lti")
+WITH_LAUNCH = routes("POST", "/lti/launch /lti/teacher /class/<class_id>/lti/teacher /class/<class_id>/lti")
 SIGNING_OUT = {"GET /sign-out", "DELETE /account/session", "POST /classes/cookies"}
 WITH_SESSION = {"GET /account/classes"}
 
@@ -380,19 +380,24 @@ def test_a_launch_needs_the_platforms_signature_its_browser_and_the_teachers_con
     site, class_id, enter = guarded.site, guarded.known.id, "POST /class/<class_id>/lti"
     with guarded.unchanged():
         assert guarded.send(enter, "", **site.launch(class_id, "Learner")).json()["error"]["code"] == "not_connected"
-        offer = guarded.send(enter, "", **site.launch(class_id, "Instructor"))
-        assert offer.headers["location"] == f"/teach/{class_id}"
-        connect = partial(guarded.send, "POST /classes/<class_id>/lti", cookies=offer.cookies.get_dict())
-        assert connect("").status_code == 403
-    assert connect(guarded.known.token).ok
+        page = site.teacher_page(class_id)
+        assert page.submit("prove", step="use", class_id=class_id).status == 403
+        not_teachers = {*guarded.invalid, *guarded.valid.values()} - {guarded.valid["teacher"], *guarded.foreign}
+        for token in not_teachers:
+            assert 400 <= page.prove(token).status < 500
+    assert page.connect(guarded.known.token).status == 200
     used, forged, stolen = (site.launch(class_id, "Learner") for _ in range(3))
     assert "#student=" in guarded.send(enter, "", **used).headers["location"]
     forged["data"]["id_token"] = forged["data"]["id_token"][:-8] + "AAAAAAAA"
     stolen["cookies"] = guarded.cookies
     with guarded.unchanged():
-        assert guarded.send("POST /lti/launch", "", **forged).headers["location"] == f"/class/{class_id}/lti"
-        for launch in (used, forged, stolen, site.launch(guarded.other.known.id, "Learner"), {}):
+        assert guarded.send("POST /lti/launch", "", **forged).json()["error"]["code"] == "bad_launch"
+        for launch in (used, forged, stolen, {}):
             assert guarded.send(enter, "", **launch).json()["error"]["code"] == "bad_launch"
+        of_other_class = guarded.send(enter, "", **site.launch(guarded.other.known.id, "Learner"))
+        assert of_other_class.json()["error"]["code"] == "no_chapter_in_link"
+        for token in not_teachers:
+            assert not guarded.send(f"{enter}/teacher", "", data={"token": token, "step": "use"}).ok
 
 
 def test_every_command_refuses_everyone_who_may_not_send_it(guarded: Guarded) -> None:
