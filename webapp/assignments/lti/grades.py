@@ -46,7 +46,10 @@ PERIOD_MIN_MS = 900_000
 PERIOD_PER_IDLE_TIME = 1 / 8
 IDLE_MAX_MS = 30 * 86_400_000
 # A teacher's page asks for a new reading if the last one is older.
-FRESH_MS = 60_000
+FRESH_MIN_MS = 10_000
+FRESH_MS_PER_STUDENT = 120
+# The columns of a deep link only appear when the teacher saves the platform's form.
+FOLLOW_UPS_MS = (10_000, 30_000, 90_000, 300_000)
 
 _RESULT_BYTES = 170
 
@@ -62,6 +65,7 @@ class _Schedule:
         rests_until_ms: No round starts earlier, whatever happens in the class.
         held_until_ms: The platform has asked us to wait, so even a teacher can't start one earlier.
         asked: Counts the requests for a new reading. ``answered`` catches up with it.
+        follow_ups_ms: The times of further readings.
         retries: The refused cells that get one more try.
         refused_maxima: By column, the maximum that the platform didn't take.
     """
@@ -77,6 +81,7 @@ class _Schedule:
     answered: int = 0
     checked_ms: int | None = None
     failure: Literal["unreachable", "denied"] | None = None
+    follow_ups_ms: list[int] = field(default_factory=list)
     retries: set[CellKey] = field(default_factory=set)
     refused_maxima: dict[str, int] = field(default_factory=dict)
     running: threading.Lock = field(default_factory=threading.Lock)
@@ -90,6 +95,13 @@ class _Schedule:
     def ask_for_reading(self) -> None:
         self.asked += 1
         self.due_ms = 0
+
+    def follow_up(self, now_ms: int) -> None:
+        later_ms = [at_ms for at_ms in self.follow_ups_ms if at_ms > now_ms]
+        if later_ms != self.follow_ups_ms:
+            self.asked += 1
+        self.follow_ups_ms = later_ms
+        self.wake_at(min(later_ms, default=math.inf))
 
     def back_off(self, now_ms: int) -> None:
         self.rests_until_ms = now_ms + self.pause_ms
@@ -125,11 +137,8 @@ class _Snapshots:
 
     def keep(self, class_id: str, snapshot: _Snapshot) -> None:
         classroom = self._classes.preload(class_id)
-        with self._classes.storage():
-            if earlier := self._by_state.get(classroom.state):
-                classroom.memory_bytes -= earlier.memory_bytes
-            classroom.memory_bytes += snapshot.memory_bytes
-            self._by_state[classroom.state] = snapshot
+        classroom.gradebook_bytes = snapshot.memory_bytes
+        self._by_state[classroom.state] = snapshot
 
 
 class Reconciler:
@@ -167,6 +176,12 @@ class Reconciler:
         self.retry(class_id)
         schedule.ask_for_reading()
 
+    def expect_columns(self, class_id: str) -> None:
+        """Read a class's gradebook a few times in the next minutes."""
+        schedule = self._schedule(class_id)
+        schedule.follow_ups_ms = [self.classes.wall_ms() + wait_ms for wait_ms in FOLLOW_UPS_MS]
+        schedule.ask_for_reading()
+
     def retry(self, class_id: str, user: str | None = None) -> None:
         """Give the refused scores of a user of a loaded class one more try, or those of all."""
         with self.classes.storage():
@@ -188,7 +203,8 @@ class Reconciler:
 
         now_ms = self.classes.wall_ms()
         snapshot = self.snapshots.get(state)
-        is_fresh = snapshot is not None and now_ms - snapshot.at_ms <= FRESH_MS
+        fresh_ms = max(FRESH_MIN_MS, FRESH_MS_PER_STUDENT * len(state.people.users))
+        is_fresh = snapshot is not None and now_ms - snapshot.at_ms <= fresh_ms
         if not is_fresh and not schedule.running.locked():
             schedule.ask_for_reading()
         is_checking = schedule.running.locked() or schedule.due_ms <= now_ms
@@ -242,9 +258,9 @@ class Reconciler:
         if isinstance(error, Refused) and error.code == "unknown_class":
             self._schedules.pop(class_id, None)
             return
-        # Another error's text can have a user's ID.
         outage = error if isinstance(error, Unavailable) else Unavailable(type(error).__name__)
-        _log.warning("cannot reconcile the grades of class %s: %s", class_id, outage)
+        is_bug = not isinstance(error, Unavailable | Refused)
+        _log.warning("cannot reconcile the grades of class %s: %s", class_id, outage, exc_info=is_bug)
         now_ms = self.classes.wall_ms()
         schedule.failure = outage.status
         schedule.back_off(now_ms)
@@ -297,6 +313,7 @@ class _Round:
     def run(self) -> None:
         schedule = self._schedule
         period_ms = self._plan()
+        schedule.follow_up(self._now_ms)
         asked = schedule.asked
         is_stale = self._read_ms is None or self._now_ms - self._read_ms >= PERIOD_MIN_MS
         must_read = asked > schedule.answered or schedule.failure or (is_stale and not schedule.is_old)
@@ -349,7 +366,7 @@ class _Round:
         self._record(lambda state: terms.suspect(state, self._reading, self._now_ms))
         if self._set_maxima():
             self._reading = self._services.read(opened)
-        self._read_ms = self._now_ms
+        self._read_ms = self._classes.wall_ms()
         if self._reading.is_listed or self._reading.results:
             self._schedule.checked_ms = self._now_ms
         self._keep_reading()
@@ -357,7 +374,7 @@ class _Round:
             self._classes.time_slice()
             # Even if the log is full, grades go on.
             with suppress(Refused):
-                self._record(partial(roster.follow_member, member=member))
+                self._record(partial(roster.follow_member, listed=member))
 
     def _read_columns(self, cells: Iterable[Cell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""

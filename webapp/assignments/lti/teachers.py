@@ -250,7 +250,7 @@ def _add(visit: Visit) -> Response:
         store.refund(deep_link)
         raise
     message = deep_links.answer(launch, class_id, state_of(class_id), chapter_ids)
-    site()[Reconciler].check_now(class_id)
+    site()[Reconciler].expect_columns(class_id)
     security.allow("form-action", settings.deep_link_return_url)
     return teacher_pages.render("answer", visit, return_url=settings.deep_link_return_url, message=message)
 
