@@ -12,6 +12,7 @@ from werkzeug.test import TestResponse
 
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
+from tests.support.moodle.claims import LTI
 from tests.support.moodle.model import Json, Tool
 from tests.support.oidc_provider import rsa_key
 from tests.support.school import run_once
@@ -85,8 +86,14 @@ class Campus:
 
     def launch(self, claims: Json) -> TestResponse:
         headers = IN_FRAME | {"Origin": self.moodle.url, "Sec-Fetch-Site": "cross-site"}
+        is_window = claims[f"{LTI}/launch_presentation"].get("document_target") == "window"
+        if is_window:
+            headers["Sec-Fetch-Dest"] = "document"
         action, fields = self.moodle.login(claims)
-        action, fields = self.moodle.authorize(self.send("POST", action, data=fields, headers=headers).location)
+        login = self.send("POST", action, data=fields, headers=headers)
+        if is_window:
+            headers["Cookie"] = login.headers["Set-Cookie"].partition(";")[0]
+        action, fields = self.moodle.authorize(login.location)
         answer = self.send("POST", action, data=fields, headers=headers)
         return self.send("POST", answer.location, data=fields, headers=headers) if answer.status_code == 307 else answer
 

@@ -7,7 +7,7 @@ import csv
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Self
 
 from tests.support.campus import Campus
 from tests.support.moodle.model import READ_MEMBERS, Activity, Column, Course, Grade, User
@@ -37,6 +37,11 @@ class KnownClass:
     handed_in: set[tuple[User, str]] = field(default_factory=set)
     opened: set[Activity] = field(default_factory=set)
     leftovers: list[Grade] = field(default_factory=list)
+
+    @classmethod
+    def create(cls, campus: Campus) -> Self:
+        created = campus.ask("POST", "/classes", body={"title": "Distributed systems"})
+        return cls(campus, created["class_id"], created["token"])
 
     def ask(self, method: str, path: str, body: object = None, student: User | None = None) -> Any:
         token = self.students[student] if student else self.token

@@ -81,8 +81,7 @@ class RandomCourse(RuleBasedStateMachine):
         self.moodle.page_size = page_size
         self.course.start = self.today
         self.tool = self.register()
-        created = self.campus.ask("POST", "/classes", body={"title": "Databases"})
-        self.known = KnownClass(self.campus, created["class_id"], created["token"])
+        self.known = KnownClass.create(self.campus)
         lesson = {"kind": "lesson", "name": "read-by-majority"}
         self.known.ask("POST", "chapters", own_chapter(OWN_ITEMS[MY_QUESTION], lesson))
         for weeks, chapter in enumerate(CHAPTERS, 1):
