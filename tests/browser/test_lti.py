@@ -9,9 +9,10 @@ import requests
 from playwright.sync_api import Page, expect
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, Assigned, now_ms
-from tests.support.browser.lecture_hall import dialog, open_grid, press, solve_slow_mail
+from tests.support.browser.lecture_hall import open_grid, press, solve_slow_mail
 from tests.support.browser.pages import Open, agree
-from tests.support.lti import Launch, platform, register
+from tests.support.lti import Launch, platform, register, teacher_page
+from tests.support.lti_teacher import TeacherPage
 from tests.support.server import Server, until
 
 __all__ = ["platform"]
@@ -45,16 +46,19 @@ class School:
         return requests.post(f"{self.platform}/status", json=changes).json()
 
     def page(self, user: str, **click: str) -> str:
-        usual = {"user": user, "role": "student", "course": "Databases", "link": self.link}
+        usual = {"user": user, "role": "student", "link": self.link}
+        # The tests share a server, where each course has one class.
+        click["course"] = f"{click.get('course', 'Databases')} {self.known.id}"
         return f"{self.platform}/course?{urlencode(usual | click)}"
 
     def launch(self, user: str, **click: str) -> Launch:
         return Launch(self.page(user, **click))
 
-    def connect(self, token: str | None = None, **click: str) -> requests.Response:
-        cookie = self.launch("teacher", role="instructor", **click).send().headers["Set-Cookie"].partition(";")[0]
-        headers = {"Cookie": cookie, "Authorization": f"Bearer {token or self.known.token}"}
-        return requests.post(f"{self.server.address}classes/{self.known.id}/lti", headers=headers)
+    def teacher_page(self, user: str = "teacher", **click: str) -> TeacherPage:
+        return teacher_page(self.launch(f"{user} {self.known.id}", role="instructor", **click).send())
+
+    def connect(self, **click: str) -> None:
+        self.teacher_page(**click).connect(self.known.token)
 
     def ids(self) -> dict[str, str]:
         return {student["name"]: student["student_id"] for student in self.known.ask("GET", "results")["students"]}
@@ -75,24 +79,15 @@ def tool(platform: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Se
     assert "Traceback" not in server.errors
 
 
-def open_from_frame(page: Page, url: str, ready: str, *, signs_in: bool = False) -> Page:
-    """Click the frame's button twice. The platform accepts its login only once, but both tabs get to the same page."""
-    page.goto(url)
-
-    def click() -> Page:
-        with page.context.expect_page() as opened:
-            page.frame_locator("iframe").get_by_role("link", name="Open the assignment in a new tab").click()
-        return opened.value
-
-    with click() as first:
-        if signs_in:
-            agree(first)
-        first.wait_for_selector(ready)
-        address = first.evaluate("location.href")
-    second = click()
-    second.wait_for_selector(ready)
-    expect(second).to_have_url(address)
-    return second
+def open_from_unknown_site(page: Page, url: str) -> Page:
+    """Open a course on a host that the platform's registration doesn't name, and return the tab that it offers."""
+    page.goto(url.replace("localhost", "127.0.0.1", 1))
+    frame = page.frame_locator("iframe")
+    with page.context.expect_page() as opened:
+        frame.get_by_role("link", name="Open the assignment in a new tab").click()
+    # The platform accepts its login only once.
+    expect(frame.get_by_role("link")).to_have_count(0)
+    return opened.value
 
 
 def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, platform: str, open_page: Open) -> None:
@@ -102,14 +97,21 @@ def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, pl
     name, _, parameter = teacher.get_by_label("Custom parameter for Moodle").input_value().partition("=")
     assert name == "chapter"
     activity = {"link": tool.address, "custom": parameter}
-    teacher = open_from_frame(teacher, school.page("teacher", role="instructor", **activity), ".class-grid")
-    expect(dialog(teacher)).to_contain_text("“Databases”")
-    press(teacher, "Connect to Moodle")
-    expect(teacher.locator(".door")).to_contain_text("Students come from Moodle")
+    teacher = open_from_unknown_site(teacher, school.page("teacher", role="instructor", **activity))
+    expect(teacher.locator("h1")).to_contain_text("“Databases")
+    teacher.get_by_label("Or paste its link for teachers").fill(school.known.token)
+    press(teacher, "Use link")
+    press(teacher, "Use this class")
+    with teacher.context.expect_page() as results:
+        teacher.get_by_role("link", name="Open the results in a new tab").click()
+    expect(results.value.locator(".door")).to_contain_text("Students come from Moodle")
 
     course_page = school.page("u1", name="Ada Lovelace", id="S-1815", **activity)
-    page = open_from_frame(open_page("about:blank", ready=bool), course_page, "#own-link", signs_in=True)
-    expect(page).to_have_url(f"{tool.address}class/{school.known.id}")
+    page = open_page(course_page, ready=bool)
+    expect(page.frame_locator("iframe").frame_locator("iframe").locator("#working-as")).to_contain_text("Ada Lovelace")
+    page = open_from_unknown_site(page, course_page)
+    agree(page)
+    expect(page).to_have_url(f"{tool.address}class/{school.known.id}?chapter={CHAPTER}")
     expect(page.get_by_role("heading", name="Ada Lovelace S-1815")).to_be_visible()
     expect(page.get_by_label("Student ID")).to_have_count(0)
     page.get_by_role("link", name="Start: Slow mail").click()
@@ -170,19 +172,20 @@ def test_a_teacher_disconnects_the_wrong_course(tool: Server, platform: str, ope
         press(page, label)
     expect(page.locator("#join-code")).to_be_visible()
     assert [school.known.call("GET", "me", token=token).status for token in (by_code, stranger)] == [200, 403]
-    assert "connected this course yet" in school.launch("u1", course="Mine").refusal()
+    assert "set up this course yet" in school.launch("u1", course="Mine").refusal()
     school.connect()
     assert school.known.ask("GET", "me", token=school.launch("u1", name="Ben").token())["name"] == "Ben"
 
 
 def test_only_the_class_s_teacher_connects_a_course(tool: Server, platform: str) -> None:
     school = School(tool, platform)
-    assert "connected this course yet" in school.launch("u1").refusal()
-    assert school.connect(school.known.join("Mallory"), course="Mine").status_code == 403
+    assert "set up this course yet" in school.launch("u1").refusal()
+    assert not school.teacher_page("Mallory", course="Mine").prove(school.known.join("Mallory")).offers("use")
     school.connect()
-    assert school.known.ask("GET")["platform"] == "Databases"
-    for other in ({"course": "Mine"}, {"course": "Mine", "role": "instructor"}, {"deployment": "2"}):
-        assert "another course" in school.launch("u1", **other).refusal()
+    assert school.known.ask("GET")["platform"] == f"Databases {school.known.id}"
+    for other in ({"course": "Mine"}, {"deployment": "2"}):
+        assert "set up this course yet" in school.launch("u1", **other).refusal()
+        assert not school.teacher_page("Mallory", **other).offers("use")
 
 
 def test_forged_and_unwanted_launches_are_refused(tool: Server, platform: str) -> None:
@@ -190,7 +193,7 @@ def test_forged_and_unwanted_launches_are_refused(tool: Server, platform: str) -
     school.connect()
     assert UNVERIFIED in school.launch("u1", forged="yes").refusal()
     assert UNVERIFIED in school.launch("u1", deployment="3").refusal()
-    assert "name a chapter" in school.launch("u1", link=tool.address).refusal()
+    assert "has no chapter" in school.launch("u1", link=tool.address).refusal()
     stolen, own = school.launch("u1"), school.launch("u2")
     stolen.cookie = own.cookie
     assert UNVERIFIED in stolen.refusal()
