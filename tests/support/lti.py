@@ -1,16 +1,23 @@
-"""The learning platform of ``open_edx.py``, and launches from it without a browser."""
+"""The learning platform of ``open_edx.py``, and launches from it or from Moodle without a browser."""
 
 import html
 import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
+from urllib.parse import urljoin
 
 import pytest
 import requests
 from jwcrypto.jwk import JWK
 
+from tests.support.lti_teacher import TeacherPage
+from tests.support.moodle import Moodle
+from tests.support.moodle.model import Activity, Json
+from tests.support.moodle.pages import Form
 from tools.programs import open_edx_python
+
+IN_FRAME = {"Sec-Fetch-Dest": "iframe", "Sec-Fetch-Site": "cross-site", "Accept": "text/html"}
 
 
 class Launch:
@@ -28,11 +35,7 @@ class Launch:
 
     def send(self) -> requests.Response:
         headers = {"Cookie": self.cookie, "Sec-Fetch-Site": "cross-site", "Accept": "text/html"}
-        routed = requests.post(self.action, self.fields, headers=headers, allow_redirects=False)
-        if routed.status_code != 307:
-            return routed
-        url = self.action.removesuffix("/lti/launch") + routed.headers["Location"]
-        return requests.post(url, self.fields, headers=headers, allow_redirects=False)
+        return _send(Form(self.action, self.fields), headers)
 
     def token(self) -> str:
         answer = self.send()
@@ -43,6 +46,32 @@ class Launch:
         answer = self.send()
         assert 400 <= answer.status_code < 500
         return answer.text
+
+
+def _send(form: Form, headers: dict[str, str]) -> requests.Response:
+    """Send a launch, and follow it to its class's worker."""
+    answer = requests.post(form.action, form.fields, headers=headers, allow_redirects=False)
+    if answer.status_code == 307:
+        return _send(Form(urljoin(form.action, answer.headers["Location"]), form.fields), headers)
+    return answer
+
+
+def log_in(moodle: Moodle, claims: Json, headers: dict[str, str] = IN_FRAME) -> Form:
+    """Return the form of a launch, without keeping any cookie."""
+    return moodle.authorize(_send(moodle.login(claims), headers).headers["Location"])
+
+
+def launch(moodle: Moodle, claims: Json) -> requests.Response:
+    return _send(log_in(moodle, claims), IN_FRAME)
+
+
+def teacher_page(answer: requests.Response) -> TeacherPage:
+    return TeacherPage(answer, lambda path, fields: requests.post(urljoin(answer.url, path), fields))
+
+
+def connect(moodle: Moodle, activity: Activity, token: str) -> None:
+    """Connect an activity's course to the class of a teacher's token."""
+    teacher_page(launch(moodle, moodle.claims(moodle.teacher, activity))).connect(token)
 
 
 def register(folder: Path, registration: str) -> dict[str, str]:

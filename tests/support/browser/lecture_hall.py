@@ -3,7 +3,7 @@
 from contextlib import ExitStack
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import FrameLocator, Locator, Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.layout import faults_of
@@ -20,7 +20,7 @@ _FITS = """() => document.documentElement.scrollWidth <= innerWidth
     (box) => box.scrollHeight <= box.clientHeight && box.getBoundingClientRect().bottom <= innerHeight + 1)"""
 
 
-def press(place: Page | Locator, name: str) -> None:
+def press(place: Page | Locator | FrameLocator, name: str) -> None:
     place.get_by_role("button", name=name, exact=True).click()
 
 
@@ -73,7 +73,7 @@ def solve_the_puzzle(page: Page) -> None:
     press(page, "Write pear")
 
 
-def solve_slow_mail(page: Page) -> None:
+def solve_slow_mail(page: Page | FrameLocator) -> None:
     page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2").press("Space")
     press(page, "Run to the end")
     expect(page.locator(".challenge-result")).to_have_attribute("data-won", "true")
