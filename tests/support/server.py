@@ -141,8 +141,9 @@ class Server:
 
     def _start(self) -> "subprocess.Popen[str] | Forked":
         # These settings need other imports.
-        with_imports = ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI", "QUORUMSCOPE_SITE")
-        needs_more = any(map(self.environment.get, with_imports))
+        needs_more = any(
+            map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI"))
+        )
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
         is_this_checkout = self.command == COMMAND and "PYTHONPATH" not in self._settings
         if CAN_FORK and is_this_checkout and not needs_more and not is_gevent:

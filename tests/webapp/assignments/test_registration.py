@@ -207,6 +207,8 @@ def test_a_real_server_keeps_serving_while_it_waits_over_https(tmp_path: Path, b
     certificate = make_ssl_devcert(str(tmp_path / "platform"), host="localhost")
     site = "https://quorum.example"
     settings = {"QUORUMSCOPE_SITE": site, "QUORUMSCOPE_ASYNC": backend, "REQUESTS_CA_BUNDLE": certificate[0]}
+    # With this, the server isn't forked from one that has its imports already.
+    settings["PYTHONPATH"] = ""
     with closing(OddPlatform(certificate)) as odd, Server(tmp_path / "data", **settings) as server:
 
         def get(url: str) -> requests.Response:
