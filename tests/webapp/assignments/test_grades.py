@@ -269,6 +269,14 @@ def test_each_column_of_a_chapter_gets_the_points_and_two_or_none_are_a_warning(
     assert course.report() == ["differs", "no_column"]
 
 
+def test_a_column_that_is_saved_after_a_deep_link_soon_gets_its_grades(course: ConnectedClass) -> None:
+    course.solve(ADA)
+    course.reconciler.expect_columns(course.hall.id)
+    course.sent_at(0, 10)
+    course.moodle.duplicate(course.activity)
+    assert course.sent_at(30) == ["dev 200"]
+
+
 def test_a_label_does_not_say_which_chapter_a_column_is_for(course: ConnectedClass) -> None:
     course.moodle.delete(course.activity)
     by_hand = course.moodle.add_activity(course.moodle.course, course.tool, "Week", "c1")
