@@ -9,9 +9,9 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.support.classroom import new_class
 from tests.support.browser.lecture_hall import dialog, open_grid, press
 from tests.support.browser.pages import Open
+from tests.support.classroom import new_class
 from tests.support.lti import register
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
@@ -41,7 +41,9 @@ def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, 
         tool.scopes = (*GRADE_SYNC, READ_MEMBERS)
         with Server(tmp_path / "data", **register(tmp_path, moodle.settings(tool)), PORT=str(port)) as server:
             known = new_class(server)
-            picked = launch(moodle.deep_linking_claims(moodle.teacher, course, tool)).connect(known.token).pick("quorums")
+            picked = (
+                launch(moodle.deep_linking_claims(moodle.teacher, course, tool)).connect(known.token).pick("quorums")
+            )
             [activity] = moodle.save_deep_link(course, tool, picked)
             copy = moodle.duplicate(activity)
             for student in (moodle.dev, moodle.fay):

@@ -19,7 +19,15 @@ const NAMES_SHOWN = 8;
 const NAMES_IN_LINE = 3;
 
 /** For a connected class on a site that no longer has any platform. @type {GradebookReport} */
-const UNREGISTERED = { status: "denied", checked_ms: null, is_checking: false, differences: [], warnings: [], notes: [], not_opened: [] };
+const UNREGISTERED = {
+  status: "denied",
+  checked_ms: null,
+  is_checking: false,
+  differences: [],
+  warnings: [],
+  notes: [],
+  not_opened: [],
+};
 
 /** @param {Iterable<string>} texts */
 const listOf = (texts) => new Intl.ListFormat(document.documentElement.lang).format(texts);

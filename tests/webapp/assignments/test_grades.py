@@ -278,6 +278,15 @@ def test_a_column_that_is_saved_after_a_deep_link_soon_gets_its_grades(course: C
     assert course.sent_at(30) == ["dev 200"]
 
 
+def test_a_foreign_column_gets_nothing_unless_its_activity_opens_this_class(course: ConnectedClass) -> None:
+    course.column.resource_id = "anotherClass.quorums"
+    course.solve(ADA)
+    assert course.sent_at(0) == []
+    assert "unknown_column" in course.report()
+    course.record(events.ActivityFound(course.activity.id, "c1"))
+    assert course.sent_at(1) == ["dev 200"]
+
+
 def test_a_label_does_not_say_which_chapter_a_column_is_for(course: ConnectedClass) -> None:
     course.moodle.delete(course.activity)
     by_hand = course.moodle.add_activity(course.moodle.course, course.tool, "Week", "c1")

@@ -38,6 +38,7 @@ class Column(Struct, frozen=True, rename="camel"):
     label: str | None = None
     score_maximum: float | None = None
     resource_id: str | None = None
+    resource_link_id: str | int | None = None
     tag: str | None = None
 
 
@@ -178,9 +179,18 @@ def columns_by_chapter(class_id: str, state: ClassState, reading: Reading) -> di
     """Return the unknown columns under None. A label says nothing, because a teacher can type anything there."""
     by_chapter: dict[str | None, list[Column]] = {}
     for column in reading.columns:
-        chapter = state.platform.columns.get(column.id) or state.platform.chapter_of(class_id, column.resource_id or "")
-        by_chapter.setdefault(chapter, []).append(column)
+        by_chapter.setdefault(_chapter_of(class_id, state, column), []).append(column)
     return by_chapter
+
+
+def _chapter_of(class_id: str, state: ClassState, column: Column) -> str | None:
+    platform = state.platform
+    if opened := platform.columns.get(column.id) or platform.activities.get(str(column.resource_link_id)):
+        return opened
+    reference = column.resource_id or ""
+    # Version 3.0 let two classes share a course. They must not both write to one column.
+    is_ours = reference.rpartition(".")[0] in ("", class_id) or reference in platform.aliases
+    return platform.chapter_of(class_id, reference) if is_ours else None
 
 
 def cells(

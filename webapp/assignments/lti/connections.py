@@ -147,5 +147,8 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
         chapter = platform.chapter_of(class_id, reference_of(launch))
         if launch.line_item and not launch.is_deep_link and platform.columns.get(launch.line_item) != chapter:
             news.append(events.ColumnFound(launch.line_item, chapter))
+        link = launch.resource_link
+        if link.id and not launch.line_item and platform.activities.get(link.id) != chapter:
+            news.append(events.ActivityFound(link.id, chapter))
         classes.record(class_id, "class", news)
     return chapter

@@ -12,7 +12,8 @@ from pylti1p3.lineitem import LineItem
 
 from engine.model.outcomes import Refused
 from webapp.assignments import results
-from webapp.assignments.lti.comparison import maximum_tag
+from webapp.assignments.lti.comparison import Reading, columns_by_chapter, maximum_tag
+from webapp.assignments.lti.connections import connected_classes
 from webapp.assignments.lti.launches import Launch, Url
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.services import CourseServices, Unavailable
@@ -47,25 +48,24 @@ def chapters_with_column(launch: Launch, class_id: str, state: ClassState) -> se
     with suppress(Unavailable):
         columns = CourseServices(site()[Platforms], launch.course, platform.services).columns()
         if columns is not None:
-            return {
-                platform.columns.get(column.id) or platform.chapter_of(class_id, column.resource_id or "")
-                for column in columns
-            }
+            return set(columns_by_chapter(class_id, state, Reading(columns)))
     return set(platform.columns.values())
 
 
 def answer(launch: Launch, class_id: str, state: ClassState, chapter_ids: Iterable[str]) -> str:
     """Return the signed message that adds these assigned chapters."""
     has_columns = settings_of(launch).accept_lineitem
-    activities = [_activity(class_id, state, chapter_id, has_columns) for chapter_id in chapter_ids]
+    is_shared = len(connected_classes(launch.course)) > 1
+    activities = [_activity(class_id, state, chapter_id, has_columns, is_shared) for chapter_id in chapter_ids]
     link = DeepLink(site()[Platforms].registration(launch.course), launch.deployment, cast(Any, launch.deep_linking))
     # The library sends null if the request had no data, and puts the audience into a list.
     claims = {name: value for name, value in link.get_message_jwt(activities).items() if value is not None}
     return link.encode_jwt(claims | {"aud": launch.course.issuer})
 
 
-def _activity(class_id: str, state: ClassState, chapter_id: str, has_column: bool) -> DeepLinkResource:
-    reference = state.platform.reference_to(class_id, chapter_id)
+def _activity(class_id: str, state: ClassState, chapter_id: str, has_column: bool, is_shared: bool) -> DeepLinkResource:
+    # If the course has other classes, they must not take this column for theirs.
+    reference = f"{class_id}.{chapter_id}" if is_shared else state.platform.reference_to(class_id, chapter_id)
     activity = DeepLinkResource().set_url(address("lti.launch"))
     activity.set_title(chapter_title(chapter_id, state.coursework.chapter(chapter_id)))
     activity.set_custom_params({"chapter": reference, "class": class_id})

@@ -361,6 +361,13 @@ class ColumnFound(_Event, frozen=True):
     chapter: str | None
 
 
+class ActivityFound(_Event, frozen=True):
+    """Like ``ColumnFound``, for a launch that names no column. Its activity may have several, or get one later."""
+
+    resource_link: str
+    chapter: str | None
+
+
 class NewTermSuspected(_Event, frozen=True):
     sign: TermSign
 
@@ -447,7 +454,7 @@ Event: TypeAlias = (
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
     | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
-    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered | GradeRefused
+    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered | GradeRefused | ActivityFound
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
 )  # fmt: skip
 

@@ -73,7 +73,7 @@ class SentGrades:
                 for key, delivery in self.deliveries.items():
                     self.deliveries[key] = structs.replace(delivery, is_outdated=True)
                 self.course_seq = seq
-            case events.CourseDescribed() | events.ColumnFound() | events.Launched() | events.ChapterAliased():
+            case events.CourseDescribed() | events.ColumnFound() | events.ActivityFound() | events.ChapterAliased():
                 self.course_seq = seq
         if not isinstance(event, (GradeSent, GradeRefused, _UNRELATED)):
             self.changed_seq = seq

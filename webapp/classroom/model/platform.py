@@ -33,6 +33,8 @@ class PlatformConnection:
         self.services = PlatformServices()
         # By its URL: the chapter of each column whose activity someone has opened.
         self.columns: dict[str, str] = {}
+        # The same by the activity's ID, if its launch has named no column.
+        self.activities: dict[str, str | None] = {}
         # By a reference to another class: the chapter that it means here.
         self.aliases: dict[str, str] = {}
         # Those who have proved that they teach this class.
@@ -69,6 +71,7 @@ class PlatformConnection:
                 if course != self.last_course:
                     self.services = PlatformServices()
                     self.columns = {}
+                    self.activities = {}
                 self.course = self.last_course = course
                 self.title = title
                 self.start_ms = start_ms
@@ -88,6 +91,8 @@ class PlatformConnection:
                 self.columns[line_item] = chapter_id
             case events.ColumnFound(line_item, None):
                 self.columns.pop(line_item, None)
+            case events.ActivityFound(resource_link, chapter_id):
+                self.activities[resource_link] = chapter_id
             case events.NewTermSuspected(sign):
                 self.new_term_sign = sign
             case events.ChapterAliased(chapter_id, references):
