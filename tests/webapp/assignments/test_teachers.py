@@ -13,14 +13,16 @@ from urllib.parse import urlsplit
 import pytest
 from itsdangerous import TimestampSigner
 
-from tests.support.lti import register
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import READ_MEMBERS, SPEC, Activity, Course, Json, User
+from tests.support.oidc_provider import rsa_key
+from tests.support.server import until
 from webapp.accounts.accounts import Accounts
 from webapp.app import create_app
 from webapp.assignments.lti import terms
 from webapp.assignments.lti.grades import Reconciler
+from webapp.assignments.lti.services import CourseServices
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.chapters import BUILT_IN, ClassChapter
 from webapp.classroom.model.state import ClassState
@@ -35,7 +37,7 @@ SETTINGS = f"{SPEC}/lti-dl/claim/deep_linking_settings"
 NEXT_YEAR = "2028-01-01T00:00:00+00:00"
 
 
-class Campus:
+class Faculty:
     """A class with the own chapter c2, and a Moodle with two installations of the tool. ``other`` is another Moodle."""
 
     def __init__(self, stack: ExitStack, folder: Path, **settings: Any) -> None:
@@ -45,7 +47,8 @@ class Campus:
         self.tool.custom = {"course_start": "$CourseSection.timeFrame.begin", "context_history": "$Context.id.history"}
         self.other_tool = self.other.add_tool("http://localhost", self.tool.client_id)
         other_table = self.other.settings(self.other_tool).partition("[[")[2]
-        register(folder, f"{self.moodle.settings(self.tool, self.second_tool)}\n[[{other_table}")
+        (folder / "lti.pem").write_bytes(rsa_key("tool").as_pem(private=True))
+        (folder / "lti.toml").write_text(f"{self.moodle.settings(self.tool, self.second_tool)}\n[[{other_table}")
         self.app, self.site = create_app(
             ServerSettings(data_dir=folder, lti=folder / "lti.toml", **settings), "threading"
         )
@@ -96,8 +99,7 @@ class Campus:
         for student in (self.moodle.dev, self.moodle.fay):
             assert self.enter(activities[0], student) == f"{self.id} quorums"
         self.do(commands.Assign("quorums", self.classes.wall_ms() - 20 * terms.WEEK_MS))
-        self.send_grades()
-        assert self.moodle.grade(activities[0], self.moodle.dev) == 0
+        until(lambda: self.send_grades() or self.moodle.grade(activities[0], self.moodle.fay) == 0)
         return activities
 
     def send_grades(self) -> None:
@@ -109,58 +111,58 @@ class Campus:
 
 
 @pytest.fixture
-def new_campus(tmp_path: Path) -> Iterator[Callable[..., Campus]]:
+def new_faculty(tmp_path: Path) -> Iterator[Callable[..., Faculty]]:
     with ExitStack() as stack:
-        yield lambda **settings: Campus(stack, tmp_path, **settings)
+        yield lambda **settings: Faculty(stack, tmp_path, **settings)
 
 
 @pytest.fixture
-def campus(new_campus: Callable[..., Campus]) -> Campus:
-    return new_campus()
+def faculty(new_faculty: Callable[..., Faculty]) -> Faculty:
+    return new_faculty()
 
 
 # Deep linking
 
 
-def test_picked_chapters_are_assigned_and_get_their_columns(campus: Campus) -> None:
-    moodle = campus.moodle
-    page = campus.deep_link().connect(campus.token)
-    assert campus.state().people.door == "closed"
+def test_picked_chapters_are_assigned_and_get_their_columns(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    page = faculty.deep_link().connect(faculty.token)
+    assert faculty.state().people.door == "closed"
     for wrong in ({}, {"chapter": ["c9"]}, {"chapter": ["quorums", "c2"], "due.c2": "5"}):
         assert page.submit("add", **wrong).status == 400
-    assert not campus.state().coursework.assignments
+    assert not faculty.state().coursework.assignments
 
     answer = page.submit("add", chapter=["quorums", "c2"], **{"due.c2": 2**41})
     assert f"form-action 'self' {moodle.url};" in answer.response.headers["Content-Security-Policy"]
-    quorums, own = moodle.save_deep_link(moodle.course, campus.tool, answer.forms[0][1]["JWT"])
+    quorums, own = moodle.save_deep_link(moodle.course, faculty.tool, answer.forms[0][1]["JWT"])
     assert own.column
-    assert (own.title, own.column.maximum, own.column.resource_id) == ("Secret chapter", 1, f"{campus.id}.c2")
-    assert campus.state().coursework.assignments["c2"].due_ms == 2**41
-    assert campus.open(quorums).access == (campus.id, campus.token)
-    assert campus.deep_link().text.count("Already in the gradebook") == 2
+    assert (own.title, own.column.maximum, own.column.resource_id) == ("Secret chapter", 1, f"{faculty.id}.c2")
+    assert faculty.state().coursework.assignments["c2"].due_ms == 2**41
+    assert faculty.open(quorums).access == (faculty.id, faculty.token)
+    assert faculty.deep_link().text.count("Already in the gradebook") == 2
     moodle.delete(quorums)
-    assert campus.deep_link().text.count("Already in the gradebook") == 1
+    assert faculty.deep_link().text.count("Already in the gradebook") == 1
 
 
-def test_a_deep_link_gets_only_what_the_platform_accepts(campus: Campus) -> None:
-    page = campus.deep_link(accept_multiple="false", accept_lineitem=False, data="opaque").connect(campus.token)
+def test_a_deep_link_gets_only_what_the_platform_accepts(faculty: Faculty) -> None:
+    page = faculty.deep_link(accept_multiple="false", accept_lineitem=False, data="opaque").connect(faculty.token)
     assert page.submit("add", chapter=["quorums", "c2"]).status == 400
-    _, claims = campus.moodle.verify(page.pick("quorums"), "iss")
+    _, claims = faculty.moodle.verify(page.pick("quorums"), "iss")
     assert claims[f"{SPEC}/lti-dl/claim/data"] == "opaque"
     assert "lineItem" not in claims[f"{SPEC}/lti-dl/claim/content_items"][0]
-    assert campus.deep_link(accept_types=["file"]).status == 400
-    assert campus.deep_link(deep_link_return_url="javascript:alert(1)").status == 400
+    assert faculty.deep_link(accept_types=["file"]).status == 400
+    assert faculty.deep_link(deep_link_return_url="javascript:alert(1)").status == 400
 
 
-def test_bad_deep_links_are_refused(campus: Campus, monkeypatch: pytest.MonkeyPatch) -> None:
-    moodle = campus.moodle
-    page = campus.deep_link().connect(campus.token)
-    assert campus.post(*campus.last_form).status_code == 400
-    assert campus.deep_link(user=moodle.dev).status == 403
-    claims = moodle.deep_linking_claims(moodle.teacher, moodle.course, campus.tool)
-    assert campus.launch(claims | {"exp": int(time.time()) - 3_600}).status == 400
-    action, fields = moodle.authorize(campus.post(*moodle.login(claims)).location)
-    assert campus.post(action, fields | {"id_token": fields["id_token"][:-8] + "AAAAAAAA"}).status_code == 400
+def test_bad_deep_links_are_refused(faculty: Faculty, monkeypatch: pytest.MonkeyPatch) -> None:
+    moodle = faculty.moodle
+    page = faculty.deep_link().connect(faculty.token)
+    assert faculty.post(*faculty.last_form).status_code == 400
+    assert faculty.deep_link(user=moodle.dev).status == 403
+    claims = moodle.deep_linking_claims(moodle.teacher, moodle.course, faculty.tool)
+    assert faculty.launch(claims | {"exp": int(time.time()) - 3_600}).status == 400
+    action, fields = moodle.authorize(faculty.post(*moodle.login(claims)).location)
+    assert faculty.post(action, fields | {"id_token": fields["id_token"][:-8] + "AAAAAAAA"}).status_code == 400
 
     assert page.submit("add", chapter="c2", ticket=page.forms[0][1]["ticket"][:-8]).status == 403
     with monkeypatch.context() as later:
@@ -168,128 +170,151 @@ def test_bad_deep_links_are_refused(campus: Campus, monkeypatch: pytest.MonkeyPa
         assert page.submit("add", chapter="c2").status == 403
     page.pick("quorums")
     assert page.submit("add", chapter="c2").status == 403
-    assert list(campus.state().coursework.assignments) == ["quorums"]
+    assert list(faculty.state().coursework.assignments) == ["quorums"]
 
 
 # Terms
 
 
-def test_a_new_term_has_the_chapters_but_no_students_or_past_deadlines(campus: Campus) -> None:
-    moodle = campus.moodle
-    original, _ = campus.teach_a_term()
+def test_a_new_term_has_the_chapters_but_no_students_or_past_deadlines(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    original, _ = faculty.teach_a_term()
     course = moodle.course
     for _ in range(2):
         course = moodle.copy_course(course)
         quorums, own = moodle.activities_of(course)
-        assert "hasn’t set up" in campus.enter(own, moodle.eve)
-        class_id, token = campus.open(quorums).new_term().access
-        assert campus.enter(own, moodle.eve) == f"{class_id} c2"
-        campus.send_grades()
+        assert "hasn’t set up" in faculty.enter(own, moodle.eve)
+        class_id, token = faculty.open(quorums).new_term().access
+        assert faculty.enter(own, moodle.eve) == f"{class_id} c2"
+        faculty.send_grades()
         assert moodle.grade(quorums, moodle.eve) is None
 
-        old, new = campus.state().coursework, campus.state(class_id).coursework
+        old, new = faculty.state().coursework, faculty.state(class_id).coursework
         [moved_ms] = {new.assignments[name].due_ms - assignment.due_ms for name, assignment in old.assignments.items()}
         assert moved_ms % terms.WEEK_MS == 0
-        assert campus.classes.save_chapter(campus.classes.access(token), None, new.chapters["c2"]) != "c2"
-    assert campus.enter(original, moodle.dev) == f"{campus.id} quorums"
+        assert faculty.classes.save_chapter(faculty.classes.access(token), None, new.chapters["c2"]) != "c2"
+    assert faculty.enter(original, moodle.dev) == f"{faculty.id} quorums"
 
 
-def test_going_on_keeps_the_rows_in_a_copy_and_a_new_installation(campus: Campus) -> None:
-    moodle = campus.moodle
-    original, _ = campus.teach_a_term()
-    campus.deep_link(moodle.add_course("Newer, but unrelated")).submit("create")
-    copy, _ = campus.copied()
-    page = campus.open(copy)
+def test_going_on_keeps_the_rows_in_a_copy_and_a_new_installation(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    original, _ = faculty.teach_a_term()
+    faculty.deep_link(moodle.add_course("Newer, but unrelated")).submit("create")
+    copy, _ = faculty.copied()
+    page = faculty.open(copy)
     assert "old course, “Databases”, stop working" in page.text
-    assert page.go_on().access[0] == campus.id
-    assert "hasn’t set up" in campus.enter(original, moodle.dev)
-    assert campus.enter(copy, moodle.dev) == f"{campus.id} quorums"
+    assert page.go_on().access[0] == faculty.id
+    assert "hasn’t set up" in faculty.enter(original, moodle.dev)
+    assert faculty.enter(copy, moodle.dev) == f"{faculty.id} quorums"
 
-    moodle.replace_tool(campus.tool, campus.second_tool)
-    campus.open(copy).connect(campus.token)
-    assert campus.enter(copy, moodle.fay) == f"{campus.id} quorums"
-    assert len(campus.state().people.students) == 2
+    moodle.replace_tool(faculty.tool, faculty.second_tool)
+    faculty.open(copy).connect(faculty.token)
+    assert faculty.enter(copy, moodle.fay) == f"{faculty.id} quorums"
+    assert len(faculty.state().people.students) == 2
 
 
 @pytest.mark.parametrize("sign", ["start_moved", "students_gone", "grades_gone"])
 @pytest.mark.parametrize("is_new_term", [True, False])
-def test_after_a_reset_newcomers_wait_for_one_choice(campus: Campus, sign: str, is_new_term: bool) -> None:
-    moodle = campus.moodle
+def test_after_a_reset_newcomers_wait_for_one_choice(faculty: Faculty, sign: str, is_new_term: bool) -> None:
+    moodle = faculty.moodle
     if sign == "students_gone":
-        campus.tool.scopes += (READ_MEMBERS,)
-    quorums, _ = campus.teach_a_term()
+        faculty.tool.scopes += (READ_MEMBERS,)
+    quorums, _ = faculty.teach_a_term()
     moodle.reset_course(moodle.course, NEXT_YEAR if sign == "start_moved" else None)
-    assert "may have started a new term" in campus.enter(quorums, moodle.eve)
-    assert campus.state().platform.new_term_sign == sign
+    assert "may have started a new term" in faculty.enter(quorums, moodle.eve)
+    assert faculty.state().platform.new_term_sign == sign
 
-    page = campus.open(quorums)
+    page = faculty.open(quorums)
     class_id, _ = (page.new_term() if is_new_term else page.go_on()).access
-    assert (class_id != campus.id) == is_new_term == (campus.state().platform.course is None)
+    assert (class_id != faculty.id) == is_new_term == (faculty.state().platform.course is None)
     for student in (moodle.eve, moodle.ben):
-        assert campus.enter(quorums, student) == f"{class_id} quorums"
-        campus.send_grades()
+        assert faculty.enter(quorums, student) == f"{class_id} quorums"
+        faculty.send_grades()
 
 
-def test_a_dropout_or_a_corrected_date_is_no_new_term(campus: Campus) -> None:
-    moodle = campus.moodle
-    campus.tool.scopes += (READ_MEMBERS,)
-    quorums, _ = campus.teach_a_term()
+def test_a_dropout_or_a_corrected_date_is_no_new_term(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    faculty.tool.scopes += (READ_MEMBERS,)
+    quorums, _ = faculty.teach_a_term()
     moodle.unenroll(moodle.course, moodle.fay)
     moodle.course.start = "2027-01-04T00:00:00+00:00"
-    assert campus.enter(quorums, moodle.eve) == f"{campus.id} quorums"
+    assert faculty.enter(quorums, moodle.eve) == f"{faculty.id} quorums"
 
 
-def test_a_teacher_starts_a_term_from_the_settings_and_goes_back_from_an_activity(campus: Campus) -> None:
-    quorums, _ = campus.teach_a_term()
-    page = TeacherPage(campus.post("/lti/teacher", {"token": campus.token, "step": "choose"}), campus.post)
+def test_grades_that_go_out_during_the_check_do_not_look_lost(faculty: Faculty, monkeypatch: pytest.MonkeyPatch) -> None:
+    moodle = faculty.moodle
+    [own] = moodle.save_deep_link(moodle.course, faculty.tool, faculty.deep_link().connect(faculty.token).pick("c2"))
+    faculty.enter(own, moodle.dev)
+    faculty.do(commands.Assign("c2", 1))
+
+    def send_after_the_results_were_read(_: CourseServices) -> None:
+        monkeypatch.setattr(CourseServices, "learners", learners)
+        until(lambda: faculty.send_grades() or moodle.grade(own, moodle.dev) == 0)
+
+    learners = CourseServices.learners
+    monkeypatch.setattr(CourseServices, "learners", send_after_the_results_were_read)
+    assert faculty.enter(own, moodle.eve) == f"{faculty.id} c2"
+
+
+def test_a_teacher_starts_a_term_from_the_settings_and_goes_back_from_an_activity(faculty: Faculty) -> None:
+    quorums, _ = faculty.teach_a_term()
+    page = TeacherPage(faculty.post("/lti/teacher", {"token": faculty.token, "step": "choose"}), faculty.post)
     link = page.new_term().response.location
-    class_id, token = campus.open(quorums).access
-    assert (link, campus.state().platform.course) == (f"/teach/{class_id}#teacher={token}", None)
-    assert campus.state(class_id).platform.columns == campus.state().platform.columns != {}
-    campus.open(quorums).submit("choose").submit("use", class_id=campus.id)
-    assert campus.enter(quorums, campus.moodle.dev) == f"{campus.id} quorums"
+    class_id, token = faculty.open(quorums).access
+    assert (link, faculty.state().platform.course) == (f"/teach/{class_id}#teacher={token}", None)
+    assert faculty.state(class_id).platform.columns == faculty.state().platform.columns != {}
+    faculty.open(quorums).submit("choose").submit("use", class_id=faculty.id)
+    assert faculty.enter(quorums, faculty.moodle.dev) == f"{faculty.id} quorums"
 
 
-def test_an_imported_activity_never_opens_another_chapter_with_its_id(campus: Campus) -> None:
-    moodle = campus.moodle
-    campus.teach_a_term()
-    _, own = campus.copied()
-    class_id, token = campus.add_class("Networks", "Also c2")
-    page = campus.open(own).connect(token)
-    assert "has no chapter" in campus.enter(own, moodle.eve)
-    assert campus.state(class_id).platform.columns == {}
+def test_an_imported_activity_never_opens_another_chapter_with_its_id(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    faculty.teach_a_term()
+    _, own = faculty.copied()
+    class_id, token = faculty.add_class("Networks", "Also c2")
+    page = faculty.open(own).connect(token)
+    assert "has no chapter" in faculty.enter(own, moodle.eve)
+    assert faculty.state(class_id).platform.columns == {}
     page.submit("adopt").submit("assign")
     page.submit("adopt")
-    assert campus.enter(own, moodle.eve) == f"{class_id} c3"
-    coursework = campus.state(class_id).coursework
+    assert faculty.enter(own, moodle.eve) == f"{class_id} c3"
+    coursework = faculty.state(class_id).coursework
     assert [chapter.title for chapter in coursework.own_chapters.values()] == ["Also c2", "Secret chapter"]
     assert list(coursework.assignments) == ["c3"]
 
 
-def test_a_course_of_version_3_0_keeps_both_of_its_classes(campus: Campus) -> None:
-    moodle = campus.moodle
-    course = events.PlatformCourse(moodle.url, campus.tool.client_id, campus.tool.id, moodle.course.id)
-    second_id, _ = campus.add_class("Second", "Also c2")
+def test_a_course_of_version_3_0_keeps_both_of_its_classes(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    course = events.PlatformCourse(moodle.url, faculty.tool.client_id, faculty.tool.id, moodle.course.id)
+    second_id, _ = faculty.add_class("Second", "Also c2")
     activities = []
-    for class_id in (campus.id, second_id):
-        campus.site[PlatformStore].index_class(course, class_id)
-        campus.classes.record(class_id, "teacher", [events.PlatformConnected(course, "Databases")])
-        activities.append(moodle.add_activity(moodle.course, campus.tool, "Own", f"{class_id}.c2"))
-    next_id, _ = campus.open(activities[0]).prove(campus.token).submit("choose").new_term().access
-    assert [campus.enter(activity, moodle.dev) for activity in activities] == [f"{next_id} c2", f"{second_id} c2"]
+    for class_id in (faculty.id, second_id):
+        faculty.site[PlatformStore].index_class(course, class_id)
+        faculty.classes.record(class_id, "teacher", [events.PlatformConnected(course, "Databases")])
+        activities.append(moodle.add_activity(moodle.course, faculty.tool, "Own", f"{class_id}.c2"))
+    next_id, _ = faculty.open(activities[0]).prove(faculty.token).submit("choose").new_term().access
+    assert [faculty.enter(activity, moodle.dev) for activity in activities] == [f"{next_id} c2", f"{second_id} c2"]
 
 
-def test_of_several_choices_at_once_only_one_counts(campus: Campus) -> None:
-    first, second = campus.deep_link(), campus.deep_link(user=campus.moodle.manager)
+def test_of_several_choices_at_once_only_one_counts(faculty: Faculty) -> None:
+    first, second = faculty.deep_link(), faculty.deep_link(user=faculty.moodle.manager)
     with ThreadPoolExecutor() as pool:
         statuses = pool.map(lambda page: page.submit("create").status, [first, first, second])
     assert sorted(statuses) == [200, 409, 409]
-    assert len(campus.site[PlatformStore].indexed_classes()) == 1
+    assert len(faculty.site[PlatformStore].indexed_classes()) == 1
 
 
-def test_after_a_crash_halfway_the_teacher_is_asked_again(campus: Campus, monkeypatch: pytest.MonkeyPatch) -> None:
-    quorums, _ = campus.teach_a_term()
-    record = campus.classes.record
+def test_a_choice_changes_nothing_while_another_worker_makes_one(faculty: Faculty) -> None:
+    page = faculty.deep_link().connect(faculty.token)
+    store = faculty.site[PlatformStore]
+    assert store.spend(f"choice {faculty.state().platform.course}", 60)
+    refused = page.submit("choose").new_term()
+    assert (refused.status, refused.access, store.indexed_classes()) == (409, page.access, [faculty.id])
+
+
+def test_after_a_crash_halfway_the_teacher_is_asked_again(faculty: Faculty, monkeypatch: pytest.MonkeyPatch) -> None:
+    quorums, _ = faculty.teach_a_term()
+    record = faculty.classes.record
 
     def crash(class_id: str, actor: str, new_events: list[events.Event], *pictures: Any) -> None:
         if any(isinstance(event, events.PlatformConnected) for event in new_events):
@@ -297,83 +322,82 @@ def test_after_a_crash_halfway_the_teacher_is_asked_again(campus: Campus, monkey
         record(class_id, actor, new_events, *pictures)
 
     with monkeypatch.context() as crashing:
-        crashing.setattr(campus.classes, "record", crash)
+        crashing.setattr(faculty.classes, "record", crash)
         with pytest.raises(SystemExit):
-            campus.open(quorums).submit("choose").new_term()
-    assert "hasn’t set up" in campus.enter(quorums, campus.moodle.eve)
-    class_id, _ = campus.open(quorums).new_term().access
-    assert campus.enter(quorums, campus.moodle.eve) == f"{class_id} quorums"
+            faculty.open(quorums).submit("choose").new_term()
+    assert "hasn’t set up" in faculty.enter(quorums, faculty.moodle.eve)
+    class_id, _ = faculty.open(quorums).new_term().access
+    assert faculty.enter(quorums, faculty.moodle.eve) == f"{class_id} quorums"
 
 
 # Who may
 
 
-def test_no_claim_gives_anyone_another_teachers_class(campus: Campus) -> None:
-    moodle, other = campus.moodle, campus.other
-    _, own = campus.teach_a_term()
-    _, copy = campus.copied()
+def test_no_claim_gives_anyone_another_teachers_class(faculty: Faculty) -> None:
+    moodle, other = faculty.moodle, faculty.other
+    _, own = faculty.teach_a_term()
+    _, copy = faculty.copied()
     moodle.enroll(copy.course, moodle.manager, "teacher")
-    lookalike = other.add_activity(other.course, campus.other_tool, "Own", f"{campus.id}.c2")
+    lookalike = other.add_activity(other.course, faculty.other_tool, "Own", f"{faculty.id}.c2")
     pages = [
-        campus.open(own, moodle.assistant),
-        campus.open(own, moodle.admin),
-        campus.deep_link(user=moodle.manager),
-        campus.open(copy, moodle.manager),
-        campus.open(copy, moodle.manager).submit("create"),
-        campus.open(moodle.add_activity(moodle.course, campus.second_tool, "Own", f"{campus.id}.c2")),
-        campus.launch(other.claims(other.teacher, lookalike), other),
+        faculty.open(own, moodle.assistant),
+        faculty.open(own, moodle.admin),
+        faculty.deep_link(user=moodle.manager),
+        faculty.open(copy, moodle.manager),
+        faculty.open(copy, moodle.manager).submit("create"),
+        faculty.open(moodle.add_activity(moodle.course, faculty.second_tool, "Own", f"{faculty.id}.c2")),
+        faculty.launch(other.claims(other.teacher, lookalike), other),
     ]
-    state = campus.state()
+    state = faculty.state()
     seq = state.seq
-    student = campus.classes.tokens.issue(campus.id, state, "student", "m1")
+    student = faculty.classes.tokens.issue(faculty.id, state, "student", "m1")
     for page in pages:
         action, fields = page.forms[0]
         for step in ("use", "plan_term", "create", "add", "assign", "adopt", "prove"):
-            answer = campus.post(action, fields | {"step": step, "class_id": campus.id, "link": student})
+            answer = faculty.post(action, fields | {"step": step, "class_id": faculty.id, "link": student})
             assert 400 <= answer.status_code < 500
-            assert not re.search(f"Secret|{campus.token}", page.text + answer.text)
+            assert not re.search(f"Secret|{faculty.token}", page.text + answer.text)
     action, fields = pages[4].forms[0]
-    assert campus.post(action, fields | {"step": "adopt"}).status_code == 403
-    assert campus.post(action, {"step": "choose", "token": student}).status_code == 403
+    assert faculty.post(action, fields | {"step": "adopt"}).status_code == 403
+    assert faculty.post(action, {"step": "choose", "token": student}).status_code == 403
     assert state.seq == seq
 
 
-def test_only_someone_who_edits_the_course_replaces_a_colleagues_class(campus: Campus) -> None:
-    quorums, _ = campus.teach_a_term()
-    page = campus.open(quorums, campus.moodle.assistant)
+def test_only_someone_who_edits_the_course_replaces_a_colleagues_class(faculty: Faculty) -> None:
+    quorums, _ = faculty.teach_a_term()
+    page = faculty.open(quorums, faculty.moodle.assistant)
     assert page.submit("preview").status == 200
     assert page.submit("prove", step="create", title="Mine").status == 403
-    assert campus.deep_link(user=campus.moodle.manager).submit("create").access[0] != campus.id
+    assert faculty.deep_link(user=faculty.moodle.manager).submit("create").access[0] != faculty.id
 
 
-def test_replacing_the_links_ends_a_teachers_access(campus: Campus) -> None:
-    page = campus.deep_link().connect(f"https://localhost/teach/{campus.id}#teacher={campus.token} ")
-    campus.do(commands.ReplaceLink())
-    for refused in (page.submit("add", chapter="c2"), campus.deep_link().prove(campus.token)):
+def test_replacing_the_links_ends_a_teachers_access(faculty: Faculty) -> None:
+    page = faculty.deep_link().connect(f"https://localhost/teach/{faculty.id}#teacher={faculty.token} ")
+    faculty.do(commands.ReplaceLink())
+    for refused in (page.submit("add", chapter="c2"), faculty.deep_link().prove(faculty.token)):
         assert refused.status >= 400
         assert "Secret" not in refused.text
 
 
 def test_the_limit_on_new_classes_applies_in_a_frame(
-    new_campus: Callable[..., Campus], monkeypatch: pytest.MonkeyPatch
+    new_faculty: Callable[..., Faculty], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("webapp.server.limits.rates.NEW_CLASSES", "1/day")
-    campus = new_campus()
-    page = campus.deep_link().submit("create")
+    faculty = new_faculty()
+    page = faculty.deep_link().submit("create")
     assert page.submit("choose").new_term().status == 429
-    assert campus.deep_link().access == page.access
+    assert faculty.deep_link().access == page.access
 
 
-def test_a_new_class_needs_an_account_if_the_site_has_them(new_campus: Callable[..., Campus]) -> None:
-    campus = new_campus(accounts="password", sign_up="open")
-    page = campus.deep_link()
+def test_a_new_class_needs_an_account_if_the_site_has_them(new_faculty: Callable[..., Faculty]) -> None:
+    faculty = new_faculty(accounts="password", sign_up="open")
+    page = faculty.deep_link()
     for proof in ("", "forged"):
         assert page.submit("create", account=proof).status >= 400
 
-    browser = campus.app.test_client()
-    form = TeacherPage(browser.get("/account/sign-up"), campus.post)
-    [(action, fields)] = [(action, fields) for action, fields in form.forms if "sign-up" in action]
-    browser.post(action, data=fields | {"name": "ada", "password": "a long and odd phrase"})
+    browser = faculty.app.test_client()
+    fields = dict(re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', browser.get("/account/sign-up").text))
+    browser.post("/account/sign-up", data=fields | {"name": "ada", "password": "a long and odd phrase"})
     boot = json.loads(re.findall(r'id="boot">(.*?)</script>', browser.get("/lti/proof").text)[0])
     class_id, _ = page.submit("create", account=boot["account_proof"]).access
-    assert campus.site[Accounts].store.classes_of(boot["accounts"]["signed_in"]["id"]) == [class_id]
+    assert faculty.site[Accounts].store.classes_of(boot["accounts"]["signed_in"]["id"]) == [class_id]

@@ -14,6 +14,7 @@ CROWD = 20
 CROWD_MS = 600_000
 # How long a launch waits for the checks before it.
 WAIT_S = 10
+READINGS_MAX = 3
 
 _checking = LocksByKey()
 
@@ -27,21 +28,27 @@ def check(class_id: str) -> None:
     if lock.acquire(timeout=WAIT_S):
         try:
             with suppress(Unavailable):
-                _check(class_id)
+                for _ in range(READINGS_MAX):
+                    if _try_check(class_id):
+                        break
         finally:
             lock.release()
 
 
-def _check(class_id: str) -> None:
+def _try_check(class_id: str) -> bool:
+    """Return False if the reading is already outdated. A grade that was sent in the meantime would look lost."""
     classes = site()[Classes]
     state = connections.state_of(class_id)
     platform = state.platform
     now_ms = classes.wall_ms()
     just_joined = sum(student.joined_ms > now_ms - CROWD_MS for student in state.people.students)
     if platform.course is None or platform.new_term_sign or not state.people.users or just_joined >= CROWD:
-        return
-    choices = platform.choices
+        return True
+    seq = state.seq
     reading = CourseServices(site()[Platforms], platform.course, platform.services).read(list(platform.columns))
     with connections.changing(class_id) as state:
-        if state.platform.course and state.platform.choices == choices:
-            classes.record(class_id, "class", terms.suspect(state, reading, now_ms))
+        suspicion = terms.suspect(state, reading, now_ms)
+        if suspicion and state.seq != seq:
+            return False
+        classes.record(class_id, "class", suspicion)
+    return True

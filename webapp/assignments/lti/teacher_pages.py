@@ -70,6 +70,7 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
         hidden=visit.credentials | {"seen": visit.seen, "account": request.form.get("account", "")},
         creating_asks_for="account" if visits.needs_account() else "",
         problem=g.get("lti_problem", ""),
+        is_unsaved=g.get("lti_is_unsaved", False),
         course_title=visit.connection.title,
         title_max=TITLE_MAX,
         now_ms=now_ms,
@@ -163,7 +164,7 @@ def new_term(visit: Visit, class_id: str) -> Response:
     by_deadline = sorted(assignments, key=lambda chapter_id: assignments[chapter_id].due_ms)
     now_ms = site()[Classes].wall_ms()
     is_same_course = state.platform.last_course == visit.connection.course
-    start_ms = visit.connection.start_ms or (state.platform.start_ms if is_same_course else None)
+    start_ms = visit.connection.start_ms
     title = visit.connection.title
     if title == state.title:
         month = time.strftime(" %Y-%m", time.gmtime(max(now_ms, start_ms or 0) // 1000))

@@ -148,7 +148,8 @@ def _use(visit: Visit) -> Response:
     class_id = _own_class(visit)
     _check_choice(visit)
     token = visit.token_for(class_id)
-    connections.connect(class_id, visit.connection, visit.class_id, visit.version)
+    if class_id != visit.class_id or state_of(class_id).platform.new_term_sign:
+        connections.connect(class_id, visit.connection, visit.class_id, visit.version)
     return _after_change(visit, class_id, token)
 
 
@@ -178,6 +179,7 @@ def _create(visit: Visit) -> Response:
         with suppress(Refused):
             classes.delete(class_id)
         raise
+    g.lti_is_unsaved = created.account is None
     return _after_change(visit, class_id, created.token)
 
 

@@ -72,8 +72,8 @@ def suspect(state: ClassState, reading: Reading, now_ms: int) -> list[Event]:
 def weeks_to_move(state: ClassState, new_start_ms: int | None, now_ms: int) -> int:
     """Return by how many weeks a new term moves all deadlines. That keeps their weekdays and their order.
 
-    If they have to move, students get at least a week for the first one.
+    Students get at least a week for the first one.
     """
-    begin_ms = max(now_ms, new_start_ms or 0)
-    first_ms = min((assignment.due_ms for assignment in state.coursework.assignments.values()), default=math.inf)
-    return 0 if first_ms > begin_ms else 1 + math.ceil((begin_ms - first_ms) / WEEK_MS)
+    earliest_ms = max(now_ms, new_start_ms or 0) + WEEK_MS
+    first_ms = min((assignment.due_ms for assignment in state.coursework.assignments.values()), default=earliest_ms)
+    return max(0, math.ceil((earliest_ms - first_ms) / WEEK_MS))

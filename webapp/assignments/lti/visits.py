@@ -104,8 +104,7 @@ def _of_token(token: str) -> Visit:
     platform = connections.state_of(access.class_id).platform
     if platform.course is None:
         raise Refused("visit_expired")
-    # The next launch says when the course begins.
-    connection = PlatformConnected(platform.course, platform.title)
+    connection = PlatformConnected(platform.course, platform.title, platform.start_ms)
     return Visit(None, connection, {"token": token}, connections.version_of(platform.course), access.class_id)
 
 

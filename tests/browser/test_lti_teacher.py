@@ -1,0 +1,58 @@
+"""What the scripts of a teacher's pages do in Moodle's frame: the pop-up window, and deadlines in local time."""
+
+import re
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.assignments import Assigned
+from tests.support.browser.lecture_hall import open_grid, press
+from tests.support.browser.pages import Open, agree
+from tests.support.lti import register
+from tests.support.moodle import Moodle
+from tests.support.server import Server
+from tests.support.services import free_port
+
+pytestmark = pytest.mark.slow
+
+
+def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_page: Open, tmp_path: Path) -> None:
+    port = free_port()
+    with Moodle() as moodle:
+        tool = moodle.add_tool(f"http://127.0.0.1:{port}")
+        tool.deep_link_url = tool.launch_url
+        tool.custom = {"course_start": "$CourseSection.timeFrame.begin"}
+        settings = register(tmp_path, moodle.settings(tool)) | {"PORT": str(port)}
+        with Server(tmp_path / "data", **settings) as server:
+            known = Assigned(server).known
+            known.join("Ada")
+            page = open_grid(open_page, known)
+            page.goto(moodle.deep_linking_page(moodle.teacher, moodle.course, tool))
+            frame = page.frame_locator("#contentframe")
+            with page.expect_popup() as popup:
+                frame.get_by_role("button", name="Find my class").click()
+            expect(popup.value.get_by_role("main")).to_contain_text("Teacher Test on localhost")
+            popup.value.get_by_role("button").click()
+            frame.get_by_role("button", name="this class").click()
+
+            deadline = frame.get_by_label("Deadline for Quorums")
+            frame.get_by_role("checkbox", name="Quorums").first.check()
+            deadline.fill("2090-03-05T12:00")
+            frame.get_by_role("button", name="Add to the course").click()
+            with page.expect_navigation():
+                press(page, "Save and return to course")
+            due_ms = {chapter["id"]: chapter["due_ms"] for chapter in known.ask("GET", "")["chapters"]}
+            assert due_ms["quorums"] == page.evaluate("new Date('2090-03-05T12:00:59.999').getTime()")
+
+            [activity] = moodle.activities_of(moodle.course)
+            moodle.reset_course(moodle.course, "2040-01-01T00:00:00+00:00")
+            page.goto(moodle.activity_page(moodle.teacher, activity))
+            expect(frame.get_by_role("heading", level=1)).to_contain_text("Has a new term started")
+            page.goto(f"{server.address}teach/{known.id}")
+            press(page, "Choose the term…")
+            press(page, "Start a new term…")
+            expect(page.get_by_label("Deadline for Quorums")).to_have_value(re.compile(r"^(?!2090).*T12:00"))
+            press(page, "Start the term")
+            agree(page)
+            expect(page.get_by_role("heading", level=1)).to_have_text("Databases")
