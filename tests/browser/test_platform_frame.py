@@ -2,9 +2,10 @@
 
 import subprocess
 from collections.abc import Iterator
+from contextlib import suppress
 
 import pytest
-from playwright.sync_api import FrameLocator, Page, expect
+from playwright.sync_api import Error, FrameLocator, Page, expect
 
 from tests.support.assignments import CHAPTER, Assigned
 from tests.support.browser.lecture_hall import open_grid, press, solve_slow_mail
@@ -64,8 +65,9 @@ def test_register_add_chapters_hand_in_and_copy_the_course(
     with page.expect_popup() as popup:
         press(frame, "Find my class…")
     check_no_cookies(frame)
-    # This closes the window, so a real click might not get to finish.
-    popup.value.locator("#proofs button").evaluate("button => void setTimeout(() => button.click(), 100)")
+    # The window can close before the click has finished.
+    with popup.value.expect_event("close"), suppress(Error):
+        popup.value.click("#proofs button")
     press(frame, "Use this class")
     for chapter in (CHAPTER, "replication", "quorums"):
         frame.locator(f"[name=chapter][value={chapter}]").check()
@@ -111,7 +113,7 @@ def test_two_students_share_a_computer(
     activity = moodle.add_activity(moodle.course, tool, "Week", f"{week.known.id}.{CHAPTER}")
     connect(moodle, activity, week.known.token)
 
-    page = open_page(moodle.activity_page(moodle.dev, activity), ready=bool)
+    page = open_page(moodle.activity_page(moodle.dev, activity), {"width": 1366, "height": 900}, ready=bool)
     work = page.frame_locator("#contentframe").frame_locator("iframe")
     work.get_by_role("link", name="Start: Slow mail").click()
     expect(work.locator(".assignment-link")).to_be_visible()

@@ -27,6 +27,14 @@ def _limit_forms() -> None:
     request.max_content_length = FORM_MAX
 
 
+@blueprint.after_request
+def _show_errors_in_frames(response: Response) -> Response:
+    """Otherwise, the browser would replace the site's usual error page with its own."""
+    if response.status_code >= 500 or response.status_code == 413:
+        security.allow_any_frame()
+    return response
+
+
 def is_in_frame() -> bool:
     """Return True if the browser will show the answer in a frame. A page can't forge this header."""
     return request.headers.get("Sec-Fetch-Dest") in ("iframe", "frame", "object", "embed")
