@@ -32,7 +32,7 @@ from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 
 POLL_S = 1.0
-# After this many, the platform's other classes get their turn.
+# After this many, let the platform's other classes run.
 SCORES_AT_ONCE = 250
 # The rest between two rounds. Before a large class's deadline, each round then takes many hand-ins.
 REST_MS_PER_STUDENT = 20
@@ -105,7 +105,7 @@ class _Schedule:
 
     def back_off(self, now_ms: int) -> None:
         self.rests_until_ms = now_ms + self.pause_ms
-        # An old term's platform may be gone for good.
+        # An old term's platform may no longer exist.
         if not self.is_old or self.pause_ms < PAUSE_MAX_MS:
             self.due_ms = 0
         self.pause_ms = min(2 * self.pause_ms, PAUSE_MAX_MS)
@@ -372,7 +372,7 @@ class _Round:
         self._keep_reading()
         for member in self._services.members:
             self._classes.time_slice()
-            # Even if the log is full, grades go on.
+            # Even if the log is full, grades are still sent.
             with suppress(Refused):
                 self._record(partial(roster.follow_member, listed=member))
 
@@ -429,7 +429,7 @@ class _Round:
         return sorted(waiting, key=lambda cell: cell.is_unanswered)
 
     def _deliver(self, cells: list[Cell]) -> None:
-        """Send scores, read them back, and record what became of each."""
+        """Send scores, read them back, and record each outcome."""
         self._services.sign_in()
         statuses = {cell: self._send(cell) for cell in cells if self._is_wanted(cell)}
         # If this fails, too, a 500 was an outage, and isn't recorded as a refusal.

@@ -454,7 +454,8 @@ Event: TypeAlias = (
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
     | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
-    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered | GradeRefused | ActivityFound
+    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
+    | GradeRefused | ActivityFound
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
 )  # fmt: skip
 

@@ -1,4 +1,4 @@
-"""The scores that a class has sent to a learning platform, and what became of them."""
+"""The scores that a class has sent to a learning platform, and their outcomes."""
 
 from sys import intern
 from typing import TypeAlias
