@@ -16,7 +16,7 @@ from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule, run_state_machine_as_test
 
-from tests.support.assignments import log_proof, puzzle
+from tests.support.assignments import ATTACK, BEST_ATTACK, log_proof, puzzle
 from tests.support.campus import open_campus
 from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import CHAPTERS, KnownClass, chapter_of, check_report
@@ -34,8 +34,8 @@ PLACES = st.integers(0, 5)
 WORK = [
     ("replication", "lesson-sleeping-node"),
     ("c1", MY_QUESTION),
-    ("c1", "lesson-read-by-majority"),
-    ("replication", "lesson-one-random-node"),
+    ("c1", ATTACK),
+    ("replication", "lesson-read-by-majority"),
 ]
 
 Choice = Literal["new_term", "go_on"]
@@ -49,7 +49,7 @@ def pick(items: Iterable[T], place: int) -> T:
 
 @cache
 def solution(key: str) -> object:
-    return log_proof(*puzzle(key.removeprefix("lesson-")))
+    return BEST_ATTACK if key == ATTACK else log_proof(*puzzle(key.removeprefix("lesson-")))
 
 
 class RandomCourse(RuleBasedStateMachine):
@@ -82,8 +82,8 @@ class RandomCourse(RuleBasedStateMachine):
         self.course.start = self.today
         self.tool = self.register()
         self.known = KnownClass.create(self.campus)
-        lesson = {"kind": "lesson", "name": "read-by-majority"}
-        self.known.ask("POST", "chapters", own_chapter(OWN_ITEMS[MY_QUESTION], lesson))
+        challenge = {"kind": "challenge", "name": ATTACK.removeprefix("challenge-")}
+        self.known.ask("POST", "chapters", own_chapter(OWN_ITEMS[MY_QUESTION], challenge))
         for weeks, chapter in enumerate(CHAPTERS, 1):
             self.known.assign(chapter, weeks * 7 * DAY_S)
 

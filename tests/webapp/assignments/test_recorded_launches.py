@@ -80,7 +80,8 @@ def test_each_launch_gets_its_page(campus: Campus, tool: str, pages: dict[str, s
             assert page.response.location.startswith(f"{expected.replace('exampleClass', known.id)}#student="), name
             continue
         assert expected in page.text.partition("<main")[2], name
-        assert re.search(rf"frame-ancestors[^;]*(\*|{campus.moodle.url})", page.response.headers["Content-Security-Policy"]), name
+        ancestors = page.response.content_security_policy.frame_ancestors
+        assert ancestors is None or campus.moodle.url in ancestors.split(), name
         assert ("#teacher=" in page.text) == (name in ("teacher", "deep_linking")), name
         offered = [known.id] if name.startswith("teacher_after") else []
         assert page.offers("use") == page.offers("plan_term") == offered, name
