@@ -98,7 +98,7 @@ export class Gradebook {
     return [...problems.slice(0, 2), ...more].join(" ");
   }
 
-  /** Return a sentence for each thing that won't go away by itself. @param {GradebookReport} report */
+  /** Return a sentence for each thing that won't go away on its own. @param {GradebookReport} report */
   problems({ differences, warnings }) {
     const names = new Set(differences.filter(({ reason }) => reason !== "waiting").map(({ name }) => name));
     const who = names.size > NAMES_IN_LINE ? t("class.students", {}, names.size) : listOf(names);

@@ -14,7 +14,7 @@ from tests.support.moodle import Moodle
 from tests.support.moodle.model import EDIT_COLUMNS, GRADE_SYNC, READ_MEMBERS, SEND_SCORES, Activity, Column
 from tests.support.school import Hall, hall
 from webapp.assignments.lti import comparison, grades
-from webapp.assignments.lti.comparison import Cell, Result
+from webapp.assignments.lti.comparison import GradeCell, Result
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.platforms import Platforms
 from webapp.classroom.model import commands as c
@@ -38,7 +38,7 @@ def linked(*items: Item) -> Gradebook:
     return book
 
 
-def waiting(book: Gradebook) -> Iterator[Cell]:
+def waiting(book: Gradebook) -> Iterator[GradeCell]:
     cells = comparison.cells("class", book.state, comparison.without_reading(book.state), book.now_ms)
     return (cell for cell in cells if cell.due_ms == 0)
 
@@ -124,7 +124,9 @@ def test_the_points_that_version_3_0_has_sent_are_not_sent_again() -> None:
     [(1, 3, True), (33.33333, 100, True), (0.33, 1, True), (33.3, 100, False), (1, 100, False), (0, 0.01, False)],
 )
 def test_a_result_may_be_scaled_and_rounded(found: float, maximum: float, is_right: bool) -> None:
-    assert Cell(ADA, "ada", "c1", "column", Score(1, 3), None, True, Result(found, maximum)).is_verified == is_right
+    assert (
+        GradeCell(ADA, "ada", "c1", "column", Score(1, 3), None, True, Result(found, maximum)).is_verified == is_right
+    )
 
 
 # With a platform

@@ -12,7 +12,7 @@ from msgspec import Struct, structs
 from webapp.assignments import results
 from webapp.classroom.model.chapters import Item
 from webapp.classroom.model.events import Score
-from webapp.classroom.model.grades import CellKey, Delivery
+from webapp.classroom.model.grades import CellKey, ScoreDelivery
 from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.text_validation import mark_hidden
@@ -65,7 +65,7 @@ class Reading(Struct, frozen=True):
         return None if self.learners is None else user in self.learners
 
 
-class Cell(Struct, frozen=True):
+class GradeCell(Struct, frozen=True):
     """A cell of the gradebook: the score that it should have, the ``last`` one that we sent, and its ``result``."""
 
     member: str
@@ -73,7 +73,7 @@ class Cell(Struct, frozen=True):
     chapter: str
     column: str
     score: Score
-    last: Delivery | None
+    last: ScoreDelivery | None
     is_readable: bool = False
     result: Result | None = None
     is_enrolled: bool | None = None
@@ -86,7 +86,7 @@ class Cell(Struct, frozen=True):
     def found(self) -> float | None:
         return self.result.score if self.result else None
 
-    def as_in(self, reading: Reading) -> "Cell":
+    def as_in(self, reading: Reading) -> "GradeCell":
         return structs.replace(
             self,
             is_readable=self.column in reading.results,
@@ -123,7 +123,7 @@ class Cell(Struct, frozen=True):
         if last.refusal is None:
             return 0 if self.differs and self.score.points is not None else math.inf
         if self.is_unanswered:
-            # A result doesn't show whether the time of the hand-in has arrived, so try once more in any case.
+            # A result doesn't show whether the time of the hand-in has arrived, so try again in any case.
             return math.inf if self.is_verified and last.refusals > 1 else 0
         if self.is_verified:
             return math.inf
@@ -195,7 +195,7 @@ def _chapter_of(class_id: str, state: ClassState, column: Column) -> str | None:
 
 def cells(
     class_id: str, state: ClassState, reading: Reading, now_ms: int, yield_control: Callable[[], Any] = lambda: None
-) -> Iterator[Cell]:
+) -> Iterator[GradeCell]:
     """Yield a cell for each student from the platform in each column of each assignment."""
     columns = columns_by_chapter(class_id, state, reading)
     for chapter, items in graded_chapters(state).items():
@@ -209,7 +209,7 @@ def cells(
             score = score_of(state, member, chapter, items, now_ms)
             for column in columns[chapter]:
                 last = state.grades.deliveries.get((user, column.id))
-                yield Cell(member_id, user, chapter, column.id, score, last).as_in(reading)
+                yield GradeCell(member_id, user, chapter, column.id, score, last).as_in(reading)
 
 
 def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:

@@ -21,11 +21,11 @@ from msgspec import Struct, structs
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti import comparison, roster, terms
-from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, Cell, Reading
+from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.report import report_of
-from webapp.assignments.lti.services import CourseServices, Unavailable
-from webapp.classroom.model.events import Event, GradeRefused, GradeSent, Refusal
+from webapp.assignments.lti.services import CourseServices, PlatformDown
+from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
 from webapp.classroom.model.grades import CellKey
 from webapp.classroom.model.memory import size_of
 from webapp.classroom.model.state import ClassState
@@ -258,8 +258,8 @@ class Reconciler:
         if isinstance(error, Refused) and error.code == "unknown_class":
             self._schedules.pop(class_id, None)
             return
-        outage = error if isinstance(error, Unavailable) else Unavailable(type(error).__name__)
-        is_bug = not isinstance(error, Unavailable | Refused)
+        outage = error if isinstance(error, PlatformDown) else PlatformDown(type(error).__name__)
+        is_bug = not isinstance(error, PlatformDown | Refused)
         _log.warning("cannot reconcile the grades of class %s: %s", class_id, outage, exc_info=is_bug)
         now_ms = self.classes.wall_ms()
         schedule.failure = outage.status
@@ -376,7 +376,7 @@ class _Round:
             with suppress(Refused):
                 self._record(partial(roster.follow_member, listed=member))
 
-    def _read_columns(self, cells: Iterable[Cell]) -> Reading:
+    def _read_columns(self, cells: Iterable[GradeCell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""
         columns = {cell.column for cell in cells} & self._reading.results.keys()
         new = self._services.results_of(sorted(columns))
@@ -386,7 +386,7 @@ class _Round:
         self._reading = structs.replace(self._reading, results=others | new)
         return Reading([], results=new)
 
-    def _is_intact(self, cells: list[Cell]) -> bool:
+    def _is_intact(self, cells: list[GradeCell]) -> bool:
         """Return True if these cells' columns show that the course wasn't reset. That saves reading all others."""
         before = self._reading.results
         _, kept = comparison.lost_grades(self._state(), self._read_columns(cells))
@@ -413,7 +413,7 @@ class _Round:
                 self._schedule.refused_maxima[column] = points_max
         return has_changed
 
-    def _waiting(self) -> list[Cell]:
+    def _waiting(self) -> list[GradeCell]:
         """Return the cells to send now, and schedule the later ones."""
         state = self._state()
         if not self._may_write(state):
@@ -428,7 +428,7 @@ class _Round:
         # A score that always times out must not hold up the others.
         return sorted(waiting, key=lambda cell: cell.is_unanswered)
 
-    def _deliver(self, cells: list[Cell]) -> None:
+    def _deliver(self, cells: list[GradeCell]) -> None:
         """Send scores, read them back, and record each outcome."""
         self._services.sign_in()
         statuses = {cell: self._send(cell) for cell in cells if self._is_wanted(cell)}
@@ -452,14 +452,14 @@ class _Round:
                 self._record_outcome(cell, None)
         self._keep_reading()
 
-    def _is_wanted(self, cell: Cell) -> bool:
+    def _is_wanted(self, cell: GradeCell) -> bool:
         state = self._state()
         return self._may_write(state) and cell.chapter in state.coursework.assignments and _is_student(state, cell)
 
-    def _send(self, cell: Cell) -> int | None:
+    def _send(self, cell: GradeCell) -> int | None:
         try:
             status = self._services.send(cell.column, cell.user, cell.score, self._classes.wall_ms())
-        except Unavailable:
+        except PlatformDown:
             self._record_outcome(cell, NO_ANSWER)
             raise
         # Another 200 for an overridden grade says nothing new.
@@ -467,7 +467,7 @@ class _Round:
             self._record_outcome(cell, None)
         return status
 
-    def _record_outcome(self, cell: Cell, status: int | None) -> None:
+    def _record_outcome(self, cell: GradeCell, status: int | None) -> None:
         def decide(state: ClassState) -> list[Event]:
             # Their data may be being erased.
             if not _is_student(state, cell):
@@ -476,7 +476,7 @@ class _Round:
             member = state.people.users_before_merges[cell.user]
             if status is None:
                 return [GradeSent(member, cell.user, cell.column, *structs.astuple(cell.score))]
-            refusal = Refusal(status, cell.found, cell.is_enrolled)
+            refusal = ScoreRefusal(status, cell.found, cell.is_enrolled)
             event = GradeRefused(member, cell.user, cell.column, cell.score, refusal)
             # However often someone asks for a retry, the log stops growing.
             return [event] if state.grades.repeats(event) <= len(RETRY_PAUSES_MS) else []
@@ -484,10 +484,10 @@ class _Round:
         self._record(decide)
 
 
-def _is_student(state: ClassState, cell: Cell) -> bool:
+def _is_student(state: ClassState, cell: GradeCell) -> bool:
     member_id = state.people.users.get(cell.user)
     return member_id is not None and not state.people.members[member_id].removed
 
 
-def _was_overridden(cell: Cell) -> bool:
+def _was_overridden(cell: GradeCell) -> bool:
     return bool(cell.last and cell.last.refusal and cell.last.refusal.status == 200)

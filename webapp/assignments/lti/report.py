@@ -7,7 +7,7 @@ from typing import TypeAlias
 from webapp.assignments import results
 from webapp.assignments.answers import ColumnNote, ColumnReason, GradebookReport, GradeDifference, GradeReason
 from webapp.assignments.lti import comparison
-from webapp.assignments.lti.comparison import NO_SCORE, Cell, Column, Reading, for_display
+from webapp.assignments.lti.comparison import NO_SCORE, Column, GradeCell, Reading, for_display
 from webapp.classroom.model.state import ClassState
 
 _ByChapter: TypeAlias = Mapping[str | None, list[Column]]
@@ -50,7 +50,7 @@ def report_of(
     )
 
 
-def _of_cells(state: ClassState, cells: Iterator[Cell]) -> Iterator[GradeDifference]:
+def _of_cells(state: ClassState, cells: Iterator[GradeCell]) -> Iterator[GradeDifference]:
     accounts = Counter(state.people.users.values())
     for cell in cells:
         reason = _reason(cell)
@@ -62,7 +62,7 @@ def _of_cells(state: ClassState, cells: Iterator[Cell]) -> Iterator[GradeDiffere
             yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status)
 
 
-def _reason(cell: Cell) -> GradeReason | None:
+def _reason(cell: GradeCell) -> GradeReason | None:
     if cell.due_ms == 0:
         return "waiting"
     if cell.is_verified:

@@ -31,7 +31,7 @@ _RETRY_AFTER_MAX_S = 3_600
 T = TypeVar("T")
 
 
-class Unavailable(Exception):
+class PlatformDown(Exception):
     """A platform doesn't work at the moment, or has ``denied`` us an access token. The text names no one."""
 
     def __init__(self, text: str, status: Literal["unreachable", "denied"] = "unreachable", wait_s: float = 0) -> None:
@@ -62,7 +62,7 @@ class _Member(Struct, frozen=True):
 
 
 class CourseServices:
-    """One batch of requests about a course. Each method can raise Unavailable. Call them without the lock.
+    """One batch of requests about a course. Each method can raise PlatformDown. Call them without the lock.
 
     What the platform doesn't let us read is None.
     """
@@ -189,16 +189,16 @@ class CourseServices:
                 connector = self._platforms.connector(self._course)
                 connector.get_access_token(scopes)
             except Refused:
-                raise Unavailable("the platform isn't registered", "denied") from None
+                raise PlatformDown("the platform isn't registered", "denied") from None
             except LtiServiceException as error:
                 if error.response.status_code not in (400, 401, 403):
                     raise _outage(error.response) from None
             except (requests.RequestException, KeyError, TypeError) as error:
-                raise Unavailable(type(error).__name__) from None
+                raise PlatformDown(type(error).__name__) from None
             else:
                 self._scopes = scopes
                 return connector
-        raise Unavailable("the platform gives us no access token", "denied")
+        raise PlatformDown("the platform gives us no access token", "denied")
 
     def _grades(self) -> AssignmentsGradesService:
         connector = self._connector
@@ -230,17 +230,17 @@ class CourseServices:
             return self._request(request)
         except requests.RequestException as error:
             # Its text can have a user's ID.
-            raise Unavailable(type(error).__name__) from None
+            raise PlatformDown(type(error).__name__) from None
         self._may_renew_token = True
         return answer
 
 
-def _outage(answer: requests.Response) -> Unavailable:
+def _outage(answer: requests.Response) -> PlatformDown:
     retry_after = answer.headers.get("Retry-After", "")
     wait_s = float(retry_after) if retry_after.isdecimal() else 0
     if (until := parse_date(retry_after)) and (now := parse_date(answer.headers.get("Date"))):
         wait_s = (until - now).total_seconds()
-    return Unavailable(f"status {answer.status_code}", wait_s=wait_s)
+    return PlatformDown(f"status {answer.status_code}", wait_s=wait_s)
 
 
 def _as_grade(score: Score) -> Grade:

@@ -426,7 +426,7 @@ class GradeSent(_Event, frozen=True):
     submitted_ms: int | None = None
 
 
-class Refusal(Struct, frozen=True, gc=False):
+class ScoreRefusal(Struct, frozen=True, gc=False):
     """Why a score hasn't arrived.
 
     Attributes:
@@ -445,7 +445,7 @@ class GradeRefused(_Event, frozen=True):
     user: str
     line_item: str
     score: Score
-    refusal: Refusal
+    refusal: ScoreRefusal
 
 
 Event: TypeAlias = (

@@ -19,7 +19,7 @@ _UNRELATED = (
 )  # fmt: skip
 
 
-class Delivery(Struct, frozen=True, gc=False):
+class ScoreDelivery(Struct, frozen=True, gc=False):
     """The latest attempt to write one cell of the gradebook.
 
     Attributes:
@@ -31,14 +31,14 @@ class Delivery(Struct, frozen=True, gc=False):
     score: Score
     at_ms: int
     has_grade: bool
-    refusal: events.Refusal | None = None
+    refusal: events.ScoreRefusal | None = None
     refusals: int = 0
     is_outdated: bool = False
 
 
 class SentGrades:
     def __init__(self) -> None:
-        self.deliveries: dict[CellKey, Delivery] = {}
+        self.deliveries: dict[CellKey, ScoreDelivery] = {}
         # The columns whose latest answer was 404.
         self.missing_columns: set[str] = set()
         # The latest event that may have changed a grade, and its time.
@@ -58,14 +58,14 @@ class SentGrades:
         match event:
             case GradeSent(_, user, line_item, points, points_max, submitted_ms):
                 score = Score(points, points_max, submitted_ms)
-                self.deliveries[intern(user), intern(line_item)] = Delivery(score, wall_ms, points is not None)
+                self.deliveries[intern(user), intern(line_item)] = ScoreDelivery(score, wall_ms, points is not None)
                 self.missing_columns.discard(line_item)
             case GradeRefused(_, user, line_item, score, refusal):
                 last = self.deliveries.get((user, line_item))
                 had_grade = last is not None and last.has_grade and not last.is_outdated
                 # A teacher's own grade (200) isn't ours.
                 has_grade = had_grade and refusal.status != 200 and None not in (refusal.found, score.points)
-                delivery = Delivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
+                delivery = ScoreDelivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
                 self.deliveries[intern(user), intern(line_item)] = delivery
                 if refusal.status == 404:
                     self.missing_columns.add(line_item)

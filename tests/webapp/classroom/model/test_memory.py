@@ -124,7 +124,9 @@ HOSTILE: dict[str, Callable[[], Iterable[Event]]] = {
     "late work": late_work,
     "columns": lambda: (events.ColumnFound(f"{number:080}", "c1") for number in range(2_000)),
     "refused grades": lambda: (
-        events.GradeRefused("m1", f"user {number}", "a" * 200, events.Score(1, 2, 10**12), events.Refusal(500, 0.5))
+        events.GradeRefused(
+            "m1", f"user {number}", "a" * 200, events.Score(1, 2, 10**12), events.ScoreRefusal(500, 0.5)
+        )
         for number in range(1_000)
     ),
     "grades": lambda: (events.GradeSent("m1", f"user {number}", "a" * 200, 1, 2) for number in range(1_000)),
