@@ -16,7 +16,7 @@ from webapp.assignments.lti.comparison import Reading, columns_by_chapter, maxim
 from webapp.assignments.lti.connections import connected_classes
 from webapp.assignments.lti.launches import Launch, Url
 from webapp.assignments.lti.platforms import Platforms
-from webapp.assignments.lti.services import CourseServices, PlatformDown
+from webapp.assignments.lti.services import CourseServices, Unavailable
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.views import chapter_title
 from webapp.server.http.security import address
@@ -45,7 +45,7 @@ def settings_of(launch: Launch) -> DeepLinkSettings:
 def chapters_with_column(launch: Launch, class_id: str, state: ClassState) -> set[str | None]:
     """Ask the platform which chapters are in its gradebook. Call this without the lock."""
     platform = state.platform
-    with suppress(PlatformDown):
+    with suppress(Unavailable):
         columns = CourseServices(site()[Platforms], launch.course, platform.services).columns()
         if columns is not None:
             return set(columns_by_chapter(class_id, state, Reading(columns)))

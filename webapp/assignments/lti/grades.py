@@ -24,7 +24,7 @@ from webapp.assignments.lti import comparison, roster, terms
 from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.report import report_of
-from webapp.assignments.lti.services import CourseServices, PlatformDown
+from webapp.assignments.lti.services import CourseServices, Unavailable
 from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
 from webapp.classroom.model.grades import CellKey
 from webapp.classroom.model.memory import size_of
@@ -258,8 +258,8 @@ class Reconciler:
         if isinstance(error, Refused) and error.code == "unknown_class":
             self._schedules.pop(class_id, None)
             return
-        outage = error if isinstance(error, PlatformDown) else PlatformDown(type(error).__name__)
-        is_bug = not isinstance(error, PlatformDown | Refused)
+        outage = error if isinstance(error, Unavailable) else Unavailable(type(error).__name__)
+        is_bug = not isinstance(error, Unavailable | Refused)
         _log.warning("cannot reconcile the grades of class %s: %s", class_id, outage, exc_info=is_bug)
         now_ms = self.classes.wall_ms()
         schedule.failure = outage.status
@@ -459,7 +459,7 @@ class _Round:
     def _send(self, cell: GradeCell) -> int | None:
         try:
             status = self._services.send(cell.column, cell.user, cell.score, self._classes.wall_ms())
-        except PlatformDown:
+        except Unavailable:
             self._record_outcome(cell, NO_ANSWER)
             raise
         # Another 200 for an overridden grade says nothing new.

@@ -4,7 +4,7 @@ from contextlib import suppress
 
 from webapp.assignments.lti import connections, terms
 from webapp.assignments.lti.platforms import Platforms
-from webapp.assignments.lti.services import CourseServices, PlatformDown
+from webapp.assignments.lti.services import CourseServices, Unavailable
 from webapp.classroom.registry import Classes
 from webapp.server.locks import LocksByKey
 from webapp.server.site import site
@@ -27,7 +27,7 @@ def check(class_id: str) -> None:
     lock = _checking[class_id]
     if lock.acquire(timeout=WAIT_S):
         try:
-            with suppress(PlatformDown):
+            with suppress(Unavailable):
                 for _ in range(READINGS_MAX):
                     if _try_check(class_id):
                         break

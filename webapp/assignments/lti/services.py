@@ -31,7 +31,7 @@ _RETRY_AFTER_MAX_S = 3_600
 T = TypeVar("T")
 
 
-class PlatformDown(Exception):
+class Unavailable(Exception):
     """A platform doesn't work at the moment, or has ``denied`` us an access token. The text names no one."""
 
     def __init__(self, text: str, status: Literal["unreachable", "denied"] = "unreachable", wait_s: float = 0) -> None:
@@ -40,7 +40,7 @@ class PlatformDown(Exception):
         self.wait_ms = 1_000 * min(wait_s, _RETRY_AFTER_MAX_S)
 
 
-class _Result(Struct, frozen=True, rename="camel"):
+class _AgsResult(Struct, frozen=True, rename="camel"):
     user_id: str | int
     result_score: float | None = None
     result_maximum: float | None = None
@@ -62,7 +62,7 @@ class _Member(Struct, frozen=True):
 
 
 class CourseServices:
-    """One batch of requests about a course. Each method can raise PlatformDown. Call them without the lock.
+    """One batch of requests about a course. Each method can raise Unavailable. Call them without the lock.
 
     What the platform doesn't let us read is None.
     """
@@ -110,7 +110,7 @@ class CourseServices:
         if self._scopes == [SCORE_SCOPE]:
             return None
         line_item = LineItem().set_id(column)
-        listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_Result], strict=False))
+        listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
         if listed is None:
             return None
         return {
@@ -189,16 +189,16 @@ class CourseServices:
                 connector = self._platforms.connector(self._course)
                 connector.get_access_token(scopes)
             except Refused:
-                raise PlatformDown("the platform isn't registered", "denied") from None
+                raise Unavailable("the platform isn't registered", "denied") from None
             except LtiServiceException as error:
                 if error.response.status_code not in (400, 401, 403):
                     raise _outage(error.response) from None
             except (requests.RequestException, KeyError, TypeError) as error:
-                raise PlatformDown(type(error).__name__) from None
+                raise Unavailable(type(error).__name__) from None
             else:
                 self._scopes = scopes
                 return connector
-        raise PlatformDown("the platform gives us no access token", "denied")
+        raise Unavailable("the platform gives us no access token", "denied")
 
     def _grades(self) -> AssignmentsGradesService:
         connector = self._connector
@@ -230,17 +230,17 @@ class CourseServices:
             return self._request(request)
         except requests.RequestException as error:
             # Its text can have a user's ID.
-            raise PlatformDown(type(error).__name__) from None
+            raise Unavailable(type(error).__name__) from None
         self._may_renew_token = True
         return answer
 
 
-def _outage(answer: requests.Response) -> PlatformDown:
+def _outage(answer: requests.Response) -> Unavailable:
     retry_after = answer.headers.get("Retry-After", "")
     wait_s = float(retry_after) if retry_after.isdecimal() else 0
     if (until := parse_date(retry_after)) and (now := parse_date(answer.headers.get("Date"))):
         wait_s = (until - now).total_seconds()
-    return PlatformDown(f"status {answer.status_code}", wait_s=wait_s)
+    return Unavailable(f"status {answer.status_code}", wait_s=wait_s)
 
 
 def _as_grade(score: Score) -> Grade:
