@@ -206,6 +206,11 @@ class Benchmark:
         if route.endswith("/lti/teacher"):
             _, fields = self.site.teacher_page(self.large.known.id).forms[0]
             options = {"data": fields | {"link": self.large.known.token}}
+        if route.endswith("/lti/student"):
+            # Only a learner who has also been staff gets this form.
+            self.site.teacher_page(self.large.known.id, user=str(number)).connect(self.large.known.token)
+            _, fields = self.site.teacher_page(self.large.known.id, "Learner", str(number)).forms[0]
+            options = {"data": fields}
         return outcome_of(self.large.send(route, self.large.token_for(route), f"m{number + 10}", **options))
 
     def commands(self, kinds: list[str]) -> None:

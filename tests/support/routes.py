@@ -25,9 +25,9 @@ from tests.support.assignments import (
     now_ms,
 )
 from tests.support.classroom import Class, chapter_of
+from tests.support.lti_teacher import TeacherPage
 from tests.support.oidc_provider import rsa_key
 from tests.support.server import UNLIMITED, Server
-from tests.support.lti_teacher import TeacherPage
 from tests.support.services import free_port
 from webapp.app import create_app
 from webapp.assignments.lti.launches import CLAIM
@@ -134,15 +134,15 @@ class FullSite:
     def _key_id(self) -> str:
         return self.send("GET", "/lti/jwks").json()["keys"][0]["kid"]
 
-    def launch(self, class_id: str, role: str) -> dict[str, Any]:
-        """Log in a new user of the platform. Return the ``data`` and the ``cookies`` of their launch."""
+    def launch(self, class_id: str, role: str, user: str = "") -> dict[str, Any]:
+        """Log in a platform's user, or a new one. Return the ``data`` and the ``cookies`` of their launch."""
         login = self.send("GET", f"/lti/login?iss={ISSUER}&login_hint=user")
         query = dict(parse_qsl(urlsplit(login.headers["location"]).query))
         now_s = int(time.time())
         claims = {
             "iss": ISSUER,
             "aud": "tool",
-            "sub": secrets.token_hex(8),
+            "sub": user or secrets.token_hex(8),
             "iat": now_s,
             "exp": now_s + 600,
             "nonce": query["nonce"],
@@ -157,9 +157,9 @@ class FullSite:
         id_token = jwt.encode(claims, self._key, "RS256", {"kid": self._key_id})
         return {"data": {"state": query["state"], "id_token": id_token}, "cookies": login.cookies.get_dict()}
 
-    def teacher_page(self, class_id: str) -> TeacherPage:
-        """Return what a new instructor gets for an activity of this class."""
-        answer = self.send("POST", f"/class/{class_id}/lti", **self.launch(class_id, "Instructor"))
+    def teacher_page(self, class_id: str, role: str = "Instructor", user: str = "") -> TeacherPage:
+        """Return what an instructor gets for an activity of this class."""
+        answer = self.send("POST", f"/class/{class_id}/lti", **self.launch(class_id, role, user))
         return TeacherPage(answer, lambda path, fields: self.send("POST", path, data=fields))
 
 

@@ -24,7 +24,9 @@ function answer(link) {
 }
 
 async function classList() {
-  const tokens = classesAs("teacher").map(({ token }) => token).slice(0, tokens_max);
+  const tokens = classesAs("teacher")
+    .map(({ token }) => token)
+    .slice(0, tokens_max);
   const classes = await send("classes/mine", { tokens });
   if (!Array.isArray(classes)) return showProblem(byId("problem"), reasonOf(classes));
   const rows = classes.flatMap((listed, place) =>
@@ -37,7 +39,9 @@ async function classList() {
 }
 
 function accountOffer() {
-  const confirmation = isSignedIn ? button(t("proof.continue", accounts.signed_in), () => answer(), "primary wraps") : nothing;
+  const confirmation = isSignedIn
+    ? button(t("proof.continue", accounts.signed_in), () => answer(), "primary wraps")
+    : nothing;
   return html`<p>${t("proof.account", { name, platform })}</p>${confirmation}`;
 }
 

@@ -241,7 +241,9 @@ def test_a_dropout_or_a_corrected_date_is_no_new_term(faculty: Faculty) -> None:
     assert faculty.enter(quorums, moodle.eve) == f"{faculty.id} quorums"
 
 
-def test_grades_that_go_out_during_the_check_do_not_look_lost(faculty: Faculty, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_grades_that_go_out_during_the_check_do_not_look_lost(
+    faculty: Faculty, monkeypatch: pytest.MonkeyPatch
+) -> None:
     moodle = faculty.moodle
     [own] = moodle.save_deep_link(moodle.course, faculty.tool, faculty.deep_link().connect(faculty.token).pick("c2"))
     faculty.enter(own, moodle.dev)

@@ -37,7 +37,7 @@ class PlatformConnection:
         self.activities: dict[str, str | None] = {}
         # By a reference to another class: the chapter that it means here.
         self.aliases: dict[str, str] = {}
-        # Those who have proved that they teach this class.
+        # The users who have proved that they teach this class.
         self.teachers: set[PlatformUser] = set()
 
     def chapter_of(self, class_id: str, reference: str) -> str | None:

@@ -59,7 +59,7 @@ class Visit:
         """Whether they may change the course's class.
 
         Moodle's non-editing teachers are instructors, too, and mustn't disconnect a class in the middle of its term.
-        But a course can get a new teacher. Only those who edit the course can start a deep link.
+        But a course can get a new teacher. Only people who edit the course can start a deep link.
         """
         if self.class_id is None or self.teaches(self.class_id):
             return True

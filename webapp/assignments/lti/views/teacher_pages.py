@@ -9,10 +9,11 @@ from msgspec import Struct
 from werkzeug.wrappers import Response
 
 from webapp.assignments import results
-from webapp.assignments.lti import connections, deep_links, terms, visits
+from webapp.assignments.lti import connections, terms
 from webapp.assignments.lti.connections import state_of
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.visits import Visit
+from webapp.assignments.lti.views import deep_links, visits
+from webapp.assignments.lti.views.visits import Visit
 from webapp.classroom.model.chapters import chapter_number
 from webapp.classroom.model.commands import TITLE_MAX
 from webapp.classroom.model.state import ClassState
