@@ -144,7 +144,7 @@ class _KeyCache:
     def keys(self, key_id: object, now_ms: int) -> list[dict[str, Any]]:
         """Return the keys, after fetching them if they're old or lack this one."""
         if not self._has_fresh(key_id, now_ms):
-            # A whole class may arrive at once. It waits for a single fetch, even if that fails.
+            # A whole class may arrive together. It waits for a single fetch, even if that fails.
             finished_before = self._finished_fetches
             with self._fetching:
                 if self._finished_fetches == finished_before and now_ms - self._attempts_ms[0] >= 60_000:
