@@ -1,4 +1,4 @@
-"""The scores that a class has sent to a learning platform, and what became of them."""
+"""The scores that a class has sent to a learning platform, and their outcomes."""
 
 from sys import intern
 from typing import TypeAlias
@@ -73,7 +73,7 @@ class SentGrades:
                 for key, delivery in self.deliveries.items():
                     self.deliveries[key] = structs.replace(delivery, is_outdated=True)
                 self.course_seq = seq
-            case events.CourseDescribed() | events.ColumnFound() | events.Launched() | events.ChapterAliased():
+            case events.CourseDescribed() | events.ColumnFound() | events.ActivityFound() | events.ChapterAliased():
                 self.course_seq = seq
         if not isinstance(event, (GradeSent, GradeRefused, _UNRELATED)):
             self.changed_seq = seq

@@ -12,12 +12,13 @@ from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
-from webapp.assignments.lti import connections, deep_links, resets, students, teacher_pages, visits
+from webapp.assignments.lti import connections, resets
 from webapp.assignments.lti.connections import state_of
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.pages import blueprint
-from webapp.assignments.lti.visits import VISIT_S, Visit
+from webapp.assignments.lti.views import deep_links, students, teacher_pages, visits
+from webapp.assignments.lti.views.visits import VISIT_S, Visit
 from webapp.classroom import handlers
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.events import Event
@@ -148,7 +149,8 @@ def _use(visit: Visit) -> Response:
     class_id = _own_class(visit)
     _check_choice(visit)
     token = visit.token_for(class_id)
-    connections.connect(class_id, visit.connection, visit.class_id, visit.version)
+    if class_id != visit.class_id or state_of(class_id).platform.new_term_sign:
+        connections.connect(class_id, visit.connection, visit.class_id, visit.version)
     return _after_change(visit, class_id, token)
 
 
@@ -178,6 +180,7 @@ def _create(visit: Visit) -> Response:
         with suppress(Refused):
             classes.delete(class_id)
         raise
+    g.lti_is_unsaved = created.account is None
     return _after_change(visit, class_id, created.token)
 
 
