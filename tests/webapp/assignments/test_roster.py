@@ -119,6 +119,7 @@ def test_the_member_list_renames_students_but_adds_none(book: Gradebook) -> None
 
 def test_export_and_erasure_cover_a_students_time_as_staff(book: Gradebook) -> None:
     book.record(events.StaffSeen("teacher"), events.StaffSeen("user-4711"), events.MemberLinked(ADA, "user-4711"))
+    book.record(events.TeacherLinked(events.PlatformUser("issuer", "tool", "teacher")))
     texts = [msgspec.json.encode(event).decode() for event in book.log]
     log = [ClassEntry(seq, 0, "class", "", 0, text) for seq, text in enumerate(texts, start=1)]
     lines = [msgspec.json.encode(personal_data.log_line(entry)) for entry in log]

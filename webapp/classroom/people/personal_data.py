@@ -95,7 +95,7 @@ def _platform_users(state: ClassState, member_ids: set[str]) -> set[str]:
 class _Subject(Struct):
     type: str
     member: str | None = None
-    user: str | None = None
+    user: object = None
 
 
 class _People(Struct):
