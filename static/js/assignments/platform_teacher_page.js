@@ -10,7 +10,7 @@ const DAY_MS = 86_400_000;
 /** For this long, another click doesn't send a form again. */
 const SENDING_MS = 10_000;
 
-const { visitor } = readBoot();
+const { visitor, now_ms } = readBoot();
 let sent_ms = -Infinity;
 /** @type {{ popup: Window, form: HTMLFormElement } | null} */
 let asking = null;
@@ -28,7 +28,7 @@ function startDeadline(deadline) {
   const [shown, sent] = deadline.querySelectorAll("input");
   const pick = deadline.parentElement?.querySelector("[name=chapter]");
   shown.value = deadlineText(suggested(Number(sent.value), Number(shown.dataset.earlierMs)));
-  shown.min = deadlineText(Date.now());
+  shown.min = deadlineText(now_ms);
   const update = () => {
     shown.disabled = pick instanceof HTMLInputElement && !pick.checked;
     deadline.toggleAttribute("hidden", shown.disabled);
@@ -48,7 +48,7 @@ function askInPopup(form) {
 }
 
 addEventListener("message", ({ origin, source, data }) => {
-  if (origin !== location.origin || source !== asking?.popup) return;
+  if (origin !== window.origin || source !== asking?.popup) return;
   const { form, popup } = asking;
   asking = null;
   popup.close();

@@ -20,7 +20,7 @@ const isSignedIn = await syncAccount(Boolean(accounts?.signed_in));
 
 /** @param {string} [link] a teacher's token */
 function answer(link) {
-  window.opener?.postMessage({ link, account: isSignedIn ? account_proof : "" }, location.origin);
+  window.opener?.postMessage({ link, account: isSignedIn ? account_proof : "" }, window.origin);
 }
 
 async function classList() {

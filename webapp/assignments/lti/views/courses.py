@@ -4,11 +4,11 @@ from flask import redirect, url_for
 from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
-from webapp.assignments.lti import connections, logins, resets, roster
+from webapp.assignments.lti import roster
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.pages import blueprint
-from webapp.assignments.lti.views import students, teachers
+from webapp.assignments.lti.views import connections, logins, resets, students, teachers
+from webapp.assignments.lti.views.pages import blueprint
 from webapp.server.site import site
 
 

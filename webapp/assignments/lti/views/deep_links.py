@@ -13,10 +13,10 @@ from pylti1p3.lineitem import LineItem
 from engine.model.outcomes import Refused
 from webapp.assignments import results
 from webapp.assignments.lti.comparison import Reading, columns_by_chapter, maximum_tag
-from webapp.assignments.lti.connections import connected_classes
 from webapp.assignments.lti.launches import Launch, Url
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.services import CourseServices, Unavailable
+from webapp.assignments.lti.views.connections import connected_classes
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.views import chapter_title
 from webapp.server.http.security import address

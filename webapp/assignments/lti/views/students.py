@@ -8,10 +8,11 @@ import msgspec
 from flask import g, make_response, redirect, render_template, request
 from werkzeug.wrappers import Response
 
-from webapp.assignments.lti import logins, pages, roster
+from webapp.assignments.lti import roster
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import refused_launch
+from webapp.assignments.lti.views import logins, pages
+from webapp.assignments.lti.views.pages import blueprint
 from webapp.classroom.model.events import PlatformCourse
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import chapter_title, class_page, item_title

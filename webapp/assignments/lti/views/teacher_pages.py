@@ -9,10 +9,10 @@ from msgspec import Struct
 from werkzeug.wrappers import Response
 
 from webapp.assignments import results
-from webapp.assignments.lti import connections, terms
-from webapp.assignments.lti.connections import state_of
+from webapp.assignments.lti import terms
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.views import deep_links, visits
+from webapp.assignments.lti.views import connections, deep_links, visits
+from webapp.assignments.lti.views.connections import state_of
 from webapp.assignments.lti.views.visits import Visit
 from webapp.classroom.model.chapters import chapter_number
 from webapp.classroom.model.commands import TITLE_MAX
@@ -65,7 +65,7 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
     now_ms = site()[Classes].wall_ms()
     page = responses.page(
         f"assignments/teachers/{name}",
-        {"visitor": visitor},
+        {"visitor": visitor, "now_ms": now_ms},
         script="assignments/platform_teacher",
         action=action,
         hidden=visit.credentials | {"seen": visit.seen, "account": request.form.get("account", "")},

@@ -12,12 +12,11 @@ from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
-from webapp.assignments.lti import connections, resets
-from webapp.assignments.lti.connections import state_of
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.pages import blueprint
-from webapp.assignments.lti.views import deep_links, students, teacher_pages, visits
+from webapp.assignments.lti.views import connections, deep_links, resets, students, teacher_pages, visits
+from webapp.assignments.lti.views.connections import state_of
+from webapp.assignments.lti.views.pages import blueprint
 from webapp.assignments.lti.views.visits import VISIT_S, Visit
 from webapp.classroom import handlers
 from webapp.classroom.model import commands, events

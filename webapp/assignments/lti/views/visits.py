@@ -12,9 +12,10 @@ from flask import request
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import signed_in
-from webapp.assignments.lti import connections, pages, terms
+from webapp.assignments.lti import terms
 from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.platforms import Platforms
+from webapp.assignments.lti.views import connections, pages
 from webapp.classroom.model.events import PlatformConnected
 from webapp.classroom.registry import Classes
 from webapp.i18n.languages import answer_in

@@ -2,9 +2,10 @@
 
 from contextlib import suppress
 
-from webapp.assignments.lti import connections, terms
+from webapp.assignments.lti import terms
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.services import CourseServices, Unavailable
+from webapp.assignments.lti.views import connections
 from webapp.classroom.registry import Classes
 from webapp.server.locks import LocksByKey
 from webapp.server.site import site

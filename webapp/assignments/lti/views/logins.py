@@ -13,10 +13,10 @@ import msgspec
 from flask import g, redirect, request
 from werkzeug.wrappers import Response
 
-from webapp.assignments.lti import pages
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.pages import blueprint
 from webapp.assignments.lti.platforms import Platforms, refused_launch
+from webapp.assignments.lti.views import pages
+from webapp.assignments.lti.views.pages import blueprint
 from webapp.i18n.languages import answer_in
 from webapp.server.http import responses, security
 from webapp.server.site import site
