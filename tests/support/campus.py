@@ -55,9 +55,8 @@ class Campus:
         self.site.close()
         self._start()
 
-    def work(self, after_s: int = 0) -> None:
-        """Let time pass, and do what's due."""
-        self.now_s += after_s
+    def work(self) -> None:
+        """Do what's due."""
         self.reconciler.tick()
         self.reconciler.run_due()
 

@@ -27,7 +27,7 @@ class KnownClass:
         students: Their tokens.
         handed_in: Who has handed in anything, and in which chapter.
         opened: The activities that someone has opened. That's the only way to learn a manual activity's chapter.
-        leftovers: The grades that were in the course before this connection.
+        leftovers: The grades that someone else has written, such as an earlier class.
     """
 
     campus: Campus

@@ -14,18 +14,26 @@ from typing import Literal, TypeVar
 import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule, run_state_machine_as_test
+from hypothesis.stateful import (
+    RuleBasedStateMachine,
+    initialize,
+    invariant,
+    precondition,
+    rule,
+    run_state_machine_as_test,
+)
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, log_proof, puzzle
 from tests.support.campus import open_campus
 from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import CHAPTERS, KnownClass, chapter_of, check_report
 from tests.support.lti_teacher import TeacherPage
-from tests.support.moodle.model import Activity, Column, Course, Tool, User
+from tests.support.moodle.model import Activity, Column, Course, Json, Tool, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
 
 T = TypeVar("T")
 
+QUARTER_S = 900
 HOUR_S = 3_600
 DAY_S = 24 * HOUR_S
 # A position in a list, counted around it.
@@ -107,6 +115,10 @@ class RandomCourse(RuleBasedStateMachine):
     def columns(self) -> list[Column]:
         return self.moodle.columns_of(self.course)
 
+    @property
+    def gradebook(self) -> list[list[float | None]]:
+        return [[column.points(student) for student in self.people] for column in self.columns]
+
     def register(self) -> Tool:
         self.moodle.is_down = False
         return self.campus.register_by_hand() if self.is_manual else self.campus.register_by_address()
@@ -126,6 +138,7 @@ class RandomCourse(RuleBasedStateMachine):
         self.classes[self.course] = self.known
         self.known.opened.update(self.activities[:1])
         self.doubtful.discard(self.course)
+        self.active_s = self.campus.now_s
 
     def note_leftovers(self) -> None:
         self.known.leftovers = [grade for column in self.columns for grade in column.grades.values()]
@@ -140,10 +153,10 @@ class RandomCourse(RuleBasedStateMachine):
         self.note_connection()
         self.reached[choice] += 1
 
-    def answer_if_asked(self, choice: Choice = "go_on") -> None:
-        if self.known.ask("GET", "gradebook")["status"] == "new_term":
-            assert self.course in self.doubtful, "a false alarm"
-            self.choose(self.teachers_page(), choice)
+    def answer_question(self) -> None:
+        """Say that it's still the same term."""
+        assert self.course in self.doubtful, "a false alarm"
+        self.choose(self.teachers_page(), "go_on")
 
     # Students
 
@@ -174,7 +187,7 @@ class RandomCourse(RuleBasedStateMachine):
         student, activity = pick(self.people, who), pick(self.activities, where)
         if not self.launch(student, activity):
             assert student not in self.known.students
-            self.answer_if_asked()
+            self.answer_question()
             assert self.launch(student, activity)
 
     @rule(who=PLACES, what=PLACES, answer=PLACES, then=st.sampled_from(["", "lose_answer", "go_down", "restart"]))
@@ -217,7 +230,7 @@ class RandomCourse(RuleBasedStateMachine):
         claims = self.moodle.deep_linking_claims(self.moodle.teacher, self.course, self.tool)
         page = self.campus.page(claims)
         if not page.offers("add"):
-            self.answer_if_asked()
+            self.answer_question()
             page = self.campus.page(claims)
         self.moodle.save_deep_link(self.course, self.tool, page.pick(chapter))
 
@@ -241,6 +254,16 @@ class RandomCourse(RuleBasedStateMachine):
             self.moodle.lock(column, student)
         else:
             self.moodle.override(column, student, points)
+
+    @precondition(lambda self: self.activities)
+    @rule(where=PLACES)
+    def release_grades(self, where: int) -> None:
+        """Follow the report's advice: end the overrides and locks, and click "Check now"."""
+        for grade in pick(self.columns, where).grades.values():
+            if grade.is_overridden:
+                self.known.leftovers.append(grade)
+            grade.is_locked = grade.is_overridden = False
+        self.known.ask("POST", "gradebook")
 
     @rule(chapter=st.sampled_from(CHAPTERS), in_s=st.sampled_from([-1, HOUR_S, 7 * DAY_S]))
     def move_deadline(self, chapter: str, in_s: int) -> None:
@@ -304,6 +327,12 @@ class RandomCourse(RuleBasedStateMachine):
         self.reached["reset, new date" if moves_date else "reset, same date"] += 1
         self.hand_in(0, what=1)
 
+    @rule()
+    def reset_grades_by_mistake(self) -> None:
+        """This can come at any moment. The grades must return, at the latest after the teacher's answer."""
+        self.moodle.reset_course(self.course, unenroll=False)
+        self.doubtful.add(self.course)
+
     def practice(self) -> None:
         self.hand_in(0, what=2)
 
@@ -340,31 +369,42 @@ class RandomCourse(RuleBasedStateMachine):
             course = self.moodle.courses[score.path.split("/")[4]]
             assert self.moodle.users[score.body["userId"]] in self.classes[course].students
 
-    def settle(self, after_s: int) -> None:
-        """Run the background task until it has nothing to do for the moment."""
-        for pause_s in (after_s, 3, 3, 60, *[HOUR_S] * 8):
+    def settle(self) -> dict[Course, Json]:
+        """Watch the results until nothing more happens, and return the reports. No one clicks "Check now"."""
+        for pause_s in (0, 3, 3, 3, 10, 60, *[QUARTER_S, 3] * 3):
             self.wait(pause_s)
+            reports = {course: known.ask("GET", "gradebook") for course, known in self.classes.items()}
             self.work()
-            if self.campus.reconciler.is_quiet():
-                return
+            is_waiting = any(report["is_checking"] or report["status"] == "unreachable" for report in reports.values())
+            if pause_s and not is_waiting and not self.moodle.exchanges:
+                return reports
         raise AssertionError(f"it never gets quiet: {self.moodle.exchanges}")
 
     @rule()
     def become_quiet(self) -> None:
-        """The teacher opens the results, but never clicks "Check now"."""
         self.moodle.is_down = False
-        self.wait(15 * 60)
-        for known in self.classes.values():
-            known.ask("GET", "gradebook")
-        self.settle(0)
-        # The question about a new term is no excuse for a cell.
-        self.answer_if_asked()
-        self.settle(3)
-        for course, known in self.classes.items():
-            report = known.ask("GET", "gradebook")
-            if course is self.course or course not in self.doubtful:
-                self.reached.update(check_report(known, course, report))
+        self.wait(QUARTER_S)
+        reports = self.settle()
+        if reports[self.course]["status"] == "new_term":
+            # That question is no excuse for a cell.
+            self.answer_question()
+            reports = self.settle()
+        for course, report in reports.items():
+            if course is not self.course and course in self.doubtful and report["status"] == "new_term":
+                continue
+            self.reached.update(check_report(self.classes[course], course, report))
         self.reached["quiet"] += 1
+
+    @precondition(lambda self: self.campus.now_s - self.active_s < 7 * DAY_S and self.course not in self.doubtful)
+    @rule()
+    def grades_arrive_while_no_one_looks(self) -> None:
+        self.moodle.is_down = False
+        for pause_s in (2 * DAY_S, QUARTER_S, QUARTER_S):
+            self.wait(pause_s)
+            self.work()
+        before = self.gradebook
+        self.become_quiet()
+        assert self.gradebook == before
 
     def requests_stop(self) -> None:
         """After the last deadline, and the last retry."""
@@ -379,6 +419,55 @@ class RandomCourse(RuleBasedStateMachine):
 def test_random_courses_get_our_grades_or_a_reason() -> None:
     reached = Counter[str]()
     # A history takes a few seconds.
-    fewer = settings(max_examples=settings().max_examples // 10, stateful_step_count=25, suppress_health_check=list(HealthCheck))
+    fewer = settings(
+        max_examples=settings().max_examples // 10, stateful_step_count=25, suppress_health_check=list(HealthCheck)
+    )
     run_state_machine_as_test(lambda: RandomCourse(reached), settings=fewer)
     print(dict(sorted(reached.items())))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_manual", [False, True], ids=["dynamic", "manual"])
+def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
+    """A few random histories may miss any of this."""
+    course = RandomCourse(Counter())
+    with course.exits:
+        course.begin(is_manual, clock_error_s=5, page_size=2)
+        course.work()
+        course.hand_in(who=0, what=3)
+        course.work()
+        course.become_quiet()
+        course.open_activity(who=2, where=1)
+        course.hand_in(who=0, what=1, then="lose_answer")
+        course.work()
+        course.hand_in(who=1, what=3, then="go_down")
+        course.wait()
+        course.work()
+        course.restart()
+        course.grades_arrive_while_no_one_looks()
+        course.duplicate_activity(where=0)
+        course.grades_arrive_while_no_one_looks()
+
+        course.open_activity(who=0, where=2)
+        course.override_or_lock(who=0, where=0, points=0.5)
+        course.override_or_lock(who=2, where=0, points=None)
+        course.leave_or_return(who=1)
+        course.move_deadline("replication", -1)
+        course.become_quiet()
+        course.leave_or_return(who=1)
+        course.release_grades(where=0)
+        course.move_deadline("replication", DAY_S)
+        course.delete_activity(where=1)
+        course.become_quiet()
+
+        course.add_activity("c1")
+        course.reset_course(moves_date=False, unenrolls=False, meanwhile=["practice"], choice="go_on")
+        course.reset_course(moves_date=True, unenrolls=True, meanwhile=[], choice="new_term")
+        course.copy_course(is_import=is_manual, choice="new_term")
+        course.reinstall_tool("go_on")
+        course.teardown()
+
+    cells = {"points", "zero", "empty", "hidden", "overridden", "locked", "refused" if is_manual else "not_enrolled"}
+    faults = {"lost answer", "status 400", "status 409", "status 500", "status 503"}
+    changes = {"two_columns", "no_column", "reset, same date", "reset, new date"}
+    assert not (cells | faults | changes) - set(+course.reached)
