@@ -21,18 +21,18 @@ from msgspec import Struct, structs
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti import comparison, roster, terms
-from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, Cell, Reading
+from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.report import report_of
 from webapp.assignments.lti.services import CourseServices, Unavailable
-from webapp.classroom.model.events import Event, GradeRefused, GradeSent, Refusal
+from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
 from webapp.classroom.model.grades import CellKey
 from webapp.classroom.model.memory import size_of
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 
 POLL_S = 1.0
-# After this many, the platform's other classes get their turn.
+# After this many, let the platform's other classes run.
 SCORES_AT_ONCE = 250
 # The rest between two rounds. Before a large class's deadline, each round then takes many hand-ins.
 REST_MS_PER_STUDENT = 20
@@ -105,7 +105,7 @@ class _Schedule:
 
     def back_off(self, now_ms: int) -> None:
         self.rests_until_ms = now_ms + self.pause_ms
-        # An old term's platform may be gone for good.
+        # An old term's platform may no longer exist.
         if not self.is_old or self.pause_ms < PAUSE_MAX_MS:
             self.due_ms = 0
         self.pause_ms = min(2 * self.pause_ms, PAUSE_MAX_MS)
@@ -372,11 +372,11 @@ class _Round:
         self._keep_reading()
         for member in self._services.members:
             self._classes.time_slice()
-            # Even if the log is full, grades go on.
+            # Even if the log is full, grades are still sent.
             with suppress(Refused):
                 self._record(partial(roster.follow_member, listed=member))
 
-    def _read_columns(self, cells: Iterable[Cell]) -> Reading:
+    def _read_columns(self, cells: Iterable[GradeCell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""
         columns = {cell.column for cell in cells} & self._reading.results.keys()
         new = self._services.results_of(sorted(columns))
@@ -386,7 +386,7 @@ class _Round:
         self._reading = structs.replace(self._reading, results=others | new)
         return Reading([], results=new)
 
-    def _is_intact(self, cells: list[Cell]) -> bool:
+    def _is_intact(self, cells: list[GradeCell]) -> bool:
         """Return True if these cells' columns show that the course wasn't reset. That saves reading all others."""
         before = self._reading.results
         _, kept = comparison.lost_grades(self._state(), self._read_columns(cells))
@@ -413,7 +413,7 @@ class _Round:
                 self._schedule.refused_maxima[column] = points_max
         return has_changed
 
-    def _waiting(self) -> list[Cell]:
+    def _waiting(self) -> list[GradeCell]:
         """Return the cells to send now, and schedule the later ones."""
         state = self._state()
         if not self._may_write(state):
@@ -428,8 +428,8 @@ class _Round:
         # A score that always times out must not hold up the others.
         return sorted(waiting, key=lambda cell: cell.is_unanswered)
 
-    def _deliver(self, cells: list[Cell]) -> None:
-        """Send scores, read them back, and record what became of each."""
+    def _deliver(self, cells: list[GradeCell]) -> None:
+        """Send scores, read them back, and record each outcome."""
         self._services.sign_in()
         statuses = {cell: self._send(cell) for cell in cells if self._is_wanted(cell)}
         # If this fails, too, a 500 was an outage, and isn't recorded as a refusal.
@@ -452,11 +452,11 @@ class _Round:
                 self._record_outcome(cell, None)
         self._keep_reading()
 
-    def _is_wanted(self, cell: Cell) -> bool:
+    def _is_wanted(self, cell: GradeCell) -> bool:
         state = self._state()
         return self._may_write(state) and cell.chapter in state.coursework.assignments and _is_student(state, cell)
 
-    def _send(self, cell: Cell) -> int | None:
+    def _send(self, cell: GradeCell) -> int | None:
         try:
             status = self._services.send(cell.column, cell.user, cell.score, self._classes.wall_ms())
         except Unavailable:
@@ -467,7 +467,7 @@ class _Round:
             self._record_outcome(cell, None)
         return status
 
-    def _record_outcome(self, cell: Cell, status: int | None) -> None:
+    def _record_outcome(self, cell: GradeCell, status: int | None) -> None:
         def decide(state: ClassState) -> list[Event]:
             # Their data may be being erased.
             if not _is_student(state, cell):
@@ -476,7 +476,7 @@ class _Round:
             member = state.people.users_before_merges[cell.user]
             if status is None:
                 return [GradeSent(member, cell.user, cell.column, *structs.astuple(cell.score))]
-            refusal = Refusal(status, cell.found, cell.is_enrolled)
+            refusal = ScoreRefusal(status, cell.found, cell.is_enrolled)
             event = GradeRefused(member, cell.user, cell.column, cell.score, refusal)
             # However often someone asks for a retry, the log stops growing.
             return [event] if state.grades.repeats(event) <= len(RETRY_PAUSES_MS) else []
@@ -484,10 +484,10 @@ class _Round:
         self._record(decide)
 
 
-def _is_student(state: ClassState, cell: Cell) -> bool:
+def _is_student(state: ClassState, cell: GradeCell) -> bool:
     member_id = state.people.users.get(cell.user)
     return member_id is not None and not state.people.members[member_id].removed
 
 
-def _was_overridden(cell: Cell) -> bool:
+def _was_overridden(cell: GradeCell) -> bool:
     return bool(cell.last and cell.last.refusal and cell.last.refusal.status == 200)

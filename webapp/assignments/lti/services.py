@@ -40,7 +40,7 @@ class Unavailable(Exception):
         self.wait_ms = 1_000 * min(wait_s, _RETRY_AFTER_MAX_S)
 
 
-class _Result(Struct, frozen=True, rename="camel"):
+class _AgsResult(Struct, frozen=True, rename="camel"):
     user_id: str | int
     result_score: float | None = None
     result_maximum: float | None = None
@@ -110,7 +110,7 @@ class CourseServices:
         if self._scopes == [SCORE_SCOPE]:
             return None
         line_item = LineItem().set_id(column)
-        listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_Result], strict=False))
+        listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
         if listed is None:
             return None
         return {

@@ -59,7 +59,7 @@ class Visit:
         """Whether they may change the course's class.
 
         Moodle's non-editing teachers are instructors, too, and mustn't disconnect a class in the middle of its term.
-        But a course can get a new teacher. Only those who edit the course can start a deep link.
+        But a course can get a new teacher. Only people who edit the course can start a deep link.
         """
         if self.class_id is None or self.teaches(self.class_id):
             return True
@@ -104,8 +104,7 @@ def _of_token(token: str) -> Visit:
     platform = connections.state_of(access.class_id).platform
     if platform.course is None:
         raise Refused("visit_expired")
-    # The next launch says when the course begins.
-    connection = PlatformConnected(platform.course, platform.title)
+    connection = PlatformConnected(platform.course, platform.title, platform.start_ms)
     return Visit(None, connection, {"token": token}, connections.version_of(platform.course), access.class_id)
 
 

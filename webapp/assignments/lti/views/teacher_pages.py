@@ -9,10 +9,11 @@ from msgspec import Struct
 from werkzeug.wrappers import Response
 
 from webapp.assignments import results
-from webapp.assignments.lti import connections, deep_links, terms, visits
+from webapp.assignments.lti import connections, terms
 from webapp.assignments.lti.connections import state_of
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.visits import Visit
+from webapp.assignments.lti.views import deep_links, visits
+from webapp.assignments.lti.views.visits import Visit
 from webapp.classroom.model.chapters import chapter_number
 from webapp.classroom.model.commands import TITLE_MAX
 from webapp.classroom.model.state import ClassState
@@ -70,6 +71,7 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
         hidden=visit.credentials | {"seen": visit.seen, "account": request.form.get("account", "")},
         creating_asks_for="account" if visits.needs_account() else "",
         problem=g.get("lti_problem", ""),
+        is_unsaved=g.get("lti_is_unsaved", False),
         course_title=visit.connection.title,
         title_max=TITLE_MAX,
         now_ms=now_ms,
@@ -163,7 +165,7 @@ def new_term(visit: Visit, class_id: str) -> Response:
     by_deadline = sorted(assignments, key=lambda chapter_id: assignments[chapter_id].due_ms)
     now_ms = site()[Classes].wall_ms()
     is_same_course = state.platform.last_course == visit.connection.course
-    start_ms = visit.connection.start_ms or (state.platform.start_ms if is_same_course else None)
+    start_ms = visit.connection.start_ms
     title = visit.connection.title
     if title == state.title:
         month = time.strftime(" %Y-%m", time.gmtime(max(now_ms, start_ms or 0) // 1000))
