@@ -57,10 +57,10 @@ function followLink(event) {
 
 /** @param {HTMLAnchorElement} link */
 function canBeFramed({ href, origin, pathname }) {
-  if (!href.startsWith(addresses.top())) return false;
-  const parts = (origin + pathname).slice(addresses.top().length).split("/");
-  if (document.documentElement.dataset.languages?.split(" ").includes(parts[0] ?? "")) parts.shift();
-  return new RegExp(framed_pages).test(parts.join("/"));
+  const codes = document.documentElement.dataset.languages?.split(" ") ?? [];
+  const roots = [...codes.map((code) => `${addresses.top()}${code}/`), addresses.top()];
+  const root = roots.find((candidate) => href.startsWith(candidate));
+  return root !== undefined && new RegExp(framed_pages).test((origin + pathname).slice(root.length));
 }
 
 function offerNewTab() {

@@ -53,13 +53,13 @@ def platform_urls() -> list[str]:
 
 @blueprint.errorhandler(Refused)
 def refused(error: Refused) -> Any:
-    """Say what went wrong. A code can have another text for people who aren't learners, which ends in ``.staff``."""
+    """Say what went wrong. A code can have another text for people who aren't learners."""
     if "text/html" not in request.accept_mimetypes.values():
         return responses.refusal(error)
     language = current_language()
-    key = f"refused.{error.code}"
-    if g.get("lti_role", "learner") != "learner" and f"{key}.staff" in language.words:
-        key += ".staff"
+    key = f"staff_advice.{error.code}"
+    if g.get("lti_role", "learner") == "learner" or key not in language.words:
+        key = f"refused.{error.code}"
     text = sentence(key, error.facts | {"field": error.field or "?"}, language)
     # It has nothing to click, and an unknown platform must be able to show it, too.
     security.allow_any_frame()
