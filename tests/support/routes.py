@@ -149,7 +149,7 @@ class FullSite:
             f"{CLAIM}message_type": "LtiResourceLinkRequest",
             f"{CLAIM}version": "1.3.0",
             f"{CLAIM}deployment_id": "1",
-            f"{CLAIM}resource_link": {"id": "link"},
+            f"{CLAIM}resource_link": {"id": class_id},
             f"{CLAIM}context": {"id": "course"},
             f"{CLAIM}roles": [role],
             f"{CLAIM}target_link_uri": f"{self._address}/lti/launch?chapter={class_id}.{CHAPTER}",

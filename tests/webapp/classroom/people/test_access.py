@@ -242,7 +242,9 @@ STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
 FOR_MEMBERS = {"GET /classes/<class_id>/item", "GET /classes/<class_id>/me"}
 WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
-WITH_LAUNCH = routes("POST", "/lti/launch /lti/teacher /class/<class_id>/lti/teacher /class/<class_id>/lti")
+WITH_LAUNCH = routes("POST", """
+    /lti/launch /lti/teacher /class/<class_id>/lti /class/<class_id>/lti/student /class/<class_id>/lti/teacher
+""")  # fmt: skip
 SIGNING_OUT = {"GET /sign-out", "DELETE /account/session", "POST /classes/cookies"}
 WITH_SESSION = {"GET /account/classes"}
 
