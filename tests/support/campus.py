@@ -20,7 +20,7 @@ from tests.support.server import UNLIMITED, create_database
 from webapp.app import create_app
 from webapp.assignments.hand_ins import HandIns
 from webapp.assignments.lti.grades import Reconciler
-from webapp.assignments.lti.registration import invite
+from webapp.assignments.lti.invitations import invite
 from webapp.classroom.registry import Classes
 from webapp.settings import from_environment
 from webapp.store.platform_store import PlatformStore

@@ -47,9 +47,9 @@ def lti() -> None:
 def invite(days: int) -> None:
     """Print an address with which one platform can register."""
     with _open_platforms() as (stores, store, _):
-        from webapp.assignments.lti import registration
+        from webapp.assignments.lti import invitations
 
-        invitation = registration.invite(store, stores.classes.secret("lti"), days * DAY_MS // 1000)
+        invitation = invitations.invite(store, stores.classes.secret("lti"), days * DAY_MS // 1000)
     click.echo(f"{stores.settings.address}/lti/register?invitation={invitation}")
     click.echo('In Moodle, open "Manage tools", paste this address, and click "Add LTI Advantage".', err=True)
     click.echo(f"It works once, until {format_time(wall_ms() + days * DAY_MS)} UTC. Keep it private.", err=True)

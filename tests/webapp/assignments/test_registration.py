@@ -23,9 +23,9 @@ from tests.support.moodle.model import Tool
 from tests.support.server import Server
 from webapp.app import create_app
 from webapp.assignments.lti import outgoing, platforms
+from webapp.assignments.lti.invitations import invite
 from webapp.assignments.lti.launches import CLAIM, SCORE_SCOPE
 from webapp.assignments.lti.platforms import KEY_FETCHES_PER_MINUTE, Platforms
-from webapp.assignments.lti.registration import invite
 from webapp.cli import main
 from webapp.cli.doctor import check_lti
 from webapp.settings import from_environment

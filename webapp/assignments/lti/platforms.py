@@ -9,7 +9,7 @@ from collections.abc import Generator, Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import jwt
 import msgspec
@@ -30,7 +30,9 @@ from webapp.classroom.model.events import PlatformConnected, PlatformCourse, sna
 from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
-from webapp.store.platform_store import PlatformStore
+
+if TYPE_CHECKING:
+    from webapp.store.platform_store import PlatformStore
 
 KEYS_FRESH_MS = 300_000
 # If a platform's keys can't be fetched, the last ones work for this long.
@@ -193,7 +195,7 @@ class Platforms:
     Each group has its own private key, so removing the file doesn't affect the others.
     """
 
-    def __init__(self, path: Path | None, store: PlatformStore | None = None) -> None:
+    def __init__(self, path: Path | None, store: "PlatformStore | None" = None) -> None:
         self.in_file, self._file_key = _read_file(path) if path else ([], None)
         self._store = store
         self._key_caches: dict[str, _KeyCache] = {}

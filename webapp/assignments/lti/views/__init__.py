@@ -9,9 +9,9 @@ from werkzeug.wrappers import Response
 from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.platforms import Platforms
-from webapp.assignments.lti.registration import blueprint as registration
 from webapp.assignments.lti.views import courses  # noqa: F401 (it adds its routes)
 from webapp.assignments.lti.views.pages import blueprint
+from webapp.assignments.lti.views.registration import blueprint as registration
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed
 from webapp.rooms.registry import Rooms

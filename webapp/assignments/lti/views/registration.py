@@ -4,20 +4,20 @@ The request names an address for us to fetch. So it needs an *invitation* from t
 """
 
 import logging
-import secrets
 from typing import Any
 from urllib.parse import urlsplit
 
 import msgspec
 import requests
 from flask import Blueprint, Response, render_template, request
-from itsdangerous import BadData, URLSafeSerializer
+from itsdangerous import BadData
 from msgspec import Struct, field
-from pylti1p3.dynamic_registration import DynamicRegistration, generate_key_pair
+from pylti1p3.dynamic_registration import DynamicRegistration
 from pylti1p3.exception import LtiException
 from urllib3.util import parse_url
 
 from engine.model.outcomes import Refused
+from webapp.assignments.lti import invitations
 from webapp.assignments.lti.launches import Id, Url
 from webapp.assignments.lti.outgoing import failure_reason, is_same_origin, platform_session
 from webapp.assignments.lti.platforms import Platform, Platforms
@@ -40,7 +40,6 @@ _SCOPES = (
 )
 # With these, a launch shows that its course was copied or reset.
 _CUSTOM_PARAMETERS = {"context_history": "$Context.id.history", "course_start": "$CourseSection.timeFrame.begin"}
-_KEY_BITS = 2048
 
 _log = logging.getLogger(__name__)
 
@@ -49,27 +48,12 @@ blueprint.after_request(responses.no_store)
 register_status(403, "registration_not_invited")
 
 
-# Invitations
-
-
-def invite(store: PlatformStore, secret: bytes, valid_s: int = 86_400) -> str:
-    """Return a new invitation. The first one also creates the site's key, which would hold up a server."""
-    if store.private_key() is None:
-        private_key, _ = generate_key_pair(_KEY_BITS)
-        store.add_private_key(private_key.encode())
-    return _signer(secret).dumps([secrets.token_urlsafe(12), store.wall_ms() // 1000 + valid_s])
-
-
-def _signer(secret: bytes) -> URLSafeSerializer:
-    return URLSafeSerializer(secret, salt="registration")
-
-
 def _read_invitation(store: PlatformStore) -> tuple[str, int]:
     """Return the ID of the request's invitation, and the seconds that it has left. Raises Refused."""
     with site().lock:
         secret = site().secret("lti")
     try:
-        invitation_id, expires_s = _signer(secret).loads(request.args.get("invitation", ""))
+        invitation_id, expires_s = invitations.signer(secret).loads(request.args.get("invitation", ""))
     except BadData:
         raise Refused("registration_not_invited") from None
     left_s = expires_s - store.wall_ms() // 1000
