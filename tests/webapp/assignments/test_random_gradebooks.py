@@ -10,8 +10,10 @@ from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from typing import Literal, TypeVar
+from unittest.mock import patch
 
 import pytest
+from flask import abort
 from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
@@ -74,6 +76,7 @@ class RandomCourse(RuleBasedStateMachine):
         self.classes: dict[Course, KnownClass] = {}
         # The courses that have lost students or grades since the teacher's choice. Only there may we ask again.
         self.doubtful: set[Course] = set()
+        self.missing: set[str] = set()
 
     def teardown(self) -> None:
         with self.exits:
@@ -123,7 +126,7 @@ class RandomCourse(RuleBasedStateMachine):
         self.moodle.is_down = False
         return self.campus.register_by_hand() if self.is_manual else self.campus.register_by_address()
 
-    # The teacher's choice. Whoever needs a page of Moodle waits for the end of an outage.
+    # The teacher's choice. People wait for the end of an outage before they open a page.
 
     def teachers_page(self) -> TeacherPage:
         self.moodle.is_down = False
@@ -243,6 +246,8 @@ class RandomCourse(RuleBasedStateMachine):
     @rule(where=PLACES)
     def delete_activity(self, where: int) -> None:
         self.moodle.delete(pick(self.activities, where))
+        if self.is_manual:
+            self.doubtful.add(self.course)
 
     @precondition(lambda self: self.activities)
     @rule(who=PLACES, where=PLACES, points=st.sampled_from([0.5, 1, None]))
@@ -299,7 +304,10 @@ class RandomCourse(RuleBasedStateMachine):
     @rule(
         moves_date=st.booleans(),
         unenrolls=st.booleans(),
-        meanwhile=st.lists(st.sampled_from(["wait", "restart", "go_down", "practice"]), max_size=3),
+        meanwhile=st.lists(
+            st.sampled_from(["wait", "restart", "go_down", "practice", "come_in_outage", "replace_activities"]),
+            max_size=3,
+        ),
         choice=CHOICES,
     )
     def reset_course(self, moves_date: bool, unenrolls: bool, meanwhile: list[str], choice: Choice) -> None:
@@ -333,6 +341,18 @@ class RandomCourse(RuleBasedStateMachine):
         self.moodle.reset_course(self.course, unenroll=False)
         self.doubtful.add(self.course)
 
+    def come_in_outage(self) -> None:
+        """Moodle shows its pages, but its services don't answer."""
+        with patch.object(self.moodle, "intercept", lambda request: abort(503) if "services" in request.path else None):
+            self.newcomer_must_wait()
+
+    def replace_activities(self) -> None:
+        """Empty the course, and restore a backup into it. The lost grades' columns are gone, too."""
+        self.moodle.reset_course(self.course)
+        for activity in self.activities:
+            self.moodle.duplicate(activity)
+            self.moodle.delete(activity)
+
     def practice(self) -> None:
         self.hand_in(0, what=2)
 
@@ -365,6 +385,9 @@ class RandomCourse(RuleBasedStateMachine):
         self.campus.work()
         self.reached["lost answer"] += to_lose - self.moodle.answers_to_lose
         self.reached.update(f"status {exchange.status}" for exchange in self.moodle.exchanges)
+        missing = {exchange.path for exchange in self.moodle.exchanges if exchange.status == 404}
+        assert not missing & self.missing, "we still ask for a deleted column"
+        self.missing |= missing
         for score in self.moodle.scores:
             course = self.moodle.courses[score.path.split("/")[4]]
             assert self.moodle.users[score.body["userId"]] in self.classes[course].students
@@ -461,8 +484,8 @@ def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
         course.become_quiet()
 
         course.add_activity("c1")
-        course.reset_course(moves_date=False, unenrolls=False, meanwhile=["practice"], choice="go_on")
-        course.reset_course(moves_date=True, unenrolls=True, meanwhile=[], choice="new_term")
+        course.reset_course(moves_date=False, unenrolls=False, meanwhile=["come_in_outage", "practice"], choice="go_on")
+        course.reset_course(moves_date=True, unenrolls=True, meanwhile=["replace_activities"], choice="new_term")
         course.copy_course(is_import=is_manual, choice="new_term")
         course.reinstall_tool("go_on")
         course.teardown()

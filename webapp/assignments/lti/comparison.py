@@ -214,13 +214,19 @@ def cells(
 
 def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:
     """Return the grades that had arrived in the readable columns: those that are gone, and those that are kept."""
-    arrived = {
-        (user, column)
-        for (user, column), delivery in state.grades.deliveries.items()
-        if delivery.has_grade and not delivery.is_outdated and column in reading.results
-    }
+    arrived = {(user, column) for user, column in _arrived(state) if column in reading.results}
     kept = {(user, column) for user, column in arrived if user in reading.results[column]}
     return arrived - kept, kept
+
+
+def deleted_grades(state: ClassState, reading: Reading) -> set[CellKey]:
+    """Return the grades that had arrived in columns that no longer exist."""
+    existing = {column.id for column in reading.columns}
+    return {(user, column) for user, column in _arrived(state) if column not in existing}
+
+
+def _arrived(state: ClassState) -> set[CellKey]:
+    return {key for key, delivery in state.grades.deliveries.items() if delivery.has_grade and not delivery.is_outdated}
 
 
 def maximum_tag(points_max: float) -> str:

@@ -81,11 +81,12 @@ class CourseServices:
         """Read everything. ``opened`` has the columns that launches have named."""
         listed = self.columns()
         columns = {column.id: column for column in listed or ()}
+        list_prefix = (self._offered.line_items or "").partition("?")[0] + "/"
         for url in opened:
             if listed is None:
                 columns[url] = Column(url)
-            # Usually, it was deleted. But Open edX has a separate list for each activity.
-            elif url not in columns and (column := self._column(url)):
+            # If its own list lacks it, it was deleted. But Open edX has a separate list for each activity.
+            elif url not in columns and not url.startswith(list_prefix) and (column := self._column(url)):
                 columns[column.id] = column
         return Reading(list(columns.values()), listed is not None, self.results_of(columns), self.learners())
 

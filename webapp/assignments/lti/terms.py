@@ -34,6 +34,11 @@ def overdue(state: ClassState, now_ms: int) -> int:
     return sum(assignment.due_ms < now_ms for assignment in state.coursework.assignments.values())
 
 
+def is_over(state: ClassState, now_ms: int) -> bool:
+    """Return True if a new student would get nothing but zeros."""
+    return 0 < overdue(state, now_ms) == len(state.coursework.assignments)
+
+
 def suspect_start(state: ClassState, new_start_ms: int | None, now_ms: int) -> list[Event]:
     """Return the event that asks the teacher, if the course of a class that's in use now begins much later."""
     platform = state.platform
@@ -44,7 +49,7 @@ def suspect_start(state: ClassState, new_start_ms: int | None, now_ms: int) -> l
     return [NewTermSuspected("start_moved")] if is_in_use and has_moved else []
 
 
-def suspect(state: ClassState, reading: Reading, now_ms: int) -> list[Event]:
+def suspect(state: ClassState, reading: Reading, now_ms: int, for_newcomer: bool = False) -> list[Event]:
     """Return the event that asks the teacher, if the platform has lost most of our students or their grades.
 
     Only what happened since the teacher's latest choice counts, so they're never asked twice about the same loss.
@@ -54,6 +59,9 @@ def suspect(state: ClassState, reading: Reading, now_ms: int) -> list[Event]:
     people = state.people
     students = {user for user, member_id in people.users.items() if not people.members[member_id].removed}
     lost, kept = comparison.lost_grades(state, reading)
+    if for_newcomer and reading.learners is None and reading.results and overdue(state, now_ms):
+        # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
+        lost |= comparison.deleted_grades(state, reading)
     graded = students & {user for user, _ in lost | kept}
     joined = {user for user in students if people.users_before_merges[user] in state.platform.newcomers}
     # Before the first deadline, a single student who leaves was probably the teacher's test.

@@ -43,10 +43,9 @@ def _welcome(launch: Launch) -> Response:
 
     chapter = connections.note_launch(class_id, launch)
     if roster.is_newcomer(connections.state_of(class_id), launch):
-        resets.check(class_id)
-        platform = connections.state_of(class_id).platform
+        must_wait = resets.must_newcomer_wait(class_id)
         # The teacher may have started a new term during the check.
-        if platform.new_term_sign or platform.course != launch.course:
+        if must_wait or connections.state_of(class_id).platform.course != launch.course:
             raise Refused("new_term_pending")
     if chapter is None:
         raise Refused("no_chapter_in_link")

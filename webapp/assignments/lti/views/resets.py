@@ -1,7 +1,5 @@
 """Look at the platform for signs of a reset, before someone new comes into a class."""
 
-from contextlib import suppress
-
 from webapp.assignments.lti import terms
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.services import CourseServices, Unavailable
@@ -20,23 +18,30 @@ READINGS_MAX = 3
 _checking = LocksByKey()
 
 
-def check(class_id: str) -> None:
-    """Record a sign of a new term, if there's one. Call this without the lock.
+def must_newcomer_wait(class_id: str) -> bool:
+    """Return True if the course may be in a new term. Call this without the lock.
 
-    A platform that doesn't answer keeps no one out. Grades are only sent after the same check.
+    While a deadline is still ahead, an outage keeps no one out. Grades are only sent after another check.
     """
+    is_checked = check(class_id, for_newcomer=True)
+    state = connections.state_of(class_id)
+    return bool(state.platform.new_term_sign) or (not is_checked and terms.is_over(state, site()[Classes].wall_ms()))
+
+
+def check(class_id: str, for_newcomer: bool = False) -> bool:
+    """Record a sign of a new term, if there's one. Return False if a later check may know more. Don't hold the lock."""
     lock = _checking[class_id]
-    if lock.acquire(timeout=WAIT_S):
-        try:
-            with suppress(Unavailable):
-                for _ in range(READINGS_MAX):
-                    if _try_check(class_id):
-                        break
-        finally:
-            lock.release()
+    if not lock.acquire(timeout=WAIT_S):
+        return False
+    try:
+        return any(_try_check(class_id, for_newcomer) for _ in range(READINGS_MAX))
+    except Unavailable as outage:
+        return outage.status == "denied"
+    finally:
+        lock.release()
 
 
-def _try_check(class_id: str) -> bool:
+def _try_check(class_id: str, for_newcomer: bool) -> bool:
     """Return False if the reading is already outdated. A grade that was sent in the meantime would look lost."""
     classes = site()[Classes]
     state = connections.state_of(class_id)
@@ -48,7 +53,7 @@ def _try_check(class_id: str) -> bool:
     seq = state.seq
     reading = CourseServices(site()[Platforms], platform.course, platform.services).read(list(platform.columns))
     with connections.changing(class_id) as state:
-        suspicion = terms.suspect(state, reading, now_ms)
+        suspicion = terms.suspect(state, reading, now_ms, for_newcomer)
         if suspicion and state.seq != seq:
             return False
         classes.record(class_id, "class", suspicion)
