@@ -195,12 +195,18 @@ class Benchmark:
         if route.startswith("GET"):
             # A new process first has to compile a page's templates, whatever the class.
             self.small.send(route, self.small.token_for(route), cookies=self.small.session)
-        if route.endswith("/lti/student"):
-            # Only a learner who has also been staff gets this form.
-            self.site.teacher_page(self.large.known.id, user="staff").connect(self.large.known.token)
-        outcomes = self.measure(route, partial(self._request, route), may_cut_off=not self.args.short)
+        send = self._join_as_staff(route) if route.endswith("/lti/student") else partial(self._request, route)
+        outcomes = self.measure(route, send, may_cut_off=not self.args.short)
         # A class's room has no public page.
         assert outcomes["ok"] or re.search("<(room|run)_id>", route), f"{route} needs a valid request"
+
+    def _join_as_staff(self, route: str) -> Send:
+        """Make room for a learner who has also been staff. Their form works once."""
+        known = self.large.known
+        known.do("remove_members", members=[f"m{MEMBERS_MAX}"])
+        self.site.teacher_page(known.id, user="staff").connect(known.token)
+        _, fields = self.site.teacher_page(known.id, "Learner", "staff").forms[0]
+        return lambda _: outcome_of(self.large.send(route, "", data=fields))
 
     def _request(self, route: str, number: int) -> str:
         options: dict[str, Any] = {"cookies": self.large.session}
@@ -209,9 +215,6 @@ class Benchmark:
         if route.endswith("/lti/teacher"):
             _, fields = self.site.teacher_page(self.large.known.id).forms[0]
             options = {"data": fields | {"link": self.large.known.token}}
-        if route.endswith("/lti/student"):
-            _, fields = self.site.teacher_page(self.large.known.id, "Learner", "staff").forms[0]
-            options = {"data": fields}
         return outcome_of(self.large.send(route, self.large.token_for(route), f"m{number + 10}", **options))
 
     def commands(self, kinds: list[str]) -> None:
