@@ -195,6 +195,8 @@ class Benchmark:
         if route.startswith("GET"):
             # A new process first has to compile a page's templates, whatever the class.
             self.small.send(route, self.small.token_for(route), cookies=self.small.session)
+        elif "/lti" in route:
+            self.site.teacher_page(self.small.known.id)
         send = self._join_as_staff(route) if route.endswith("/lti/student") else partial(self._request, route)
         outcomes = self.measure(route, send, may_cut_off=not self.args.short)
         # A class's room has no public page.
