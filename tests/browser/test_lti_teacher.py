@@ -30,6 +30,8 @@ def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_p
             page = open_grid(open_page, known)
             page.goto(moodle.deep_linking_page(moodle.teacher, moodle.course, tool))
             frame = page.frame_locator("#contentframe")
+            frame.get_by_role("heading", name="Choose a class").wait_for()
+            page.frames[1].wait_for_load_state()
             with page.expect_popup() as popup:
                 frame.get_by_role("button", name="Find my class").click()
             expect(popup.value.get_by_role("main")).to_contain_text("Teacher Test on localhost")
@@ -38,6 +40,7 @@ def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_p
 
             deadline = frame.get_by_label("Deadline for Quorums")
             frame.get_by_role("checkbox", name="Quorums").first.check()
+            expect(deadline).to_have_value(re.compile("T23:59"))
             deadline.fill("2090-03-05T12:00")
             frame.get_by_role("button", name="Add to the course").click()
             with page.expect_navigation():
