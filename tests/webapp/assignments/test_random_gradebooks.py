@@ -13,8 +13,8 @@ from typing import Literal, TypeVar
 from unittest.mock import patch
 
 import pytest
-from flask import abort
-from hypothesis import HealthCheck, settings
+from flask import abort, request
+from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
     RuleBasedStateMachine,
@@ -343,7 +343,7 @@ class RandomCourse(RuleBasedStateMachine):
 
     def come_in_outage(self) -> None:
         """Moodle shows its pages, but its services don't answer."""
-        with patch.object(self.moodle, "intercept", lambda request: abort(503) if "services" in request.path else None):
+        with patch.object(self.moodle, "intercept", lambda: abort(503) if "services" in request.path else None):
             self.newcomer_must_wait()
 
     def replace_activities(self) -> None:
@@ -441,9 +441,13 @@ class RandomCourse(RuleBasedStateMachine):
 @pytest.mark.hypothesis
 def test_random_courses_get_our_grades_or_a_reason() -> None:
     reached = Counter[str]()
-    # A history takes a few seconds.
+    # A history takes a few seconds, so shrinking one would outlast the time limit.
     fewer = settings(
-        max_examples=settings().max_examples // 10, stateful_step_count=25, suppress_health_check=list(HealthCheck)
+        max_examples=settings().max_examples // 10,
+        stateful_step_count=25,
+        phases=[Phase.generate],
+        report_multiple_bugs=False,
+        suppress_health_check=list(HealthCheck),
     )
     run_state_machine_as_test(lambda: RandomCourse(reached), settings=fewer)
     print(dict(sorted(reached.items())))
