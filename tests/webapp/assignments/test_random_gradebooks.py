@@ -187,7 +187,9 @@ class RandomCourse(RuleBasedStateMachine):
     def open_activity(self, who: int, where: int) -> None:
         if not self.activities:
             self.add_activity(pick(CHAPTERS, where))
-        student, activity = pick(self.people, who), pick(self.activities, where)
+        self.enter(pick(self.people, who), pick(self.activities, where))
+
+    def enter(self, student: User, activity: Activity) -> None:
         if not self.launch(student, activity):
             assert student not in self.known.students
             self.answer_question()
@@ -311,14 +313,15 @@ class RandomCourse(RuleBasedStateMachine):
         choice=CHOICES,
     )
     def reset_course(self, moves_date: bool, unenrolls: bool, meanwhile: list[str], choice: Choice) -> None:
-        """End a term that had a student. Until the teacher's choice, no one gets in, and no grade comes back."""
+        """End a term. Until the teacher's choice, no one gets in, and no grade comes back."""
         self.open_activity(0, 0)
+        # A reset only leaves a trace if a grade of ours had arrived. No one has locked or overridden this student's.
+        latecomer = self.moodle.add_user(f"Latecomer {len(self.moodle.users)}")
+        latecomer.id_number = f"S-{latecomer.id}"
+        self.enter(latecomer, self.activities[0])
         for chapter in CHAPTERS:
             self.move_deadline(chapter, -1)
         self.become_quiet()
-        found = [activity.column for activity in self.activities if activity.column and self.known.can_find(activity)]
-        if all(column.points(student) is None for column in found for student in self.known.students):
-            return  # Every cell is locked and empty, so a reset would leave no trace.
 
         later = datetime.fromisoformat(self.course.start or self.today) + timedelta(weeks=20)
         self.moodle.reset_course(self.course, later.isoformat() if moves_date else None, unenrolls)
