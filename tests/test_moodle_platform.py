@@ -23,7 +23,7 @@ MANUAL, DYNAMIC = "manualClientId0", "dynamicClientId"
 
 def signed_by_tool(claims: Json, key: str = "tool") -> str:
     now_s = int(time.time())
-    return jwt.encode({"alg": "RS256", "kid": "one"}, claims | {"iat": now_s, "exp": now_s + 300}, rsa_key(key))
+    return jwt.encode({"alg": "RS256", "kid": "one"}, claims | {"iat": now_s - 30, "exp": now_s + 300}, rsa_key(key))
 
 
 def as_recorded(answer: requests.Response) -> Json:

@@ -206,7 +206,8 @@ class Moodle(Site):
         tool = tools[json.loads(unverified.payload)[client_claim]]
         key = KeySet.import_key_set(self.fetch_keys(tool.keys_url)).get_by_kid(unverified.headers()["kid"])
         claims = jwt.decode(token, key, ["RS256"]).claims
-        jwt.JWTClaimsRegistry(exp={"essential": True}).validate(claims)
+        # Two servers' clocks always differ a little, and Moodle has no leeway.
+        jwt.JWTClaimsRegistry(now=int(time.time()) - 10, exp={"essential": True}).validate(claims)
         return tool, claims
 
     def content_items(self, tool: Tool, token: str) -> list[Json]:

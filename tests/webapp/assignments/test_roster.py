@@ -65,6 +65,14 @@ def test_a_name_and_an_id_each_follow_the_platform_until_the_teacher_sets_them(b
     assert sign_in(book, "Deva", "S-3") == ("Dee", "S-3")
 
 
+def test_the_member_list_does_not_undo_a_schools_format_for_names(book: Gradebook) -> None:
+    sign_in(book, "Test Dev")
+    listed = {"user_id": "dev", "name": "Dev Test", "given_name": "Dev", "family_name": "Test"}
+    assert roster.follow_member(book.state, listed) == []
+    book.record(*roster.follow_member(book.state, listed | {"name": "Dev Rao", "family_name": "Rao"}))
+    assert book.state.people.student(DEV).name == "Dev Rao"
+
+
 def test_a_taken_name_keeps_its_number(book: Gradebook) -> None:
     assert sign_in(book, "Ada") == ("Ada 2", "S-1")
     assert roster.sign_in(book.state, roster.User("dev", name="Ada")) == []

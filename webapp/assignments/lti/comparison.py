@@ -11,7 +11,7 @@ from msgspec import Struct, structs
 
 from webapp.assignments import results
 from webapp.classroom.model.chapters import Item
-from webapp.classroom.model.events import Score
+from webapp.classroom.model.events import ColumnRead, Score
 from webapp.classroom.model.grades import CellKey, ScoreDelivery
 from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState
@@ -179,8 +179,18 @@ def columns_by_chapter(class_id: str, state: ClassState, reading: Reading) -> di
     """Return the unknown columns under None. A label says nothing, because a teacher can type anything there."""
     by_chapter: dict[str | None, list[Column]] = {}
     for column in reading.columns:
-        by_chapter.setdefault(_chapter_of(class_id, state, column), []).append(column)
+        if column.id not in state.platform.ceded_columns:
+            by_chapter.setdefault(_chapter_of(class_id, state, column), []).append(column)
     return by_chapter
+
+
+def new_resource_ids(state: ClassState, reading: Reading) -> Iterator[ColumnRead]:
+    """Yield the events that keep an earlier launch from deciding the chapter of an activity that has changed."""
+    platform = state.platform
+    for column in reading.columns:
+        is_new = column.resource_id != platform.resource_ids.get(column.id)
+        if is_new and column.resource_id is not None and column.id in platform.columns:
+            yield ColumnRead(column.id, column.resource_id)
 
 
 def _chapter_of(class_id: str, state: ClassState, column: Column) -> str | None:

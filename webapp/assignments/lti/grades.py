@@ -364,6 +364,7 @@ class _Round:
         self._reading = self._services.read(opened)
         # Before any score, which would cover up a reset.
         self._record(lambda state: terms.suspect(state, self._reading, self._now_ms))
+        self._record(lambda state: comparison.new_resource_ids(state, self._reading))
         if self._set_maxima():
             self._reading = self._services.read(opened)
         self._read_ms = self._classes.wall_ms()

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from typing import Annotated, Any, Literal
 
-from msgspec import Meta, Struct, field
+from msgspec import Meta, Struct, field, structs
 
 from webapp.classroom.model import events
 
@@ -20,6 +20,8 @@ _TEACHERS = {"Instructor", "Administrator"}
 STAFF_ROLES = {*_TEACHERS, "TeachingAssistant", "ContentDeveloper", "Manager"}
 # Canvas gives this role to its test student, in addition to Learner.
 _TEST_USER = "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"
+
+_MOODLE_TOKEN_PATH = "/mod/lti/token.php"
 
 _TARGET = re.compile(r"\bchapter=(?:([\w-]{12})\.)?(\w{1,40})(?![\w.-])", re.ASCII)
 
@@ -135,3 +137,23 @@ class Launch(Struct, frozen=True):
     @property
     def is_teacher(self) -> bool:
         return self.role == "teacher"
+
+
+def without_forged_services(launch: Launch, token_url: str) -> Launch:
+    """Return a launch from Moodle with only the services of its own course. Other platforms' launches stay the same.
+
+    Where Moodle has no value, it signs what a teacher has typed as a custom parameter, such as ``lineitem_url``.
+    That could send our access token to any server, or our scores to another teacher's gradebook.
+    """
+    if not token_url.endswith(_MOODLE_TOKEN_PATH):
+        return launch
+    roots = "|".join(map(re.escape, (launch.iss, token_url.removesuffix(_MOODLE_TOKEN_PATH))))
+    course = re.escape(launch.context.id)
+    paths = rf"{course}/lineitems(/\d+/lineitem)?|\w+/{course}/bindings/\d+/memberships"
+    pattern = rf"({roots})/mod/lti/services\.php/({paths})(\?type_id=\d+)?"
+
+    def own(url: str | None) -> str | None:
+        return url if url and re.fullmatch(pattern, url) else None
+
+    grades = GradeService(launch.grades.scope, own(launch.grades.lineitem), own(launch.grades.lineitems))
+    return structs.replace(launch, grades=grades, roster=MemberService(own(launch.members_url)))

@@ -24,7 +24,7 @@ from pylti1p3.tool_config import ToolConfDict
 from requests.structures import CaseInsensitiveDict
 
 from engine.model.outcomes import Refused
-from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url
+from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url, without_forged_services
 from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
 from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
 from webapp.server.limits.retention import wall_ms
@@ -39,6 +39,8 @@ KEYS_FRESH_MS = 300_000
 KEYS_KEPT_MS = 3_600_000
 KEY_FETCHES_PER_MINUTE = 6
 PAGES_MAX = 200
+# Moodle refuses a message that's from the future by its own clock, even by one second.
+BACKDATED_S = 30
 # Moodle's Link header has curly quotes and &amp;, so the library would stop after the first page.
 _NEXT_LINK = re.compile(r"<([^<>]*)>;\s*rel=[^a-z,]{0,3}next")
 
@@ -79,6 +81,7 @@ class _Connector(ServiceConnector):
         self._tokens[scope_key] = access_token
 
     def encode_jwt(self, message: dict[str, str | int], private_key: str, headers: dict[str, str]) -> str:
+        message = message | {"iat": int(message["iat"]) - BACKDATED_S}
         return super().encode_jwt(message, _signing_key(private_key), headers)
 
     def make_service_request(self, scopes: Sequence[str], url: str, **options: Any) -> TServiceConnectorResponse:
@@ -269,6 +272,7 @@ class Platforms:
                 raise LookupError
             step = "claims"
             launch = msgspec.convert(message.validate_message().get_launch_data(), Launch)
+            launch = without_forged_services(launch, platform.auth_token_url)
         except StoreFailed:
             raise
         except Exception as error:

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 import msgspec
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
 from webapp.assignments.lti.launches import STAFF_ROLES, Id, Launch, course_roles
@@ -29,6 +29,8 @@ class User(Struct, frozen=True):
     roles: tuple[str, ...] = ()
     name: str | None = None
     lis_person_sourcedid: str | None = None
+    given_name: str | None = None
+    family_name: str | None = None
 
 
 def user_of(launch: Launch) -> User:
@@ -96,7 +98,12 @@ def follow_member(state: ClassState, listed: Mapping[str, Any]) -> list[Event]:
     if is_staff(user.roles):
         return staff_events(state, user.user_id)
     member = _member(state, user.user_id)
-    return _follow(state, member, user) if member and not member.removed else []
+    if member is None or member.removed:
+        return []
+    # Moodle's list puts the given name first, but a launch has the school's own format. They would take turns.
+    if all(part and part in member.name for part in (user.given_name, user.family_name)):
+        user = structs.replace(user, name=None)
+    return _follow(state, member, user)
 
 
 def _member(state: ClassState, user_id: str) -> Member | None:

@@ -361,6 +361,19 @@ class ColumnFound(_Event, frozen=True):
     chapter: str | None
 
 
+class ColumnRead(_Event, frozen=True):
+    """A found column has this resource ID. If that changes, a teacher has picked another chapter for its activity."""
+
+    line_item: str
+    resource_id: str
+
+
+class ColumnCeded(_Event, frozen=True):
+    """A launch has shown that a column is for another class of the same course. Version 3.0 allowed several."""
+
+    line_item: str
+
+
 class ActivityFound(_Event, frozen=True):
     """Like ``ColumnFound``, for a launch that names no column. Its activity may have several, or get one later."""
 
@@ -455,7 +468,7 @@ Event: TypeAlias = (
     | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
-    | GradeRefused | ActivityFound
+    | GradeRefused | ActivityFound | ColumnRead | ColumnCeded
     | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
 )  # fmt: skip
 

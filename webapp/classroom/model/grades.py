@@ -15,7 +15,7 @@ CellKey: TypeAlias = tuple[str, str]
 _UNRELATED = (
     events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
     | events.ModeChanged | events.GroupJoined | events.MessageAnswered | events.ActivityAdvanced | events.MemberEdited
-    | events.StaffSeen
+    | events.StaffSeen | events.ColumnRead
 )  # fmt: skip
 
 

@@ -35,6 +35,10 @@ class PlatformConnection:
         self.columns: dict[str, str] = {}
         # The same by the activity's ID, if its launch has named no column.
         self.activities: dict[str, str | None] = {}
+        # By its URL: the resource ID that such a column had after it was found.
+        self.resource_ids: dict[str, str] = {}
+        # The columns of the course's other classes.
+        self.ceded_columns: set[str] = set()
         # By a reference to another class: the chapter that it means here.
         self.aliases: dict[str, str] = {}
         # The users who have proved that they teach this class.
@@ -89,8 +93,17 @@ class PlatformConnection:
                 self.start_ms = start_ms
             case events.Launched(_, chapter_id, str(line_item)) | events.ColumnFound(line_item, str(chapter_id)):
                 self.columns[line_item] = chapter_id
+                self.resource_ids.pop(line_item, None)
+                self.ceded_columns.discard(line_item)
             case events.ColumnFound(line_item, None):
                 self.columns.pop(line_item, None)
+            case events.ColumnRead(line_item, resource_id):
+                if resource_id and resource_id != self.resource_ids.get(line_item, resource_id):
+                    self.columns.pop(line_item, None)
+                self.resource_ids[line_item] = resource_id
+            case events.ColumnCeded(line_item):
+                self.columns.pop(line_item, None)
+                self.ceded_columns.add(line_item)
             case events.ActivityFound(resource_link, chapter_id):
                 self.activities[resource_link] = chapter_id
             case events.NewTermSuspected(sign):

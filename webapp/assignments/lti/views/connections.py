@@ -4,7 +4,7 @@ The store's index only has candidates. Each class's log says what's true.
 """
 
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from engine.model.outcomes import Refused
 from webapp.assignments.lti import terms
@@ -151,4 +151,14 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
         if link.id and not launch.line_item and platform.activities.get(link.id) != chapter:
             news.append(events.ActivityFound(link.id, chapter))
         classes.record(class_id, "class", news)
+    if chapter and launch.line_item and not launch.is_deep_link:
+        _take_column(class_id, launch.course, launch.line_item)
     return chapter
+
+
+def _take_column(class_id: str, course: PlatformCourse, column: str) -> None:
+    """Keep the course's other classes from writing to a column, and from warning about it."""
+    for other_id in connected_classes(course):
+        if other_id != class_id and column not in state_of(other_id).platform.ceded_columns:
+            with suppress(Refused), changing(other_id):
+                site()[Classes].record(other_id, "class", [events.ColumnCeded(column)])

@@ -14,7 +14,7 @@ from engine.model.outcomes import Refused
 from webapp.assignments import results
 from webapp.assignments.lti.comparison import Reading, columns_by_chapter, maximum_tag
 from webapp.assignments.lti.launches import Launch, Url
-from webapp.assignments.lti.platforms import Platforms
+from webapp.assignments.lti.platforms import BACKDATED_S, Platforms
 from webapp.assignments.lti.services import CourseServices, Unavailable
 from webapp.assignments.lti.views.connections import connected_classes
 from webapp.classroom.model.state import ClassState
@@ -60,7 +60,7 @@ def answer(launch: Launch, class_id: str, state: ClassState, chapter_ids: Iterab
     link = DeepLink(site()[Platforms].registration(launch.course), launch.deployment, cast(Any, launch.deep_linking))
     # The library sends null if the request had no data, and puts the audience into a list.
     claims = {name: value for name, value in link.get_message_jwt(activities).items() if value is not None}
-    return link.encode_jwt(claims | {"aud": launch.course.issuer})
+    return link.encode_jwt(claims | {"aud": launch.course.issuer, "iat": cast(int, claims["iat"]) - BACKDATED_S})
 
 
 def _activity(class_id: str, state: ClassState, chapter_id: str, has_column: bool, is_shared: bool) -> DeepLinkResource:
