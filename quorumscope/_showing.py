@@ -84,7 +84,7 @@ class ShowsRun:
         if _is_in_notebook():
             sys.modules["IPython"].display.display(self._formats(player), raw=True)
         elif not self._open_in_browser(options):
-            print(as_text(*self._description()))
+            print(as_text(*self._description_for(player)))
 
     @explained('sim.save_html("run.html")')
     def save_html(self, path: str | os.PathLike[str], **options: Any) -> None:
@@ -175,6 +175,19 @@ class ShowsRun:
         """Return what to show in place of the stage."""
         raise NotImplementedError
 
+    def _description_for(self, options: PlayerOptions) -> list[str | Table]:
+        """Describe the run up to ``to_ms``. As in the player, a verdict about a later moment stays secret."""
+        from quorumscope._simulation import Simulation
+
+        log = self._run_log()
+        if log is None or options.to_ms is None:
+            return self._description()
+        _, to_us = options.range_us(log.until_us)
+        verdict = self._shown_verdict()
+        if to_us == log.until_us or (verdict and verdict.at_us <= to_us):
+            return self._description()
+        return Simulation._replayed(log, to_us)._description()
+
     def _shown_verdict(self) -> "ShownVerdict | None":
         return None
 
@@ -190,7 +203,8 @@ class ShowsRun:
     def _page(self, log: RunLog, options: PlayerOptions, *, is_small: bool = False) -> str:
         from webapp.rooms.player_files import standalone_page
 
-        rows = [row for part in self._description() for row in (part.rows if isinstance(part, Table) else [[part]])]
+        description = self._description_for(options)
+        rows = [row for part in description for row in (part.rows if isinstance(part, Table) else [[part]])]
         verdict = self._shown_verdict()
         part = log.playable().record_with(verdict, options)
         return standalone_page(part, log.until_us, verdict, rows, options, is_small=is_small)
@@ -207,7 +221,7 @@ class ShowsRun:
         # Never both, because Quarto prefers Markdown to an image.
         if still:
             return formats | {"image/png": still.in_base64}
-        return formats | {"text/markdown": as_markdown(*self._description())}
+        return formats | {"text/markdown": as_markdown(*self._description_for(options or DEFAULT_OPTIONS))}
 
     def _output(self, options: PlayerOptions | None = None, still_url: str = "") -> str:
         """Return the HTML for a notebook. The iframe keeps it apart from the notebook and from other outputs.
@@ -226,7 +240,7 @@ class ShowsRun:
             height=options.height or _HEIGHT_DEFAULT,
             page=escape(self._page(log, options, is_small=True)),
             still=_STILL.format(url=still_url) if still_url else "",
-            table=self._table(),
+            table=as_html(*self._description_for(options)),
         )
 
     def _open_in_browser(self, options: dict[str, Any]) -> bool:

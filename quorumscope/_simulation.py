@@ -320,6 +320,16 @@ class Simulation(Shortcuts, ShowsRun):
     def _run_log(self) -> RunLog | None:
         return None if self._is_rerolled else RunLog(self.scenario, self.seed, tuple(self._run.log), self.now_us)
 
+    @classmethod
+    def _replayed(cls, log: RunLog, until_us: Us) -> "Simulation":
+        simulation = cls(log.scenario, log.seed)
+        for entry in log.commands:
+            if entry.at_us <= until_us:
+                simulation.run_until(entry.at_us)
+                simulation._run.apply(entry.command)
+        simulation.run_until(until_us)
+        return simulation
+
     def _summary(self) -> str:
         settings = self.settings
         now_ms = f"{self.now_us / MS:,.3f}".rstrip("0").removesuffix(".")

@@ -16,6 +16,7 @@ import quorumscope as qs
 from engine.counterexamples.space import FaultKind
 from tests.support.shown_runs import stale_read, unpacked
 from webapp.cli.run import find, run
+from webapp.rooms.player_options import PlayerOptions
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.standalone import _FAULT_PHRASES
@@ -199,6 +200,18 @@ def test_the_commands_save_the_same_page(tmp_path: Path) -> None:
     CliRunner().invoke(find, ["--w", "1", "--r", "1", "--html", str(path)])
     result = qs.find(w=1, r=1)
     assert unpacked(path.read_text(encoding="utf-8"))["boot"]["verdict"] == content_of(result)["boot"]["verdict"]
+
+
+def test_the_fallback_ends_where_the_player_does() -> None:
+    verdict = qs.check(stale_read())
+    for shown in stale_read(), verdict:
+        formats = shown._formats(PlayerOptions(to_ms=3))
+        output = html.fromstring(formats["text/html"])
+        in_player = html.fromstring(output.find("iframe").get("srcdoc")).get_element_by_id("fallback")
+        for text in formats["text/markdown"], output.find("div").text_content(), in_player.text_content():
+            assert "at 3 ms" in text
+            assert "1 operation" in text
+    assert "violated" in verdict._formats(PlayerOptions(to_ms=8.999))["text/markdown"]
 
 
 def test_python_and_the_command_line_have_the_same_options(tmp_path: Path) -> None:

@@ -2461,13 +2461,15 @@ export interface QuestionCard {
 /**
  * One of the course's kinds of question, or a question about the next `operation` after a `packed` log.
  *
- * With neither, it's only its title and the choices A to D, and has no right answer.
+ * With neither, it's a vote in class: its title, and its `choices` or else A to D. One can be `right`.
  */
 export interface QuestionItem {
   readonly kind: "question";
   readonly packed?: string;
   readonly operation?: Record<string, any> | null;
   readonly picture?: QuestionPicture | null;
+  readonly choices?: readonly string[];
+  readonly right?: number | null;
   readonly id?: string;
   readonly name?: string;
   readonly title?: string;

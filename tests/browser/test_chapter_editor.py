@@ -101,6 +101,25 @@ def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, 
     expect(page.locator(".assignment-link")).to_contain_text("Not passed")
 
 
+def test_a_prepared_question_has_its_own_choices(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    chapter = known.add_chapter({"kind": "question", "title": "Who wins?", "choices": ["Ada", "Ben"], "right": 0})
+    page = open_grid(open_page, known)
+    page.locator(f"a[href$='chapter={chapter}']").first.click()
+    page.click(".editor-name")
+    expect(page.get_by_label("Choice 1 is right")).to_be_checked()
+    page.get_by_placeholder("Choice 3").fill("Ben")
+    press(page, "Save chapter")
+    expect(page.locator("#editor .problem")).to_contain_text("must all be different")
+    page.get_by_placeholder("Choice 3").fill("No one")
+    page.get_by_label("Choice 3 is right").check()
+    save(page, "Week 1")
+
+    known.do("go_to_item", chapter=chapter, place=0)
+    page.goto(f"{server.address}teach/{known.id}/live")
+    expect(page.locator("#poll [data-right]")).to_contain_text("No one")
+
+
 def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     server: Server, open_page: Open, subtests: pytest.Subtests, tmp_path: Path
 ) -> None:

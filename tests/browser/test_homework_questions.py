@@ -42,7 +42,7 @@ def test_the_editor_shows_the_right_answer_and_marks_an_empty_question(
     expect(page.locator(".editor-items")).to_contain_text("Right answer: It depends")
     check_pages(subtests, "a question's right answer", page)
 
-    press(page, "Opinion question")
+    press(page, "Text question")
     page.fill("#chapter-title", "Mine")
     press(page, "Save chapter")
     question = page.get_by_label("Your question")

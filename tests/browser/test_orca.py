@@ -55,7 +55,7 @@ def test_solve_a_lesson(reader: Orca) -> None:
     assert "n1 and n2 still say nut" in reader.press("Down") + " " + reader.press("Down")
     enter_cluster(reader)
     switch(reader, "n1 n2", "is back, but it missed pear")
-    operate(reader, "Read", r"(?=.*Pear\. n\d talked)(?=.*Ben reads pear)")
+    operate(reader, "Read", r"(?=.*because n\d replied with it)(?=.*Ben reads pear)")
     reader.press("Tab", "Goal: Make Ben read nut")
     reader.press("Tab", "Actions")
     reader.press_until("Left", "It can’t be done")

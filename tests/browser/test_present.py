@@ -107,6 +107,10 @@ def test_a_presenter_changes_the_quorums_and_starts_over(server: Server, open_pa
     expect(page.locator("#presented")).to_contain_text("w = 2")
     page.click("#set-r", position={"x": 3, "y": 10})
     expect(page.locator("#overlap")).to_contain_text("2 + 1 ≤ 5")
+    settled(page)
+    card = page.locator(".quorum-card").bounding_box()
+    assert card["x"] + card["width"] <= page.locator("#stage").bounding_box()["x"]
+    assert page.evaluate(CUT_OFF) == []
 
     write.click()
     expect(page.locator("#set-w")).to_be_hidden()

@@ -68,6 +68,7 @@ def check_remote(page: Page) -> None:
     frame = page.locator(".slides > section.present iframe")
     for clicks, forward, back in (
         (False, "PageDown", "PageUp"),
+        (False, "Space", "Shift+Space"),
         (True, "PageDown", "PageUp"),
         (True, "ArrowRight", "ArrowLeft"),
     ):
@@ -117,6 +118,14 @@ def test_slides_wait_for_a_run_that_is_loading_but_not_forever(page: Page, serve
     page.clock.fast_forward(6000)
     page.keyboard.press("PageDown")
     check_position(page, "Text", None)
+
+
+def test_slides_wait_for_a_player_that_is_being_unpacked(page: Page, tmp_path: Path) -> None:
+    page.add_init_script("Response.prototype.json = () => new Promise(() => { window.isUnpacking = true; })")
+    open_with_nbconvert(page, lecture(stale_read()._repr_html_()), tmp_path)
+    page.wait_for_function("frames[0].isUnpacking")
+    page.keyboard.press("PageDown")
+    check_position(page, "Run 1", None)
 
 
 def test_a_saved_file_in_a_frame_that_cannot_reach_the_slides(page: Page, tmp_path: Path) -> None:

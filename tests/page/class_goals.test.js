@@ -55,6 +55,18 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   const witness = projector.text("#projector-step").match(/here it’s (n\d)/)?.[1];
   await pressLarge(teacher, "Next step");
   await teacher.shows("#live-other", `Show: Crash ${witness}`);
+
+  // Back from the puzzle, the class has its own run again.
+  await Promise.all([crash(String(witness)), READ].map((move) => teacher.app.actions.send(move)));
+  for (const title of ["No answer", "pull them apart", "Any two majorities"]) {
+    await pressLarge(teacher, "Next step");
+    await projector.shows("#projector-step h2", title);
+  }
+  await pressLarge(teacher, "try the puzzle");
+  await teacher.shows("#live-next[aria-disabled=false]", "Show the lesson’s way");
+  teacher.key("PageUp");
+  await projector.shows("#projector-step", "Any two majorities");
+  await projector.shows("#caption", `${witness} acknowledged`);
 });
 
 test("students try an impossible goal on their own, and then the teacher asks why", async () => {

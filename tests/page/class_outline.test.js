@@ -36,6 +36,7 @@ test("a lecture ends with its summary, and students who come later are welcomed"
   await does(anna, "vote", { number: anna.app.classroom.classView.poll.number, choice: 1 });
   await teacher.press("#live-outline > summary");
   await teacher.press("#live-end button");
+  await teacher.press("#class-dialog .danger", "End the live class");
   await teacher.shows(".lecture-questions", "Which one?");
   await projector.shows("#cover", "That’s it for today");
   await anna.shows(".lecture h1", "The live class has ended");

@@ -7,6 +7,13 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 const week = await newClass();
 const teacher = await week.teacher();
 
+test("a projector that was opened by its link says where the keys work", async () => {
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await projector.shows("#projector-code", "--share");
+  projector.key("PageDown");
+  await projector.announces("Press that key on the teacher’s live screen.");
+});
+
 test("wherever a link only works on this computer, the page says what to do", async () => {
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
   await projector.shows("#projector-code", "--share");
@@ -22,6 +29,11 @@ test("wherever a link only works on this computer, the page says what to do", as
   const sandbox = await openPage();
   await sandbox.press("#share");
   await sandbox.shows("#share-dialog address-warning", "--share");
+
+  sandbox.document.documentElement.dataset.forwarded = "";
+  sandbox.document.dispatchEvent(new sandbox.window.Event("network"));
+  await sandbox.shows("#share-dialog address-warning", "the server’s network address");
+  assert.doesNotMatch(sandbox.text("#share-dialog address-warning"), /--share/);
 });
 
 test("a refused question keeps its draft, and empty choices don't count", async () => {

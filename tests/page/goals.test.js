@@ -150,7 +150,7 @@ test("after a right claim and its reason, the page plays the closest try in the 
   await play(page, crash("n1"), crash("n2"), PEAR);
   await page.press("#lesson-next", "Next");
   await play(page, READ);
-  await page.shows(".near", "talked.");
+  await page.shows(".near", "replied with it.");
   await page.press("#lesson-impossible");
   await page.press(".step input[value=overlap]");
   await page.press("#lesson-next", "Find out");

@@ -184,3 +184,11 @@ function takeClock({ window }) {
 function openPlayer(address) {
   return openPage(address, { isReady: (page) => page.all("#clock").length > 0 && page.text("#clock") !== "" });
 }
+
+test("the dialog says that the player leaves out a comparison", async () => {
+  const page = await written();
+  await page.command({ type: "compare", settings: { type: "configure", w: 1 } });
+  await until(() => page.app.other);
+  await share(page);
+  assert.equal(page.document.getElementById("share-first-only").hidden, false);
+});

@@ -25,6 +25,7 @@ from webapp.classroom import answers
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.model import chapters, commands
 from webapp.classroom.model.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
+from webapp.classroom.model.choices import CHOICE_MAX, CHOICES_MAX
 from webapp.classroom.model.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
 from webapp.classroom.model.events import (
     AddedToAccount,
@@ -106,8 +107,8 @@ LIMITS = {
     "name": NAME_MAX,
     "student_id": commands.STUDENT_ID_MAX,
     "question": commands.QUESTION_MAX,
-    "choice": commands.CHOICE_MAX,
-    "choices": commands.CHOICES_MAX,
+    "choice": CHOICE_MAX,
+    "choices": CHOICES_MAX,
     "notes": NOTES_MAX,
     "items": ITEMS_MAX,
     "picture": PICTURE_MAX,

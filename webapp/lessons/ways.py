@@ -29,12 +29,12 @@ Way: TypeAlias = list[Command]
 MOVES_MAX = 30
 BYTES_MAX = 3_000
 
-# Where a line of the console can have any text: in quotes, in a comment, as a bare key, or as a long number.
+# The parts of a console line that can hold any text: quoted strings, comments, bare keys, and long numbers.
 _FREE_TEXT = re.compile(r"""'[^']*'|"[^"]*"|(?:--|//|/\*|#|\$\$|getendpoints).*|\d{3,}""")
 
 
 def has_reached(run: Run, step: LessonStep) -> bool:
-    """Return True if a run has met all that a goal's text asks for."""
+    """Return True if a run has met everything that a goal's text asks for."""
     states = (run.first.goal(goal.id) for goal in step.impossible or step.tasks)
     return all(state is not None and state.done_us is not None for state in states)
 

@@ -17,6 +17,7 @@ import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { ChoiceFields } from "./choice_fields.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
@@ -47,6 +48,8 @@ let others = [];
 let expandedItem;
 /** @type {WeakMap<ChapterItem, OwnLesson>} */
 const ownLessons = new WeakMap();
+/** @type {WeakMap<ChapterItem, ChoiceFields>} */
+const choiceFields = new WeakMap();
 /** What the editor says about each question's right answer. @type {WeakMap<ChapterItem, unknown>} */
 const answerKeys = new WeakMap();
 let query = "";
@@ -160,11 +163,13 @@ function fields(item) {
   const isOwnQuestion = item.kind === "question" && !item.name;
   const isOwnExercise = typeof item.file === "string";
   if (item.files && !ownLessons.has(item)) ownLessons.set(item, new OwnLesson(item, boot, requests, draw));
+  const hasChoices = isOwnQuestion && !item.operation;
+  if (hasChoices && !choiceFields.has(item)) choiceFields.set(item, new ChoiceFields(limits, item));
   const hasOwnTitle = isOwnQuestion || isOwnExercise || item.packed || item.files;
   const preview =
     item.packed && html`<p><a target="_blank" href=${urlOf(`run#${item.packed}`)}>${t("editor.preview")}</a></p>`;
   return html`<div class="form">${ownLessons.get(item)?.draw()}${isOwnExercise ? exerciseFields(item, set) : nothing}
-    ${hasOwnTitle ? titleField(item, isOwnQuestion, set) : nothing}
+    ${hasOwnTitle ? titleField(item, isOwnQuestion, set) : nothing}${choiceFields.get(item)?.element}
     ${item.operation ? html`<div ${announced}>${answerKey(item)}</div>` : nothing}${preview || nothing}
     ${isOwnQuestion ? pictureFields(item.picture, limits, (picture) => set({ picture })) : nothing}
     <label class="form-field">${t("editor.notes")}

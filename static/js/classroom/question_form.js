@@ -6,9 +6,8 @@
 import { html, live, render } from "lit";
 import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { ChoiceFields } from "./choice_fields.js";
 import { onFields } from "./forms.js";
-
-const CHOICES_MIN = 2;
 
 export class QuestionForm {
   /**
@@ -30,21 +29,14 @@ export class QuestionForm {
   }
 
   emptyDraft() {
-    const rows = Array.from({ length: this.limits.choices ?? CHOICES_MIN }, () => ({ text: "", isRight: false }));
-    return { text: "", rows };
+    return { text: "", fields: new ChoiceFields(this.limits, {}) };
   }
 
   async submit() {
     if (this.isSending) return;
-    const filled = this.draft.rows.filter(({ text }) => text.trim());
-    const right = filled.findIndex(({ isRight }) => isRight);
+    const { text, fields } = this.draft;
     this.isSending = true;
-    const isAccepted = await this.send({
-      type: "ask_question",
-      text: this.draft.text,
-      choices: filled.map(({ text }) => text),
-      right: right < 0 ? null : right,
-    });
+    const isAccepted = await this.send({ type: "ask_question", text, ...fields.question });
     this.isSending = false;
     if (isAccepted) this.draft = this.emptyDraft();
     this.draw();
@@ -57,43 +49,19 @@ export class QuestionForm {
     event.preventDefault();
     if (repeat) return;
     if (target.name === "choice" && !target.value.trim()) return void this.submit();
-    const nextLine = target.closest("form > *")?.nextElementSibling;
-    /** @type {HTMLElement | null | undefined} */ (nextLine?.querySelector("input, button"))?.focus();
-  }
-
-  /** @param {{ text: string, isRight: boolean }} row @param {number} number */
-  choice(row, number) {
-    const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-      row.text = target.value;
-      if (!row.text.trim()) row.isRight = false;
-      this.draw();
-    };
-    // Unlike a radio button, a checkbox can be cleared again, and Tab reaches each one.
-    const mark = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-      for (const other of this.draft.rows) other.isRight = other === row && target.checked;
-      this.draw();
-    };
-    const label = t("poll.choice", { number });
-    return html`<div>
-      <input name="choice" aria-label=${label} placeholder=${label} maxlength=${this.limits.choice} autocomplete="off"
-        .value=${live(row.text)} @input=${type}>
-      <label class="check"><input type="checkbox" aria-label=${t("poll.mark_choice", { number })}
-        ?disabled=${!row.text.trim()} .checked=${live(row.isRight)} @change=${mark}>${t("poll.mark")}</label>
-    </div>`;
+    const controls = /** @type {HTMLElement[]} */ ([...this.element.querySelectorAll("input, button")]);
+    const later = controls.slice(controls.indexOf(target) + 1);
+    later.find((control) => !control.matches("[type=checkbox]"))?.focus();
   }
 
   draw() {
     const { draft } = this;
-    // The row that's being edited stays, even if it has just been emptied.
-    const edited = [...this.element.querySelectorAll("[name=choice]")].findIndex((field) => field.matches(":focus"));
-    const firstSpare = draft.rows.findLastIndex(({ text }) => text) + 1;
-    const shown = draft.rows.slice(0, Math.max(CHOICES_MIN, firstSpare + 1, edited + 1));
     const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => (draft.text = target.value);
     render(
       html`<p class="form-field"><label for="own-question">${t("poll.own")}</label>
           <input id="own-question" maxlength=${this.limits.question} autocomplete="off" aria-describedby="own-question-help"
             .value=${live(draft.text)} @input=${type}></p>
-        ${shown.map((row, place) => this.choice(row, place + 1))}
+        ${draft.fields.element}
         <div><small id="own-question-help">${t("poll.form_about")}</small>
           <button class="button primary">${t("poll.ask")}</button></div>`,
       this.element,

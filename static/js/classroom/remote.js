@@ -98,6 +98,7 @@ export class Remote {
     closePops();
     this.buttons.next.focus();
     this.resting += 1;
+    this.move();
     try {
       await go();
     } finally {
@@ -155,7 +156,7 @@ export class Remote {
 
   /** @returns {TeacherAction} */
   ending() {
-    return { label: t("live.end"), go: () => this.screen.end(), isFinal: true };
+    return { label: `${t("live.end")}…`, go: () => this.screen.end(), isFinal: true };
   }
 
   /** Return to the chapter that was taught last, unless the class has reached its end. */
@@ -305,7 +306,7 @@ export class Remote {
           ${others.map((other) => html`<details class="more"><summary>${chapterName(other)}</summary>${this.chapterEntries(other)}</details>`)}
         </details>
         <a class="button item" href=${urlOf("sign-out")}>${t("sign_out.title")}…</a>
-        <div id="live-end">${this.entry(t("live.end"), "", () => screen.end())}</div>`,
+        <div id="live-end">${this.entry(`${t("live.end")}…`, "", () => screen.end())}</div>`,
       byId("live-items"),
     );
     this.showPosition();

@@ -1,5 +1,5 @@
 /**
- * After a lecture, a student's answers take the frame's place. The page stays connected, in case the class goes on.
+ * After a lecture, a student's answers take the frame's place. The page stays connected, in case the class resumes.
  *
  * @import { Classroom } from "../model/classroom.js"
  */

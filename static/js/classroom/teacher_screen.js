@@ -18,7 +18,7 @@ import { hold } from "../page.js";
 import { replayTitle } from "./be_the_node.js";
 import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount, wayTitle } from "./cover.js";
 import { copyLinkButton, doorChoice, waitingButton, waitingList } from "./door.js";
-import { button, segments } from "./forms.js";
+import { button, Dialog, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
 import { ViewSharing } from "./shared_view.js";
@@ -40,6 +40,7 @@ export class TeacherScreen {
     this.classroom = classroom;
     this.requests = requests;
     this.send = (/** @type {ClassCommand} */ command) => classroom.do(command);
+    this.dialog = new Dialog();
     this.view = new ViewSharing(app, classroom);
     this.gallery = new Gallery(app, (room) => this.visit(room));
     /** @type {ClassSummary | null} */
@@ -100,7 +101,10 @@ export class TeacherScreen {
   }
 
   end() {
-    return this.send({ type: "end_live" });
+    this.dialog.confirm(t("live.end"), t("live.end_about"), () => {
+      this.dialog.box.close();
+      return this.send({ type: "end_live" });
+    });
   }
 
   /** Go to the summary of the lecture, or else to the class's page. More updates must not restart that. */

@@ -23,7 +23,7 @@ import { entryOf, spokenAnswer } from "./transcript.js";
 
 /** This fits into a request. It's longer than any line that runs, so the start of a huge one is never run. */
 const SENT_MAX = 400;
-/** More answers at once come from a script, and only its last one is announced. */
+/** A larger batch of answers comes from a script, so only the last one is announced. */
 const SPOKEN_MAX = 4;
 const OF_THE_SHELL = /^\s*(nodetool|docker|sleep)/;
 /** cqlsh's prompt while it waits for a semicolon. */
@@ -183,7 +183,7 @@ export class Terminal {
   }
 }
 
-/** Identify lines. Old ones get dropped, and the same line can come twice at once. @param {readonly LineState[]} lines */
+/** Identify lines. Old ones get dropped, and the same line can appear twice. @param {readonly LineState[]} lines */
 function keysOf(lines) {
   const names = lines.map(({ began_us, is_finished, text }) => `${began_us} ${is_finished} ${text}`);
   return names.map((name, i) => `${i - names.indexOf(name)} ${name}`);

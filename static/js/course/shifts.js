@@ -47,7 +47,7 @@ export function beginShift(progress, id) {
 /** @param {Progress} progress @param {string} id @returns {Shift} */
 export function ownShift(progress, id) {
   const stored = () => progress.lesson(id).answers;
-  // Imported progress may have any text, and a seed only has so many tickets.
+  // Imported progress may have any text, and a seed has a limited number of tickets.
   const isUsable = () => /^\d{1,9} \d{1,2} \d{1,2}$/.test(`${stored().seed} ${stored().drills} ${stored().streak}`);
   let seed = 0;
 

@@ -32,7 +32,7 @@ import { StageInput } from "./stage_input.js";
 import { startStageKeys } from "./stage_keys.js";
 import { mark, set } from "./svg.js";
 
-/** A thumbnail has no text. It's a stage of at least this size, scaled down. */
+/** A thumbnail is a stage of at least this size, scaled to fit its box. */
 const THUMBNAIL = { width: 300, height: 224 };
 /** A hidden stage has no size, so it's laid out for this one. */
 const HIDDEN = { width: 940, height: 540 };

@@ -92,7 +92,7 @@ export class Player {
     return this.options.paused || (this.remote.isOnSlide && !this.options.loop);
   }
 
-  /** Where the step in progress ends, or else the moment on screen. */
+  /** The end of the step in progress, or else the moment on screen. */
   get target_us() {
     const { playhead } = this.app;
     return playhead.past?.until_us ?? playhead.now();
@@ -173,7 +173,7 @@ export class Player {
     const until_us = this.nextStop(direction);
     if (until_us === undefined) return;
     this.resumes = false;
-    // After a click on the stage, the caption would stay with what was clicked.
+    // After a click on the stage, the caption would keep describing the selection.
     this.app.selection.clear();
     const { timeline, verdict } = this.embedded;
     const showsVerdict = verdict && until_us === this.stops.find((at_us) => at_us >= verdict.at_us);

@@ -17,6 +17,8 @@ import { hasModifier } from "../lib/dom.js";
 import { Deck, DIRECTIONS, directionOnSlide, FRAME_ON_SLIDE, isOnSlide, Loading } from "./deck.js";
 import { notifyHost, ownFrame } from "./host.js";
 
+const PAGE_UP_CODE = 33;
+
 /** Create it before the run has loaded, or it may miss the start of its slide. */
 export class PlayerRemote {
   constructor() {
@@ -104,6 +106,8 @@ export class PlayerRemote {
 }
 
 /** Use the postMessage API of reveal.js. Other pages ignore this. @param {Key} key */
-function pressInForeignDeck({ keyCode }) {
+function pressInForeignDeck(key) {
+  // That API can't press Shift, and Space alone would go forward.
+  const keyCode = key.key === " " && key.shiftKey ? PAGE_UP_CODE : key.keyCode;
   parent.postMessage(JSON.stringify({ method: "triggerKey", args: [keyCode] }), "*");
 }

@@ -5,6 +5,7 @@
  * @import { RunPart, ShownVerdict } from "../model/saved_run.js"
  * @import { Scene } from "../model/scene.js"
  * @import { EmbedOptions } from "../wire.js"
+ * @import { PlayerRemote } from "./remote.js"
  *
  * @typedef {object} SavedRun
  * @property {RunPart} part
@@ -13,7 +14,7 @@
  * @property {Pick<EmbedOptions, "view" | "theme" | "width" | "height">} options
  * @property {Protocol[]} protocols
  * @property {Record<string, string>} words
- * @property {MessageEvent[]} messages those that arrived while the page was being unpacked
+ * @property {PlayerRemote} remote
  */
 import "../compatibility/polyfills.js";
 import { announce, startAnnouncer } from "../lib/announcer.js";
@@ -25,16 +26,13 @@ import { keyOfResult } from "../model/saved_run.js";
 import { Timeline } from "../model/timeline.js";
 import { followNotebookTheme, ownFrame } from "./host.js";
 import { Player } from "./player.js";
-import { PlayerRemote } from "./remote.js";
 
 /** @type {SavedRun} */
-const { part, verdict, note, options, protocols, words, messages } = /** @type {any} */ (window).quorumscopeBoot;
+const { part, verdict, note, options, protocols, words, remote } = /** @type {any} */ (window).quorumscopeBoot;
 useWords(words);
 useProtocols(protocols);
 startAnnouncer();
 followNotebookTheme(options.theme);
-const remote = new PlayerRemote();
-for (const { source, data } of messages) if (source === parent) remote.receive(data);
 
 const { keyframe, changes, from_us, to_us } = part;
 const timeline = new Timeline();

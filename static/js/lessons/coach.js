@@ -132,6 +132,7 @@ function follow({ state }, { room, step, now_us }) {
     state.hasStrayed = false;
     state.isPaused = false;
     state.starts = [];
+    if (step.kind !== "puzzle") state.story = null;
     if (state.phase.name === "holding") state.phase = { name: "acting" };
   }
   state.room = room;
@@ -233,13 +234,12 @@ function enter(next, facts, { isForward, isFromPuzzle, isAhead, isOffMap, isAtEn
 }
 
 /**
- * Remember the learner's run when they leave it for the puzzle. In a class, the server decides who is in which room.
+ * Remember the learner's run when they leave it for the puzzle.
  * @param {CoachState} state @param {CoachFacts} facts
  */
-function keepStory(state, { step, isInClass }) {
+function keepStory(state, { step }) {
   const { room, starts } = state;
-  if (isInClass) state.story = null;
-  else if (step.kind === "puzzle" && starts.length > 0) state.story ??= { room, starts };
+  if (step.kind === "puzzle" && starts.length > 0) state.story ??= { room, starts };
 }
 
 /** Add the present as the start of a step. @param {CoachState["starts"]} starts @param {CoachFacts} facts */

@@ -76,10 +76,12 @@ export class CoachView {
     this.course = course;
     this.leads = leads;
     this.onDraw = onDraw;
+    /** A class's run is stored apart from its teacher's own. */
+    this.storyName = app.classroom ? `${app.classroom.id}/${course.slug}` : course.slug;
     /** @type {CoachState} */
     this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
     app.playhead.keepsPause = this.state.isPaused && hasLastingPause();
-    if (course.step.kind === "puzzle") this.state.story = loadStory(course.slug);
+    if (course.step.kind === "puzzle") this.state.story = loadStory(this.storyName);
     this.button = byId("lesson-do", HTMLButtonElement);
     this.movePlace = /** @type {HTMLElement} */ (this.button.parentElement);
     this.helpPlace = /** @type {HTMLElement} */ (byId("lesson-next").parentElement);
@@ -210,7 +212,7 @@ export class CoachView {
     this.state = state;
     this.app.wake();
     storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null, this.app.playhead.keepsPause);
-    storeStory(this.course.slug, state.story);
+    storeStory(this.storyName, state.story);
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);
       if ("id" in command) void this.dispatch({ type: "answered", id: command.id, answer });
@@ -282,9 +284,11 @@ export class CoachView {
    * @param {RewindRequest} start @param {number} id the coach's request
    */
   async copyRun(start, id) {
-    const { connection } = this.app;
+    const { classroom, connection } = this.app;
     const { story } = this.state;
     if (story) {
+      // A class only follows its teacher into a copy of the class cluster.
+      await classroom?.do({ type: "set_stage", room: story.room }, GONE);
       const answer = await connection.join("join", { room: story.room }, GONE);
       const { phase } = this.state;
       const isStillWanted = "id" in phase && phase.id === id;

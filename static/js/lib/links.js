@@ -29,10 +29,11 @@ export function shortUrl(path) {
 
 /** Return why other devices can't open the site's links, or null if they can. */
 export function whyUnreachable() {
-  const { shared, python } = document.documentElement.dataset;
+  const { shared, python, forwarded } = document.documentElement.dataset;
   if (shared || !THIS_COMPUTER.test(location.hostname)) return null;
   // Only a static site runs Python in the browser.
   if (python) return "not_published";
+  if (forwarded !== undefined) return "forwarded";
   return shared === "" ? "no_network" : "not_shared";
 }
 

@@ -14,13 +14,14 @@ const POINTING_MS = 1800;
 
 export const isPresenting = () => document.documentElement.classList.contains("presenting");
 
-/** A button opens the panel's card with n, w, and r. That covers a node, so doing anything else closes it. */
+/** A button opens the panel's card with n, w, and r. That shrinks the stage, so doing anything else closes it. */
 function startQuorumMenu() {
   const opener = document.getElementById("present-quorum");
   if (!opener) return;
   const expand = (/** @type {boolean} */ on) => opener.setAttribute("aria-expanded", String(on));
   opener.addEventListener("click", () => expand(opener.getAttribute("aria-expanded") !== "true"));
-  for (const type of ["pointerdown", "focusin"])
+  // Any earlier, and the stage would move away under the pointer.
+  for (const type of ["click", "keyup"])
     document.addEventListener(type, ({ target }) => {
       if (target instanceof Element && !target.closest("#present-quorum, .quorum-card")) expand(false);
     });

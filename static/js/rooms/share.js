@@ -38,6 +38,7 @@ export class Share {
   async open() {
     const { connection, playhead } = this.app;
     void checkNetwork();
+    byId("share-first-only").hidden = !this.app.other;
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();

@@ -187,7 +187,7 @@ test("going back copies the run up to the step's start, and falls back on the sc
   }
 });
 
-test("going back from the puzzle copies the learner's run, except in a class", () => {
+test("going back from the puzzle copies the learner's run, also in a class", () => {
   for (const isInClass of [false, true]) {
     const coach = start();
     const inPuzzle = { step: PUZZLE, room: "two", isInClass };
@@ -195,8 +195,7 @@ test("going back from the puzzle copies the learner's run, except in a class", (
     coach.tell(NEXT, { step: PUZZLE, isInClass });
     coach.answer(coach.ids.begin, { room: "two" }, inPuzzle);
     coach.tell({ type: "entered", isForward: false, isFromPuzzle: true }, { ...inPuzzle, step: TASK });
-    const expected = isInClass ? [undefined, undefined] : ["one", 100];
-    assert.deepEqual([coach.state.story?.room, coach.last.start?.at_us], expected);
+    assert.deepEqual([coach.state.story?.room, coach.last.start?.at_us], ["one", 100]);
     coach.answer(coach.ids.begin, { room: "three" }, { room: "three" });
     assert.equal(coach.state.story, null);
   }

@@ -18,6 +18,7 @@ from tests.support.school import SANDBOX, Hall
 from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import BeTheNodeItem, ClassChapter, Item, LessonItem
+from webapp.classroom.model.choices import CHOICE_MAX
 from webapp.classroom.own_chapters.editing import OWN_CHAPTERS_MAX
 from webapp.classroom.people.permissions import TABLE
 from webapp.classroom.people.students import NAMES_MAX
@@ -133,7 +134,7 @@ def in_a_sandbox(hall: Hall) -> Examples:
     hall.submit(Write("A", "x", "fail"))
     yield c.AskQuestion(Read("B", "x")), "no_outcome"
     yield c.AskQuestion(text=LONG), "long_text"
-    yield c.AskQuestion(choices=("Yes", "o" * (c.CHOICE_MAX + 1))), "long_text"
+    yield c.AskQuestion(choices=("Yes", "o" * (CHOICE_MAX + 1))), "long_text"
     yield c.AskQuestion(choices=("Yes", " ")), "empty_text"
     yield c.AskQuestion(choices=("Yes",)), "bad_choices"
     yield c.AskQuestion(choices=("Yes", " Yes")), "bad_choices"

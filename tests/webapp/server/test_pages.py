@@ -8,6 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from urllib.parse import urljoin
+from urllib.request import Request, urlopen
 
 import lxml.html
 import msgspec
@@ -360,3 +361,9 @@ def test_only_a_lesson_of_the_site_has_hints(server: Server) -> None:
     assert (hints.headers["content-type"], hints.headers["cache-control"]) == ("application/json", "no-cache")
     assert hints.headers["etag"]
     assert fetch(server, "/hints/nothing.json").status == 404
+
+
+def test_a_page_knows_if_localhost_is_forwarded_to_the_server(server: Server) -> None:
+    assert "data-forwarded" not in fetch(server, "/teach").text
+    with urlopen(Request(f"{server.address}teach", headers={"Host": "localhost:9"})) as through_tunnel:
+        assert b"data-forwarded" in through_tunnel.read()

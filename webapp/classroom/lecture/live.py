@@ -24,6 +24,7 @@ from webapp.classroom.jobs import JudgeChallenge, PickWay, PoseChallenge, Soluti
 from webapp.classroom.lecture import polls
 from webapp.classroom.model import be_the_node, commands, events
 from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
+from webapp.classroom.model.choices import LETTERS
 from webapp.classroom.model.commands import ClassCommand
 from webapp.classroom.model.events import Event, ModeChanged, QuestionAsked, StageChanged
 from webapp.classroom.model.lectures import Live
@@ -297,7 +298,7 @@ class Teaching:
                 self._run_clock(room)
                 return [StageChanged(room)]
             case QuestionItem(operation=None, name=""):
-                return [QuestionAsked(polls.LETTERS, item.title)]
+                return [QuestionAsked(item.choices or LETTERS, item.title, right=item.right)]
             case QuestionItem(operation=None, name=name):
                 # The seed must be secret, because the course tells anyone the answer for a seed.
                 drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)

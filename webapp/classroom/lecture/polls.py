@@ -4,24 +4,18 @@ from typing import get_args
 
 from engine.model.outcomes import Refused
 from webapp.classroom.model import commands, events
+from webapp.classroom.model.choices import LETTERS, checked_choices
 from webapp.classroom.model.events import Event, Phase
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.text_validation import line
 
 _PHASES: tuple[Phase, ...] = get_args(Phase)
 
-# For a question whose choices are somewhere else, such as on a slide.
-LETTERS = ("A", "B", "C", "D")
-
 
 def typed_question(command: commands.AskQuestion) -> events.QuestionAsked:
     """Check a question in a teacher's own words, and return its event. Raises Refused."""
     text = line(command.text, "text", commands.QUESTION_MAX) if command.text.strip() else ""
-    choices = tuple(line(choice, "choices", commands.CHOICE_MAX) for choice in command.choices) or LETTERS
-    if len(choices) == 1 or len(set(choices)) < len(choices):
-        raise Refused("bad_choices", "choices")
-    if command.right is not None and command.right >= len(choices):
-        raise Refused("unknown_choice", "right")
+    choices = checked_choices(command.choices, command.right) or LETTERS
     return events.QuestionAsked(choices, text, right=command.right)
 
 

@@ -10,6 +10,7 @@ from urllib.parse import quote
 from msgspec import Meta, Struct, ValidationError, convert, json, structs
 
 from engine.model.outcomes import Refused
+from webapp.classroom.model.choices import Choices
 from webapp.lessons import outline
 from webapp.lessons.lesson import LessonFiles
 from webapp.lessons.question import NextOperation
@@ -107,13 +108,15 @@ class SandboxItem(_Item, frozen=True, tag="sandbox"):
 class QuestionItem(_Item, frozen=True, tag="question"):
     """One of the course's kinds of question, or a question about the next ``operation`` after a ``packed`` log.
 
-    With neither, it's only its title and the choices A to D, and has no right answer.
+    With neither, it's a vote in class: its title, and its ``choices`` or else A to D. One can be ``right``.
     """
 
     packed: Packed = ""
     # Not one of the engine's types, so that the class still loads when those change.
     operation: dict[str, Any] | None = None
     picture: QuestionPicture | None = None
+    choices: Choices = ()
+    right: int | None = None
 
     @property
     def next_operation(self) -> NextOperation:

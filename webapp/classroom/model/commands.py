@@ -12,6 +12,7 @@ from msgspec import Meta, Struct
 
 from engine.model.units import Us
 from webapp.classroom.model.chapters import ITEMS_MAX
+from webapp.classroom.model.choices import Choices
 from webapp.classroom.model.events import Door, Mode, Phase, Reply, snake_case
 from webapp.lessons.question import NextOperation
 from webapp.rooms.commands import RoomId
@@ -20,17 +21,14 @@ TITLE_MAX = 60
 NAME_MAX = 60
 STUDENT_ID_MAX = 40
 QUESTION_MAX = 280
-CHOICE_MAX = 80
 TOKEN_MAX = 200
 
-CHOICES_MAX = 6
 MEMBERS_MAX = 1_000
 WAITING_MAX = 300
 
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
 Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=80)]
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
-_Choice: TypeAlias = Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
 _StudentId: TypeAlias = Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
 
 
@@ -310,7 +308,7 @@ class AskQuestion(_ClassCommand, frozen=True):
 
     operation: NextOperation | None = None
     text: Annotated[str, Meta(max_length=4 * QUESTION_MAX)] = ""
-    choices: Annotated[tuple[_Choice, ...], Meta(max_length=CHOICES_MAX)] = ()
+    choices: Choices = ()
     right: _Number | None = None
 
 

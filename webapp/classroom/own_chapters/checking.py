@@ -10,6 +10,7 @@ from engine.model.outcomes import Refused
 from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReadExercise, ReplaySandbox
 from webapp.classroom.model import chapters
 from webapp.classroom.model.chapters import PACKED_MAX, ClassChapter, Item
+from webapp.classroom.model.choices import checked_choices
 from webapp.classroom.model.commands import QUESTION_MAX, TITLE_MAX
 from webapp.classroom.model.memory import size_of
 from webapp.classroom.own_chapters.own_lessons import CheckLesson
@@ -99,6 +100,9 @@ def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job
             run(ReplaySandbox(packed))
         case chapters.QuestionItem(operation=None, name=""):
             line(item.title, "title", QUESTION_MAX)
+            return structs.replace(item, choices=checked_choices(item.choices, item.right))
+        case chapters.QuestionItem() if item.choices or item.right is not None:
+            raise Refused("invalid", "choices", reason="Expected no choices in a question with a name or an operation")
         case chapters.QuestionItem(operation=None):
             _check_name(item, KINDS)
         case chapters.QuestionItem():

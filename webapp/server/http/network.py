@@ -78,6 +78,15 @@ def shared_origin() -> str | None:
     return f"http://{address}:{request.environ['SERVER_PORT']}" if address else ""
 
 
+def is_forwarded() -> bool:
+    """Return True if a request for localhost came through a container's port or a tunnel. ``--share`` won't help."""
+    url = urlsplit(request.host_url)
+    if not _is_this_computer(url.hostname):
+        return False
+    has_other_port = url.port is not None and str(url.port) != request.environ["SERVER_PORT"]
+    return has_other_port or not _is_this_computer(request.remote_addr)
+
+
 def is_own_host(host: str) -> bool:
     """Return True for an IP address, localhost, and this computer's names.
 

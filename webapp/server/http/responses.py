@@ -17,7 +17,7 @@ from webapp.i18n.catalog import ENGLISH, Language, all_words, sentence
 from webapp.i18n.languages import current_language
 from webapp.server import CONNECTION
 from webapp.server.endpoints import NDJSON, error_body, translated
-from webapp.server.http.network import shared_origin
+from webapp.server.http.network import is_forwarded, shared_origin
 from webapp.server.http.security import shared_address
 from webapp.server.http.static_files import assets
 from webapp.server.jobs import first
@@ -77,6 +77,7 @@ def page(
         is_public=request.path[1:] in site().public_pages,
         public_url=public_url,
         shared_origin=None if serverless else shared_origin(),
+        is_forwarded=not serverless and is_forwarded(),
         picture_url=_picture_url,
         **values,
     )
