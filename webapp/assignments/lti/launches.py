@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, NamedTuple
 
 from msgspec import Meta, Struct, field
 
@@ -28,6 +28,13 @@ def course_roles(roles: Iterable[str]) -> set[str]:
     """Return the short names of someone's roles in the course, without those at the school or on the platform."""
     matches = filter(None, map(_COURSE_ROLE.fullmatch, roles))
     return {match[2] if match[2] == "TeachingAssistant" else match[1] for match in matches}
+
+
+class Target(NamedTuple):
+    """What an activity names. Either part can be empty."""
+
+    class_id: str = ""
+    chapter: str = ""
 
 
 class Context(Struct, frozen=True):
@@ -91,6 +98,10 @@ class Launch(Struct, frozen=True):
         return events.PlatformCourse(self.iss, client_id, self.deployment, self.context.id)
 
     @property
+    def user(self) -> events.PlatformUser:
+        return events.PlatformUser(self.iss, self.course.client_id, self.sub)
+
+    @property
     def is_deep_link(self) -> bool:
         return self.message_type == "LtiDeepLinkingRequest"
 
@@ -100,21 +111,26 @@ class Launch(Struct, frozen=True):
         return value if isinstance(value, str) and not value.startswith("$") else ""
 
     @property
-    def target(self) -> tuple[str, str]:
-        """The class and the chapter that the activity names. Either can be ""."""
+    def target(self) -> Target:
         # The custom parameter comes first, so it wins.
         match = _TARGET.search(f"chapter={self.parameter('chapter')} {self.link}")
-        return (match[1] or "", match[2]) if match else ("", "")
+        return Target(match[1] or "", match[2]) if match else Target()
+
+    @property
+    def reference(self) -> str:
+        """The target as ``quorums`` or ``CLASS.c1``."""
+        return ".".join(filter(None, self.target))
+
+    @property
+    def class_hint(self) -> str:
+        """The class for which the activity was made. Any teacher can type this, so it gives no access."""
+        return self.target.class_id or self.parameter("class")
 
     @property
     def origins(self) -> list[str]:
         """URLs of the platform's pages. In Canvas, each school has its own host, which isn't in the registration."""
         urls = self.presentation.return_url, self.deep_linking.get("deep_link_return_url")
         return [url for url in urls if isinstance(url, str)]
-
-    @property
-    def members_url(self) -> str | None:
-        return self.roster.context_memberships_url
 
     @property
     def line_item(self) -> str | None:

@@ -242,7 +242,7 @@ class Platforms:
             raise Refused("unknown_platform")
         return matches[0]
 
-    def verify(self, id_token: str) -> tuple[PlatformCourse, Launch]:
+    def verify(self, id_token: str) -> Launch:
         """Check that a platform has signed this for us. The caller must check its nonce.
 
         Raises:
@@ -278,7 +278,9 @@ class Platforms:
             if isinstance(error.__cause__, jwt.ExpiredSignatureError):
                 raise refused_launch("expired") from None
             raise refused_launch(step) from None
-        return PlatformCourse(message.get_iss(), message.get_client_id(), launch.deployment, launch.context.id), launch
+        if (launch.course.issuer, launch.course.client_id) != (platform.issuer, platform.client_id):
+            raise refused_launch("registration")
+        return launch
 
     def _key_set(self, platform: Platform, id_token: str) -> Any:
         key_cache = self._key_caches.setdefault(platform.key_set_url, _KeyCache(platform.key_set_url))

@@ -1,4 +1,4 @@
-"""Who of a platform's users is a student of the class, and with which name and ID. Pure.
+"""Decide which of a platform's users are students, and keep their names and IDs up to date. Pure.
 
 A teacher who switches to the student role looks like any learner. So a class remembers its course's *staff*.
 """

@@ -18,8 +18,8 @@ from webapp.i18n.text_validation import mark_hidden
 from webapp.server.site import site
 from webapp.store.platform_store import PlatformStore
 
-# A worker that crashes while it changes a course's class holds up the next change only briefly.
-CHANGE_S = 5
+# The lease for changing a course's class expires, in case its worker crashes.
+LEASE_S = 5
 
 
 def state_of(class_id: str) -> ClassState:
@@ -35,21 +35,8 @@ def changing(class_id: str) -> Iterator[ClassState]:
         yield classes.use(class_id).state
 
 
-def user_of(launch: Launch) -> PlatformUser:
-    return PlatformUser(launch.course.issuer, launch.course.client_id, launch.sub)
-
-
 def title_of(launch: Launch) -> str:
     return mark_hidden((launch.context.title or launch.context.id)[:TITLE_MAX])
-
-
-def reference_of(launch: Launch) -> str:
-    return ".".join(filter(None, launch.target))
-
-
-def named_class(launch: Launch) -> str:
-    """Return the class for which an activity was made. Any teacher can type this, so it's only a hint."""
-    return launch.target[0] or launch.parameter("class")
 
 
 def connected_classes(course: PlatformCourse) -> list[str]:
@@ -60,12 +47,16 @@ def connected_classes(course: PlatformCourse) -> list[str]:
 
 def class_of(launch: Launch) -> str | None:
     """Return the class of a launch's course. Of several, it's the one that the activity was made for, or its copy."""
-    named = named_class(launch)
 
     def fit(class_id: str) -> tuple[bool, bool]:
-        return class_id == named, f"{named}.{launch.target[1]}" in state_of(class_id).platform.aliases
+        return class_id == launch.class_hint, has_inherited(class_id, launch)
 
     return max(connected_classes(launch.course), key=fit, default=None)
+
+
+def has_inherited(class_id: str, launch: Launch) -> bool:
+    """Return True if a class has taken over a launch's activity from the class that it was made for."""
+    return f"{launch.class_hint}.{launch.target.chapter}" in state_of(class_id).platform.aliases
 
 
 def taught_classes(user: PlatformUser) -> list[str]:
@@ -108,7 +99,7 @@ def connect(
     store = site()[PlatformStore]
     course = connected.course
     lease = f"choice {course}"
-    if not store.spend(lease, CHANGE_S):
+    if not store.spend(lease, LEASE_S):
         raise Refused("course_changed")
     try:
         if version_of(course) != version:
@@ -138,13 +129,13 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
         # An activity without a grade may leave out the services.
         services = PlatformServices(
             launch.grades.lineitems or platform.services.line_items,
-            launch.members_url or platform.services.members,
+            launch.roster.context_memberships_url or platform.services.members,
             tuple(sorted(launch.grades.scope)) or platform.services.scopes,
         )
         if (title_of(launch), services, start_ms) != (platform.title, platform.services, platform.start_ms):
             news.append(events.CourseDescribed(title_of(launch), services, start_ms))
 
-        chapter = platform.chapter_of(class_id, reference_of(launch))
+        chapter = platform.chapter_of(class_id, launch.reference)
         if launch.line_item and not launch.is_deep_link and platform.columns.get(launch.line_item) != chapter:
             news.append(events.ColumnFound(launch.line_item, chapter))
         link = launch.resource_link

@@ -75,10 +75,7 @@ def verified() -> Launch:
     if claimed.nonce != nonce:
         raise refused_launch("nonce")
 
-    course, launch = site()[Platforms].verify(request.form["id_token"])
-    if course != launch.course:
-        raise refused_launch("registration")
-    return launch
+    return site()[Platforms].verify(request.form["id_token"])
 
 
 def accept() -> Launch:

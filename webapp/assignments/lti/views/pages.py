@@ -51,6 +51,17 @@ def platform_urls() -> list[str]:
     return [url for url in urls if url.startswith(("http://", "https://"))]
 
 
+def keep_opener(response: Response) -> Response:
+    """Let a pop-up window and the page that opened it send each other messages. Both need this."""
+    response.headers["Cross-Origin-Opener-Policy"] = "unsafe-none"
+    return response
+
+
+def plain_page(name: str, **values: object) -> str:
+    """Render a page that loads no modules."""
+    return render_template(f"assignments/{name}.html", words=current_language().words, modules=(), **values)
+
+
 @blueprint.errorhandler(Refused)
 def refused(error: Refused) -> Any:
     """Say what went wrong. A code can have another text for people who aren't learners."""
@@ -63,7 +74,7 @@ def refused(error: Refused) -> Any:
     text = sentence(key, error.facts | {"field": error.field or "?"}, language)
     # It has nothing to click, and an unknown platform must be able to show it, too.
     security.allow_any_frame()
-    page = render_template("assignments/refusal.html", words=language.words, modules=(), text=text)
+    page = plain_page("refusal", text=text)
     return page, http_status(error.code), responses.retry_after(error)
 
 

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 import requests
-from flask import Blueprint, Response, render_template, request
+from flask import Blueprint, request
 from itsdangerous import BadData
 from msgspec import Struct, field
 from pylti1p3.dynamic_registration import DynamicRegistration
@@ -18,9 +18,11 @@ from urllib3.util import parse_url
 
 from engine.model.outcomes import Refused
 from webapp.assignments.lti import invitations
-from webapp.assignments.lti.launches import Id, Url
+from webapp.assignments.lti.launches import SCORE_SCOPE, Id, Url
 from webapp.assignments.lti.outgoing import failure_reason, is_same_origin, platform_session
 from webapp.assignments.lti.platforms import Platform, Platforms
+from webapp.assignments.lti.services import MEMBERS_SCOPE
+from webapp.assignments.lti.views import pages
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
 from webapp.server.http import responses
@@ -35,8 +37,8 @@ _SCOPES = (
     "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem",
     "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem.readonly",
     "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly",
-    "https://purl.imsglobal.org/spec/lti-ags/scope/score",
-    "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly",
+    SCORE_SCOPE,
+    MEMBERS_SCOPE,
 )
 # With these, a launch shows that its course was copied or reset.
 _CUSTOM_PARAMETERS = {"context_history": "$Context.id.history", "course_start": "$CourseSection.timeFrame.begin"}
@@ -45,6 +47,8 @@ _log = logging.getLogger(__name__)
 
 blueprint = Blueprint("lti_registration", __name__)
 blueprint.after_request(responses.no_store)
+# A platform may open the page in a window, and wait for its message.
+blueprint.after_request(pages.keep_opener)
 register_status(403, "registration_not_invited")
 
 
@@ -218,13 +222,6 @@ def register() -> str:
     return _page("registered")
 
 
-@blueprint.after_request
-def _keep_opener(response: Response) -> Response:
-    """A platform may open the page in a window, and wait for its message."""
-    response.headers["Cross-Origin-Opener-Policy"] = "unsafe-none"
-    return response
-
-
 @blueprint.errorhandler(Refused)
 def _refused(error: Refused) -> tuple[str, int]:
     reason = sentence(f"refused.{error.code}", error.facts, current_language())
@@ -234,5 +231,4 @@ def _refused(error: Refused) -> tuple[str, int]:
 def _page(outcome: str, **values: str) -> str:
     # We don't know the platform yet, and the page's only button closes it.
     allow_any_frame()
-    words = current_language().words
-    return render_template("assignments/registration.html", words=words, modules=(), outcome=outcome, **values)
+    return pages.plain_page("registration", outcome=outcome, **values)

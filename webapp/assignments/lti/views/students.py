@@ -1,17 +1,17 @@
-"""Where a launch leads a student, and what everyone else gets instead of a row in the results."""
+"""Sign in a student after their launch. Everyone else gets a preview, and no row in the results."""
 
 import re
 import secrets
 from urllib.parse import urlencode
 
 import msgspec
-from flask import g, make_response, redirect, render_template, request
+from flask import g, make_response, redirect, request
 from werkzeug.wrappers import Response
 
 from webapp.assignments.lti import roster
 from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.platforms import refused_launch
-from webapp.assignments.lti.views import logins, pages
+from webapp.assignments.lti.views import connections, logins, pages
 from webapp.assignments.lti.views.pages import blueprint
 from webapp.classroom.model.events import PlatformCourse
 from webapp.classroom.registry import Classes
@@ -42,16 +42,14 @@ def enter(class_id: str, launch: Launch, chapter: str) -> Response:
     """
     if roster.is_staff(launch.roles):
         note_staff(class_id, launch)
-    if not roster.is_student(site()[Classes].preload(class_id).state, launch):
+    if not roster.is_student(connections.state_of(class_id), launch):
         return preview(class_id, launch, chapter)
     return _sign_in(class_id, roster.user_of(launch), chapter)
 
 
 def _sign_in(class_id: str, user: roster.User, chapter: str) -> Response:
     classes = site()[Classes]
-    with classes.storage():
-        classes.use(class_id)
-        state = classes.state(class_id)
+    with connections.changing(class_id) as state:
         classes.record(class_id, "class", roster.sign_in(state, user))
         # If a merge is undone, this token mustn't stay with the other student.
         token = classes.tokens.issue(class_id, state, "student", state.people.users_before_merges[user.user_id])
@@ -73,26 +71,21 @@ def frame(class_id: str) -> str:
 
 def note_staff(class_id: str, launch: Launch) -> None:
     """Remember that a launch's user isn't a student, even if they switch to that role."""
-    classes = site()[Classes]
-    classes.preload(class_id)
-    with classes.storage():
-        classes.use(class_id)
-        classes.record(class_id, "class", roster.staff_events(classes.state(class_id), launch.sub))
+    with connections.changing(class_id) as state:
+        site()[Classes].record(class_id, "class", roster.staff_events(state, launch.sub))
 
 
 def preview(class_id: str, launch: Launch, chapter: str) -> Response:
     """List what students get to do in a chapter. Raises Refused("unknown_chapter")."""
-    coursework = site()[Classes].preload(class_id).state.coursework
+    coursework = connections.state_of(class_id).coursework
     title = chapter_title(chapter, coursework.chapter(chapter))
     items = coursework.assigned(chapter).values() if chapter in coursework.assignments else []
     ticket = None
     if launch.role == "learner":
         fields = secrets.token_urlsafe(16), launch.course, roster.user_of(launch), chapter
         ticket = pages.sign(f"student {class_id}", msgspec.to_builtins(fields))
-    page = render_template(
-        "assignments/preview.html",
-        words=current_language().words,
-        modules=(),
+    page = pages.plain_page(
+        "preview",
         root=_root(),
         class_id=class_id,
         title=title,
@@ -113,7 +106,7 @@ def join_as_student(class_id: str) -> Response:
     if ticket is None:
         raise refused_launch("state")
     nonce, course, user, chapter = msgspec.convert(ticket, tuple[str, PlatformCourse, roster.User, str])
-    if site()[Classes].preload(class_id).state.platform.course != course:
+    if connections.state_of(class_id).platform.course != course:
         raise refused_launch("state")
     logins.spend(nonce)
     return _sign_in(class_id, user, chapter)

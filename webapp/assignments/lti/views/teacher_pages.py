@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 from webapp.assignments import results
 from webapp.assignments.lti import terms
 from webapp.assignments.lti.launches import Launch
-from webapp.assignments.lti.views import connections, deep_links, visits
+from webapp.assignments.lti.views import connections, deep_links, pages, visits
 from webapp.assignments.lti.views.connections import state_of
 from webapp.assignments.lti.views.visits import Visit
 from webapp.classroom.model.chapters import chapter_number
@@ -49,11 +49,6 @@ class ChapterOption(Struct, frozen=True):
     due_ms: int | None
 
 
-def with_opener(page: str) -> Response:
-    """Let a page and its pop-up window send each other messages."""
-    return make_response(page, {"Cross-Origin-Opener-Policy": "unsafe-none"})
-
-
 def render(name: str, visit: Visit, **values: Any) -> Response:
     def action(class_id: str) -> str:
         # A proxy finds the class's worker by its ID.
@@ -78,7 +73,7 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
         default_due_ms=max(now_ms, visit.connection.start_ms or 0) + terms.WEEK_MS,
         **values,
     )
-    return with_opener(page)
+    return pages.keep_opener(make_response(page))
 
 
 def class_link(class_id: str, token: str) -> str:
@@ -112,7 +107,7 @@ def choice(visit: Visit, preferred: str = "") -> Response:
         is_connected=class_id is not None,
         is_launched=launch is not None,
         is_taken=is_taken,
-        is_copy=launch and (launch.parameter("context_history") or connections.named_class(launch)),
+        is_copy=launch and (launch.parameter("context_history") or launch.class_hint),
         may_choose=visit.may_choose,
         can_preview=is_taken and assigned_chapter(visit),
     )
@@ -123,7 +118,7 @@ def assigned_chapter(visit: Visit) -> str | None:
     if visit.launch is None or visit.class_id is None:
         return None
     state = state_of(visit.class_id)
-    chapter_id = state.platform.chapter_of(visit.class_id, connections.reference_of(visit.launch))
+    chapter_id = state.platform.chapter_of(visit.class_id, visit.launch.reference)
     return chapter_id if chapter_id in state.coursework.assignments else None
 
 
@@ -131,16 +126,15 @@ def _ranked(launch: Launch, preferred: str, current: str | None) -> list[str]:
     """Return a teacher's classes. Claims only decide their order."""
     # The history starts with the nearest course.
     contexts = [launch.context.id, *launch.parameter("context_history").split(",")]
-    named = connections.named_class(launch)
 
     def rank(class_id: str) -> tuple[bool, bool, int, bool]:
         platform = state_of(class_id).platform
         context = platform.last_course.context if platform.last_course else None
         distance = contexts.index(context) if context in contexts else len(contexts)
-        has_activity = class_id == named or f"{named}.{launch.target[1]}" in platform.aliases
+        has_activity = class_id == launch.class_hint or connections.has_inherited(class_id, launch)
         return class_id != preferred, class_id != current, distance, not has_activity
 
-    return sorted(connections.taught_classes(connections.user_of(launch)), key=rank)
+    return sorted(connections.taught_classes(launch.user), key=rank)
 
 
 def _class_option(visit: Visit, class_id: str) -> ClassOption:
@@ -213,8 +207,8 @@ def _picker(launch: Launch, class_id: str, state: ClassState) -> dict[str, Any]:
 
 def is_foreign(launch: Launch, class_id: str, state: ClassState) -> bool:
     """Return True if an activity is for another class's own chapter, which this class doesn't have."""
-    is_unknown = state.platform.chapter_of(class_id, connections.reference_of(launch)) is None
-    return is_unknown and launch.target[0] not in ("", class_id)
+    is_unknown = state.platform.chapter_of(class_id, launch.reference) is None
+    return is_unknown and launch.target.class_id not in ("", class_id)
 
 
 def _activity(visit: Visit, launch: Launch, class_id: str, state: ClassState) -> dict[str, Any]:
@@ -224,7 +218,7 @@ def _activity(visit: Visit, launch: Launch, class_id: str, state: ClassState) ->
         originals = state_of(source_id).coursework.own_chapters if visit.teaches(source_id) else {}
         original = originals[source_chapter].title if source_chapter in originals else None
         return {"is_foreign": True, "original": original, "own_chapters": state.coursework.own_chapters}
-    chapter_id = state.platform.chapter_of(class_id, connections.reference_of(launch))
+    chapter_id = state.platform.chapter_of(class_id, launch.reference)
     if chapter_id is None:
         return {}
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 import msgspec
-from flask import g, redirect, request
+from flask import g, make_response, redirect, request
 from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
@@ -16,7 +16,7 @@ from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.launches import Launch
 from webapp.assignments.lti.views import connections, deep_links, resets, students, teacher_pages, visits
 from webapp.assignments.lti.views.connections import state_of
-from webapp.assignments.lti.views.pages import blueprint
+from webapp.assignments.lti.views.pages import blueprint, keep_opener
 from webapp.assignments.lti.views.visits import VISIT_S, Visit
 from webapp.classroom import handlers
 from webapp.classroom.model import commands, events
@@ -55,7 +55,8 @@ def welcome(launch: Launch) -> Response:
 def proof() -> Response:
     """Show the window in which a teacher picks one of their browser's classes for the frame."""
     boot = with_account({"account_proof": visits.account_proof(), "tokens_max": TOKENS_MAX})
-    return teacher_pages.with_opener(responses.page("assignments/teachers/proof", boot, script="assignments/proof"))
+    page = responses.page("assignments/teachers/proof", boot, script="assignments/proof")
+    return keep_opener(make_response(page))
 
 
 @blueprint.post("/lti/teacher")
@@ -137,7 +138,7 @@ def _assignment(chapter_id: str) -> commands.Assign:
 
 def _prove(visit: Visit) -> Response:
     token = request.form.get("link", "").rpartition("=")[2].strip()[: commands.TOKEN_MAX]
-    class_id = connections.link_teacher(token, connections.user_of(_launch(visit)))
+    class_id = connections.link_teacher(token, _launch(visit).user)
     is_for_activity = bool(request.form.get("class_id"))
     if class_id == visit.class_id or is_for_activity:
         return teacher_pages.home(visit)
@@ -162,7 +163,7 @@ def _create(visit: Visit) -> Response:
     source = state_of(source_id) if source_id else ClassState()
     assignments = [_assignment(chapter_id) for chapter_id in source.coursework.assignments]
     # Without a launch, we don't know which of the course's teachers this is.
-    teachers = [connections.user_of(visit.launch)] if visit.launch else list(source.platform.teachers)
+    teachers = [visit.launch.user] if visit.launch else list(source.platform.teachers)
 
     classes = site()[Classes]
     site().limits.count_created(request.remote_addr or "")
@@ -174,7 +175,8 @@ def _create(visit: Visit) -> Response:
             classes.record(class_id, "teacher", _next_assignments(source, state, assignments))
         for teacher in teachers:
             connections.link_teacher(created.token, teacher)
-        connections.connect(class_id, visit.connection, visit.class_id, visit.version, _known_of_course(source, visit))
+        inherited = _inherited_columns(source, visit)
+        connections.connect(class_id, visit.connection, visit.class_id, visit.version, inherited)
     except Refused:
         with suppress(Refused):
             classes.delete(class_id)
@@ -196,7 +198,7 @@ def _next_assignments(source: ClassState, copy: ClassState, assignments: Iterabl
     return assigned
 
 
-def _known_of_course(source: ClassState, visit: Visit) -> list[Event]:
+def _inherited_columns(source: ClassState, visit: Visit) -> list[Event]:
     """After a reset, the columns stay. No one has to open each activity again before it gets grades."""
     platform = source.platform
     if platform.last_course != visit.connection.course:
@@ -259,7 +261,7 @@ def _add(visit: Visit) -> Response:
 
 def _assign(visit: Visit) -> Response:
     class_id = _connected_class(visit)
-    if chapter_id := state_of(class_id).platform.chapter_of(class_id, connections.reference_of(_launch(visit))):
+    if chapter_id := state_of(class_id).platform.chapter_of(class_id, _launch(visit).reference):
         _assign_missing(class_id, [chapter_id])
     return _after_change(visit, class_id)
 
@@ -272,7 +274,7 @@ def _adopt(visit: Visit) -> Response:
         chapter_id = request.form.get("chapter") or _copy_original(visit, launch, class_id)
         with connections.changing(class_id) as state:
             state.coursework.chapter(chapter_id)  # Refuses an unknown one.
-            aliased = events.ChapterAliased(chapter_id, (connections.reference_of(launch),))
+            aliased = events.ChapterAliased(chapter_id, (launch.reference,))
             site()[Classes].record(class_id, "teacher", [aliased])
     return _after_change(visit, class_id)
 

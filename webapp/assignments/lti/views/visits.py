@@ -1,4 +1,4 @@
-"""Who is on a teacher's page of LTI, and what they may do.
+"""Identify the visitor of a teacher's page, and decide what they may do.
 
 A launch shows that someone teaches a *course*. It gives them a *class* only if they've once shown its teacher's token.
 """
@@ -51,7 +51,7 @@ class Visit:
     def teaches(self, class_id: str) -> bool:
         if self.launch is None:
             return class_id == self.class_id
-        user = connections.user_of(self.launch)
+        user = self.launch.user
         is_candidate = class_id in site()[PlatformStore].classes_of(user)
         return is_candidate and user in connections.state_of(class_id).platform.teachers
 
