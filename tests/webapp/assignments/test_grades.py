@@ -235,7 +235,7 @@ def test_an_unopened_activity_gets_a_score_after_a_hand_in(course: ConnectedClas
     assert course.hall.log[-1].actor == "class"
     assert course.report() == ["arrived"]
     assert course.reconciler.report(course.hall.id).not_opened == ["Assistant Test", "Eve Test", "Fay Test"]
-    assert course.reconciler.is_quiet()
+    assert not course.reconciler.report(course.hall.id).is_checking
 
 
 def test_a_hidden_result_is_pending_and_a_moved_deadline_takes_back_a_zero(course: ConnectedClass) -> None:
@@ -585,4 +585,4 @@ def test_in_the_background_a_slow_platform_holds_up_no_other(hall: Hall, private
             if thread.name == "grades":
                 thread.join()
         assert [score.status for score in first.scores + second.scores] == [200, 200]
-        assert reconciler.is_quiet()
+        assert not reconciler.report(hall.id).is_checking

@@ -12,17 +12,15 @@ from msgspec import Struct, structs
 from webapp.assignments import results
 from webapp.classroom.model.chapters import Item
 from webapp.classroom.model.events import Score
-from webapp.classroom.model.grades import CellKey, ScoreDelivery
+from webapp.classroom.model.grades import NO_ANSWER, OVERRIDDEN, CellKey, ScoreDelivery
 from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.text_validation import mark_hidden
 
 NO_SCORE = Score(None, 0)
 
-# Instead of an HTTP status. The score may have arrived.
-NO_ANSWER = 0
 # These may go away without any change that we can see. Moodle answers 500 both for a fault and for a locked grade.
-_MAY_PASS = (401, 403, 409, 500)
+_TRANSIENT_STATUSES = (401, 403, 409, 500)
 # After the last of these pauses, such a refusal is final, too.
 RETRY_PAUSES_MS = (2_000, 60_000, 3_600_000, 86_400_000)
 
@@ -108,8 +106,16 @@ class GradeCell(Struct, frozen=True):
         return self.is_readable and not self.is_verified
 
     @property
+    def refusal_status(self) -> int | None:
+        return self.last.refusal.status if self.last and self.last.refusal else None
+
+    @property
     def is_unanswered(self) -> bool:
-        return bool(self.last and self.last.refusal and self.last.refusal.status == NO_ANSWER)
+        return self.refusal_status == NO_ANSWER
+
+    @property
+    def was_overridden(self) -> bool:
+        return self.refusal_status == OVERRIDDEN
 
     @property
     def due_ms(self) -> float:
@@ -132,7 +138,7 @@ class GradeCell(Struct, frozen=True):
         has_changed = self.is_readable and self.found != last.refusal.found
         if is_back or has_changed:
             return 0
-        if last.refusal.status in _MAY_PASS and last.refusals <= len(RETRY_PAUSES_MS):
+        if last.refusal.status in _TRANSIENT_STATUSES and last.refusals <= len(RETRY_PAUSES_MS):
             return last.at_ms + RETRY_PAUSES_MS[last.refusals - 1]
         return math.inf
 

@@ -21,12 +21,12 @@ from msgspec import Struct, structs
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti import comparison, roster, terms
-from webapp.assignments.lti.comparison import NO_ANSWER, RETRY_PAUSES_MS, GradeCell, Reading
+from webapp.assignments.lti.comparison import RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.report import report_of
 from webapp.assignments.lti.services import CourseServices, Unavailable
 from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
-from webapp.classroom.model.grades import CellKey
+from webapp.classroom.model.grades import NO_ANSWER, OVERRIDDEN, CellKey
 from webapp.classroom.model.memory import size_of
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
@@ -34,8 +34,8 @@ from webapp.classroom.registry import Classes
 POLL_S = 1.0
 # After this many, let the platform's other classes run.
 SCORES_AT_ONCE = 250
-# The rest between two rounds. Before a large class's deadline, each round then takes many hand-ins.
-REST_MS_PER_STUDENT = 20
+# The pause between two rounds. Before a large class's deadline, each round then takes many hand-ins.
+COOLDOWN_MS_PER_STUDENT = 20
 
 # The pause after an outage starts at the minimum, and doubles up to the maximum.
 PAUSE_MIN_MS = 2_000
@@ -62,8 +62,9 @@ class _Schedule:
 
     Attributes:
         issuer: Its platform, once we've loaded it.
-        rests_until_ms: No round starts earlier, whatever happens in the class.
-        held_until_ms: The platform has asked us to wait, so even a teacher can't start one earlier.
+        cooldown_until_ms: No round starts earlier, whatever happens in the class.
+        retry_after_ms: The platform has asked us to wait, so even a teacher can't start one earlier.
+        is_dormant: The class has been idle for so long that it gets no periodic readings.
         asked: Counts the requests for a new reading. ``answered`` catches up with it.
         follow_ups_ms: The times of further readings.
         retries: The refused cells that get one more try.
@@ -73,10 +74,10 @@ class _Schedule:
     issuer: str | None = None
     changed_seq: int = 0
     due_ms: float = 0
-    rests_until_ms: float = 0
-    held_until_ms: float = 0
-    pause_ms: int = PAUSE_MIN_MS
-    is_old: bool = False
+    cooldown_until_ms: float = 0
+    retry_after_ms: float = 0
+    backoff_ms: int = PAUSE_MIN_MS
+    is_dormant: bool = False
     asked: int = 0
     answered: int = 0
     checked_ms: int | None = None
@@ -87,7 +88,7 @@ class _Schedule:
     running: threading.Lock = field(default_factory=threading.Lock)
 
     def is_due(self, now_ms: int) -> bool:
-        return now_ms >= max(self.due_ms, self.rests_until_ms, self.held_until_ms)
+        return now_ms >= max(self.due_ms, self.cooldown_until_ms, self.retry_after_ms)
 
     def wake_at(self, at_ms: float) -> None:
         self.due_ms = min(self.due_ms, at_ms)
@@ -104,11 +105,11 @@ class _Schedule:
         self.wake_at(min(later_ms, default=math.inf))
 
     def back_off(self, now_ms: int) -> None:
-        self.rests_until_ms = now_ms + self.pause_ms
+        self.cooldown_until_ms = now_ms + self.backoff_ms
         # An old term's platform may no longer exist.
-        if not self.is_old or self.pause_ms < PAUSE_MAX_MS:
+        if not self.is_dormant or self.backoff_ms < PAUSE_MAX_MS:
             self.due_ms = 0
-        self.pause_ms = min(2 * self.pause_ms, PAUSE_MAX_MS)
+        self.backoff_ms = min(2 * self.backoff_ms, PAUSE_MAX_MS)
 
 
 class _Snapshot(Struct, frozen=True):
@@ -172,7 +173,7 @@ class Reconciler:
         schedule = self._schedule(class_id)
         schedule.refused_maxima.clear()
         if schedule.failure:
-            schedule.rests_until_ms = 0
+            schedule.cooldown_until_ms = 0
         self.retry(class_id)
         schedule.ask_for_reading()
 
@@ -207,17 +208,12 @@ class Reconciler:
         is_fresh = snapshot is not None and now_ms - snapshot.at_ms <= fresh_ms
         if not is_fresh and not schedule.running.locked():
             schedule.ask_for_reading()
-        is_checking = schedule.running.locked() or schedule.due_ms <= now_ms
-        if schedule.failure:
-            is_checking = schedule.running.locked() or schedule.is_due(now_ms)
+        # After a failure, the next round can be minutes away.
+        starts_soon = schedule.is_due(now_ms) if schedule.failure else schedule.due_ms <= now_ms
+        is_checking = starts_soon or schedule.running.locked()
         report = report_of(class_id, state, snapshot.reading if snapshot else None, now_ms, yield_control)
         status = schedule.failure or report.status
         return structs.replace(report, status=status, checked_ms=schedule.checked_ms, is_checking=is_checking)
-
-    def is_quiet(self) -> bool:
-        """Return True if no round is running, or about to."""
-        soon_ms = self.classes.wall_ms() + PAUSE_MIN_MS
-        return not any(schedule.due_ms <= soon_ms or schedule.running.locked() for schedule in self._schedules.values())
 
     def run_forever(self, sleep: Callable[[float], object] = time.sleep) -> None:
         while True:
@@ -266,14 +262,14 @@ class Reconciler:
         schedule.back_off(now_ms)
         for other in list(self._schedules.values()):
             if outage.wait_ms and other.issuer == schedule.issuer:
-                other.held_until_ms = now_ms + outage.wait_ms
+                other.retry_after_ms = now_ms + outage.wait_ms
 
     def _run_class(self, class_id: str, schedule: _Schedule, issuer: str | None) -> None:
         with self.classes.storage() as store:
             is_ours = class_id in self.classes.loaded or class_id.startswith(self._worker)
             if not is_ours and store.owner_of(class_id):
-                schedule.wake_at(self.classes.wall_ms() + schedule.pause_ms)
-                schedule.pause_ms = min(2 * schedule.pause_ms, PAUSE_MAX_MS)
+                schedule.wake_at(self.classes.wall_ms() + schedule.backoff_ms)
+                schedule.backoff_ms = min(2 * schedule.backoff_ms, PAUSE_MAX_MS)
                 return
 
         state = self.classes.preload(class_id).state
@@ -287,7 +283,7 @@ class Reconciler:
             services = CourseServices(self.platforms, course, state.platform.services)
             _Round(self, class_id, schedule, services).run()
         schedule.failure = None
-        schedule.pause_ms = PAUSE_MIN_MS
+        schedule.backoff_ms = PAUSE_MIN_MS
 
 
 class _Round:
@@ -316,9 +312,9 @@ class _Round:
         schedule.follow_up(self._now_ms)
         asked = schedule.asked
         is_stale = self._read_ms is None or self._now_ms - self._read_ms >= PERIOD_MIN_MS
-        must_read = asked > schedule.answered or schedule.failure or (is_stale and not schedule.is_old)
+        must_read = asked > schedule.answered or schedule.failure or (is_stale and not schedule.is_dormant)
         waiting = [] if must_read else self._waiting()
-        if must_read or self._new_maxima() or (waiting and (is_stale or not self._is_intact(waiting))):
+        if must_read or (waiting and is_stale) or self._new_maxima() or self._may_be_reset(waiting):
             self._read_all()
             waiting = self._waiting()
         if waiting:
@@ -329,9 +325,9 @@ class _Round:
         if len(waiting) > SCORES_AT_ONCE:
             schedule.due_ms = 0
         else:
-            rest_ms = REST_MS_PER_STUDENT * len(self._state().people.users)
+            cooldown_ms = COOLDOWN_MS_PER_STUDENT * len(self._state().people.users)
             # The background task sleeps in any case.
-            schedule.rests_until_ms = self._classes.wall_ms() + rest_ms - 1_000 * POLL_S
+            schedule.cooldown_until_ms = self._classes.wall_ms() + cooldown_ms - 1_000 * POLL_S
 
     def _plan(self) -> float:
         """Schedule the next deadline, where grades change without any event. Return the time between readings."""
@@ -343,15 +339,15 @@ class _Round:
             else:
                 active_ms = max(active_ms, assignment.due_ms)
         idle_ms = self._now_ms - active_ms
-        self._schedule.is_old = idle_ms > IDLE_MAX_MS
-        return math.inf if self._schedule.is_old else max(PERIOD_MIN_MS, idle_ms * PERIOD_PER_IDLE_TIME)
+        self._schedule.is_dormant = idle_ms > IDLE_MAX_MS
+        return math.inf if self._schedule.is_dormant else max(PERIOD_MIN_MS, idle_ms * PERIOD_PER_IDLE_TIME)
 
     def _may_write(self, state: ClassState) -> bool:
         platform = state.platform
         return platform.course is not None and platform.choices == self._choices and not platform.new_term_sign
 
     def _record(self, decide: Callable[[ClassState], Iterable[Event]]) -> None:
-        self._state()
+        self._classes.preload(self._class_id)
         with self._classes.storage():
             state = self._classes.state(self._class_id)
             if self._may_write(state):
@@ -386,11 +382,13 @@ class _Round:
         self._reading = structs.replace(self._reading, results=others | new)
         return Reading([], results=new)
 
-    def _is_intact(self, cells: list[GradeCell]) -> bool:
-        """Return True if these cells' columns show that the course wasn't reset. That saves reading all others."""
+    def _may_be_reset(self, cells: list[GradeCell]) -> bool:
+        """Return True if these scores could cover up a reset. Checking their columns saves reading all others."""
+        if not cells:
+            return False
         before = self._reading.results
         _, kept = comparison.lost_grades(self._state(), self._read_columns(cells))
-        return bool(kept) and self._reading.results == before
+        return not kept or self._reading.results != before
 
     def _keep_reading(self) -> None:
         assert self._read_ms is not None
@@ -430,7 +428,7 @@ class _Round:
 
     def _deliver(self, cells: list[GradeCell]) -> None:
         """Send scores, read them back, and record each outcome."""
-        self._services.sign_in()
+        self._services.authorize()
         statuses = {cell: self._send(cell) for cell in cells if self._is_wanted(cell)}
         # If this fails, too, a 500 was an outage, and isn't recorded as a refusal.
         self._read_columns(statuses)
@@ -447,8 +445,8 @@ class _Round:
             cell = sent.as_in(self._reading)
             self._schedule.retries.discard(cell.key)
             if status or cell.differs:
-                self._record_outcome(cell, status or 200)
-            elif _was_overridden(cell):
+                self._record_outcome(cell, status or OVERRIDDEN)
+            elif cell.was_overridden:
                 self._record_outcome(cell, None)
         self._keep_reading()
 
@@ -463,7 +461,7 @@ class _Round:
             self._record_outcome(cell, NO_ANSWER)
             raise
         # Another 200 for an overridden grade says nothing new.
-        if status is None and not _was_overridden(cell):
+        if status is None and not cell.was_overridden:
             self._record_outcome(cell, None)
         return status
 
@@ -487,7 +485,3 @@ class _Round:
 def _is_student(state: ClassState, cell: GradeCell) -> bool:
     member_id = state.people.users.get(cell.user)
     return member_id is not None and not state.people.members[member_id].removed
-
-
-def _was_overridden(cell: GradeCell) -> bool:
-    return bool(cell.last and cell.last.refusal and cell.last.refusal.status == 200)

@@ -40,13 +40,13 @@ def report_of(
     else:
         status = "unverified"
     learners = reading.learners or {}
-    strangers = learners.keys() - state.people.users.keys() - state.people.staff
+    not_opened = learners.keys() - state.people.users.keys() - state.people.staff
     return GradebookReport(
         status,
         differences=differences,
         warnings=warnings,
         notes=list(_notes(state, columns, now_ms)),
-        not_opened=sorted(learners[user] or for_display(user) for user in strangers),
+        not_opened=sorted(learners[user] or for_display(user) for user in not_opened),
     )
 
 
@@ -57,7 +57,7 @@ def _of_cells(state: ClassState, cells: Iterator[GradeCell]) -> Iterator[GradeDi
         if reason is None and accounts[cell.member] > 1 and cell.score != NO_SCORE:
             reason = "two_accounts"
         if reason:
-            status = cell.last.refusal.status if cell.last and cell.last.refusal and reason != "waiting" else None
+            status = None if reason == "waiting" else cell.refusal_status
             name = state.people.members[cell.member].name
             yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status)
 
@@ -67,11 +67,11 @@ def _reason(cell: GradeCell) -> GradeReason | None:
         return "waiting"
     if cell.is_verified:
         return None
-    if cell.last is None or cell.last.refusal is None:
-        return "overridden" if cell.differs else None
-    match cell.last.refusal.status:
-        case 200:
-            return "overridden"
+    if cell.was_overridden:
+        return "overridden"
+    match cell.refusal_status:
+        case None:
+            return "overridden" if cell.differs else None
         case 500:
             return "locked"
         case 400 | 404 | 422 if cell.is_enrolled is False:

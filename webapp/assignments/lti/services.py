@@ -77,6 +77,10 @@ class CourseServices:
         # As the platform has sent them for the latest call of ``learners``.
         self.members: list[dict[str, Any]] = []
 
+    @property
+    def _is_write_only(self) -> bool:
+        return self._scopes == [SCORE_SCOPE]
+
     def read(self, opened: Iterable[str] = ()) -> Reading:
         """Read everything. ``opened`` has the columns that launches have named."""
         listed = self.columns()
@@ -92,7 +96,7 @@ class CourseServices:
 
     def columns(self) -> list[Column] | None:
         url = self._offered.line_items
-        if not url or self._scopes == [SCORE_SCOPE]:
+        if not url or self._is_write_only:
             return None
         listed = self._read(lambda: convert(list(self._grades().get_lineitems()), list[Column], strict=False))
         # Our access token must not go to another server.
@@ -108,7 +112,7 @@ class CourseServices:
 
     def results(self, column: str) -> dict[str, Result] | None:
         """Return a column's grades by user."""
-        if self._scopes == [SCORE_SCOPE]:
+        if self._is_write_only:
             return None
         line_item = LineItem().set_id(column)
         listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
@@ -177,14 +181,14 @@ class CourseServices:
                 return True
         return False
 
-    def sign_in(self) -> None:
+    def authorize(self) -> None:
         """Get an access token, unless we have one."""
         self._grades()
 
     @cached_property
     def _connector(self) -> ServiceConnector:
         # An administrator may have taken scopes away since the last launch, and some platforms then refuse all.
-        choices = [self._scopes] if self._scopes == [SCORE_SCOPE] else [self._scopes, [SCORE_SCOPE]]
+        choices = [self._scopes] if self._is_write_only else [self._scopes, [SCORE_SCOPE]]
         for scopes in choices:
             try:
                 connector = self._platforms.connector(self._course)
@@ -202,7 +206,7 @@ class CourseServices:
         raise Unavailable("the platform gives us no access token", "denied")
 
     def _grades(self) -> AssignmentsGradesService:
-        connector = self._connector
+        connector = self._connector  # First, because this may narrow the scopes.
         endpoint: Any = {"scope": self._scopes, "lineitems": self._offered.line_items}
         return AssignmentsGradesService(connector, endpoint)
 

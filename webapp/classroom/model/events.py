@@ -450,13 +450,12 @@ class GradeRefused(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
-    | StaffSeen
-    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
-    | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
-    | GradeRefused | ActivityFound
-    | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
+    | Assigned | AnswerShown | LateWorkCounted | HandedIn
+    | PlatformConnected | PlatformDisconnected | CourseDescribed | ColumnFound | ActivityFound | Launched
+    | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | StaffSeen | GradeSent | GradeRefused
 )  # fmt: skip
 
 _DECODER = msgspec.json.Decoder(Event)

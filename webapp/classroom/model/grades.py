@@ -11,6 +11,11 @@ from webapp.classroom.model.events import Event, GradeRefused, GradeSent, Score
 CellKey: TypeAlias = tuple[str, str]
 """The platform's ID for a student, and the URL of a column."""
 
+# Two special statuses of a refusal. Without an answer, the score may have arrived.
+NO_ANSWER = 0
+# The platform has accepted the score, but shows a teacher's own grade.
+OVERRIDDEN = 200
+
 # These change no grade, and a lecture has thousands of them.
 _UNRELATED = (
     events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
@@ -63,8 +68,7 @@ class SentGrades:
             case GradeRefused(_, user, line_item, score, refusal):
                 last = self.deliveries.get((user, line_item))
                 had_grade = last is not None and last.has_grade and not last.is_outdated
-                # A teacher's own grade (200) isn't ours.
-                has_grade = had_grade and refusal.status != 200 and None not in (refusal.found, score.points)
+                has_grade = had_grade and refusal.status != OVERRIDDEN and None not in (refusal.found, score.points)
                 delivery = ScoreDelivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
                 self.deliveries[intern(user), intern(line_item)] = delivery
                 if refusal.status == 404:
