@@ -1,18 +1,16 @@
 """The operator's invitations, each of which lets one platform register."""
 
 import secrets
-from typing import TYPE_CHECKING
 
 from itsdangerous import URLSafeSerializer
 from pylti1p3.dynamic_registration import generate_key_pair
 
-if TYPE_CHECKING:
-    from webapp.store.platform_store import PlatformStore
+from webapp.assignments.lti.platforms import RegistrationStore
 
 _KEY_BITS = 2048
 
 
-def invite(store: "PlatformStore", secret: bytes, valid_s: int = 86_400) -> str:
+def invite(store: RegistrationStore, secret: bytes, valid_s: int = 86_400) -> str:
     """Return a new invitation. The first one also creates the site's key, which would hold up a server."""
     if store.private_key() is None:
         private_key, _ = generate_key_pair(_KEY_BITS)

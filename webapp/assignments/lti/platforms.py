@@ -5,11 +5,11 @@ import math
 import re
 import threading
 from collections import deque
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 import jwt
 import msgspec
@@ -26,13 +26,10 @@ from requests.structures import CaseInsensitiveDict
 from engine.model.outcomes import Refused
 from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url
 from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
-from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
+from webapp.classroom.model.events import PlatformCourse
 from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
-
-if TYPE_CHECKING:
-    from webapp.store.platform_store import PlatformStore
 
 KEYS_FRESH_MS = 300_000
 # If a platform's keys can't be fetched, the last ones work for this long.
@@ -58,6 +55,20 @@ class Platform(Struct, frozen=True, forbid_unknown_fields=True):
 
     def has_deployment(self, deployment: str) -> bool:
         return self.deployment_ids is None or deployment in self.deployment_ids
+
+
+class RegistrationStore(Protocol):
+    """Keeps the platforms that have registered themselves, and our key for them."""
+
+    wall_ms: Callable[[], int]
+
+    def registrations(self) -> list[str]: ...
+
+    def add_platform(self, issuer: str, client_id: str, registration: str) -> bool: ...
+
+    def private_key(self) -> bytes | None: ...
+
+    def add_private_key(self, pem: bytes) -> None: ...
 
 
 class _File(Struct, frozen=True, forbid_unknown_fields=True):
@@ -195,7 +206,7 @@ class Platforms:
     Each group has its own private key, so removing the file doesn't affect the others.
     """
 
-    def __init__(self, path: Path | None, store: "PlatformStore | None" = None) -> None:
+    def __init__(self, path: Path | None, store: RegistrationStore | None = None) -> None:
         self.in_file, self._file_key = _read_file(path) if path else ([], None)
         self._store = store
         self._key_caches: dict[str, _KeyCache] = {}
@@ -220,12 +231,6 @@ class Platforms:
         has_same_addresses = known == structs.replace(platform, deployment_ids=known.deployment_ids)
         if not has_same_addresses or not all(map(known.has_deployment, platform.deployment_ids or ())):
             raise Refused("registration_exists")
-
-    def index_earlier_courses(self) -> None:
-        """Index the connections of version 3.0, which only had the file. They may come from a restored backup."""
-        if self._store and self.in_file:
-            for class_id, event in self._store.events_of_type(snake_case(PlatformConnected.__name__)):
-                self._store.index_class(msgspec.json.decode(event, type=PlatformConnected).course, class_id)
 
     def _stored_key(self) -> bytes | None:
         return self._store.private_key() if self._store else None

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+import msgspec
 from flask import request
 from itsdangerous import URLSafeTimedSerializer
 from werkzeug.wrappers import Response
@@ -12,6 +13,7 @@ from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.views import courses  # noqa: F401 (it adds its routes)
 from webapp.assignments.lti.views.pages import blueprint
 from webapp.assignments.lti.views.registration import blueprint as registration
+from webapp.classroom.model.events import PlatformConnected, snake_case
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed
 from webapp.rooms.registry import Rooms
@@ -26,7 +28,8 @@ def set_up(site: Site, path: Path | None) -> None:
     """Add LTI to a site that has classes. Raises SettingError."""
     store = PlatformStore(site[Classes].store.database, site[Classes].wall_ms, site[Classes].rooms.lock)
     platforms = Platforms(path, store)
-    platforms.index_earlier_courses()
+    if platforms.in_file:
+        _index_earlier_courses(store)
     site.add(store)
     reconciler = Reconciler(site[Classes], platforms, site.settings.worker, store.indexed_classes())
     site.add(reconciler)
@@ -36,6 +39,12 @@ def set_up(site: Site, path: Path | None) -> None:
     site.tasks.append(reconciler.run_forever)
     site.app.register_blueprint(blueprint)
     site.app.register_blueprint(registration)
+
+
+def _index_earlier_courses(store: PlatformStore) -> None:
+    """Index the connections of version 3.0, which only had the file. They may come from a restored backup."""
+    for class_id, event in store.events_of_type(snake_case(PlatformConnected.__name__)):
+        store.index_class(msgspec.json.decode(event, type=PlatformConnected).course, class_id)
 
 
 @blueprint.get("/lti/jwks")
