@@ -2,18 +2,14 @@
 
 import time
 from pathlib import Path
-from typing import Any
-from urllib.parse import urljoin
 
 import pytest
-import requests
 from playwright.sync_api import expect
 
 from tests.support.browser.lecture_hall import dialog, open_grid, press
 from tests.support.browser.pages import Open
 from tests.support.classroom import new_class
-from tests.support.lti import register
-from tests.support.lti_teacher import TeacherPage
+from tests.support.lti import launch, register, teacher_page
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import GRADE_SYNC, READ_MEMBERS
 from tests.support.server import Server
@@ -24,30 +20,19 @@ pytestmark = pytest.mark.slow
 
 def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, tmp_path: Path) -> None:
     port = free_port()
-    address = f"http://127.0.0.1:{port}"
-
-    def post(url: str, fields: dict[str, Any]) -> requests.Response:
-        headers = {"Accept": "text/html", "Sec-Fetch-Dest": "iframe"}
-        answer = requests.post(urljoin(address, url), fields, headers=headers, allow_redirects=False)
-        return post(answer.headers["Location"], fields) if answer.status_code == 307 else answer
-
-    def launch(claims: dict[str, Any]) -> TeacherPage:
-        return TeacherPage(post(*moodle.authorize(post(*moodle.login(claims)).headers["Location"])), post)
-
     with Moodle() as moodle:
         course = moodle.course
-        tool = moodle.add_tool(address)
+        tool = moodle.add_tool(f"http://127.0.0.1:{port}")
         tool.deep_link_url = tool.launch_url
         tool.scopes = (*GRADE_SYNC, READ_MEMBERS)
         with Server(tmp_path / "data", **register(tmp_path, moodle.settings(tool)), PORT=str(port)) as server:
             known = new_class(server)
-            picked = (
-                launch(moodle.deep_linking_claims(moodle.teacher, course, tool)).connect(known.token).pick("quorums")
-            )
+            deep_link = launch(moodle, moodle.deep_linking_claims(moodle.teacher, course, tool))
+            picked = teacher_page(deep_link).connect(known.token).pick("quorums")
             [activity] = moodle.save_deep_link(course, tool, picked)
             copy = moodle.duplicate(activity)
             for student in (moodle.dev, moodle.fay):
-                launch(moodle.claims(student, activity))
+                launch(moodle, moodle.claims(student, activity))
             moodle.unenroll(course, moodle.dev)
             known.do("assign", chapter="quorums", due_ms=int(1_000 * time.time()) - 1)
 

@@ -10,11 +10,11 @@ from unittest.mock import patch
 
 from werkzeug.test import TestResponse
 
+from tests.support.lti import register
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
 from tests.support.moodle.claims import LTI
 from tests.support.moodle.model import Json, Tool
-from tests.support.oidc_provider import rsa_key
 from tests.support.school import run_once
 from tests.support.server import UNLIMITED, create_database
 from webapp.app import create_app
@@ -32,13 +32,13 @@ IN_FRAME = {"Sec-Fetch-Dest": "iframe", "Accept": "text/html"}
 class Campus:
     """Requests come from a frame without cookies. Nothing happens in the background until you call ``work``."""
 
-    def __init__(self, folder: Path, moodle: Moodle) -> None:
+    def __init__(self, folder: Path, moodle: Moodle, settings: dict[str, str] = UNLIMITED) -> None:
         self.folder = folder
         self.moodle = moodle
         self.now_s = int(time.time())
         moodle.now = lambda: self.now_s
         moodle.fetch_keys = lambda url: self.send("GET", url).json
-        self._settings = UNLIMITED | {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": ADDRESS}
+        self._settings = settings | {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": ADDRESS}
         create_database(folder)
         self._start()
 
@@ -72,9 +72,7 @@ class Campus:
 
     def register_by_hand(self, client_id: str | None = None) -> Tool:
         tool = self.moodle.add_tool(ADDRESS, client_id)
-        (self.folder / "lti.pem").write_bytes(rsa_key("tool").as_pem(private=True))
-        (self.folder / "lti.toml").write_text(self.moodle.settings(tool))
-        self._settings["QUORUMSCOPE_LTI"] = str(self.folder / "lti.toml")
+        self._settings |= register(self.folder, self.moodle.settings(tool))
         self.restart()
         return tool
 
@@ -93,11 +91,15 @@ class Campus:
         if is_window:
             headers["Cookie"] = login.headers["Set-Cookie"].partition(";")[0]
         action, fields = self.moodle.authorize(login.location)
-        answer = self.send("POST", action, data=fields, headers=headers)
-        return self.send("POST", answer.location, data=fields, headers=headers) if answer.status_code == 307 else answer
+        return self.post(action, fields, headers)
+
+    def post(self, url: str, fields: Json, headers: dict[str, str] = IN_FRAME) -> TestResponse:
+        """Send a form, and follow it to its class's worker."""
+        answer = self.send("POST", url, data=fields, headers=headers)
+        return self.post(answer.location, fields, headers) if answer.status_code == 307 else answer
 
     def page(self, claims: Json) -> TeacherPage:
-        return TeacherPage(self.launch(claims), lambda url, form: self.send("POST", url, data=form, headers=IN_FRAME))
+        return TeacherPage(self.launch(claims), self.post)
 
 
 @contextmanager

@@ -9,12 +9,12 @@ from urllib.parse import urljoin
 
 import pytest
 import requests
-from jwcrypto.jwk import JWK
 
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import Activity, Json
 from tests.support.moodle.pages import Form
+from tests.support.oidc_provider import rsa_key
 from tools.programs import open_edx_python
 
 IN_FRAME = {"Sec-Fetch-Dest": "iframe", "Sec-Fetch-Site": "cross-site", "Accept": "text/html"}
@@ -74,10 +74,12 @@ def connect(moodle: Moodle, activity: Activity, token: str) -> None:
     teacher_page(launch(moodle, moodle.claims(moodle.teacher, activity))).connect(token)
 
 
-def register(folder: Path, registration: str) -> dict[str, str]:
-    """Save a registration next to a new private key, and return a server's settings for it."""
-    (folder / "lti.pem").write_bytes(JWK.generate(kty="RSA", size=2048).export_to_pem(True, None))
-    (folder / "lti.toml").write_text(registration)
+def register(folder: Path, first: str, *others: str) -> dict[str, str]:
+    """Save registrations next to the tool's private key, and return a server's settings for them."""
+    (folder / "lti.pem").write_bytes(rsa_key("tool").as_pem(private=True))
+    # The file names the key only once.
+    tables = [other[other.index("[[platform]]") :] for other in others]
+    (folder / "lti.toml").write_text("\n".join([first, *tables]))
     return {"QUORUMSCOPE_LTI": str(folder / "lti.toml")}
 
 

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 from flask import request
-from jwcrypto.jwk import JWK
 
 from tests.support.gradebook import ADA, BEN, CLEO, COURSE_QUESTION, EXERCISE, LESSON, OWN_QUESTION, Gradebook
+from tests.support.lti import register
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import EDIT_COLUMNS, GRADE_SYNC, READ_MEMBERS, SEND_SCORES, Activity, Column
 from tests.support.school import Hall, hall
@@ -196,15 +196,8 @@ class ConnectedClass:
         return [report.status, *differences, *(note.reason for note in report.warnings + report.notes)]
 
 
-@pytest.fixture(scope="module")
-def private_key() -> bytes:
-    return JWK.generate(kty="RSA", size=2048).export_to_pem(True, None)
-
-
-def registered(folder: Path, private_key: bytes, *moodles: Moodle) -> Platforms:
-    settings = [moodle.settings(moodle.add_tool("https://tool.example")).partition("\n") for moodle in moodles]
-    (folder / "lti.pem").write_bytes(private_key)
-    (folder / "lti.toml").write_text("\n".join(['private_key = "lti.pem"', *(table for _, _, table in settings)]))
+def registered(folder: Path, *moodles: Moodle) -> Platforms:
+    register(folder, *(moodle.settings(moodle.add_tool("https://tool.example")) for moodle in moodles))
     platforms = Platforms(folder / "lti.toml")
     for moodle in moodles:
         moodle.fetch_keys = lambda _: platforms.jwks()
@@ -212,9 +205,9 @@ def registered(folder: Path, private_key: bytes, *moodles: Moodle) -> Platforms:
 
 
 @pytest.fixture
-def course(hall: Hall, private_key: bytes, tmp_path: Path) -> Iterator[ConnectedClass]:
+def course(hall: Hall, tmp_path: Path) -> Iterator[ConnectedClass]:
     with Moodle(lambda: hall.now_ms() / 1_000) as moodle:
-        yield ConnectedClass(hall, moodle, registered(tmp_path, private_key, moodle))
+        yield ConnectedClass(hall, moodle, registered(tmp_path, moodle))
 
 
 def test_an_unopened_activity_gets_a_score_after_a_hand_in(course: ConnectedClass) -> None:
@@ -563,7 +556,7 @@ def test_a_class_with_nothing_to_send_does_not_hold_up_the_next(course: Connecte
     assert course.sent_at(0) == ["ben 200"]
 
 
-def test_in_the_background_a_slow_platform_holds_up_no_other(hall: Hall, private_key: bytes, tmp_path: Path) -> None:
+def test_in_the_background_a_slow_platform_holds_up_no_other(hall: Hall, tmp_path: Path) -> None:
     # Each platform only takes its score while the other one is being sent, too.
     both = threading.Barrier(2, timeout=30)
 
@@ -572,7 +565,7 @@ def test_in_the_background_a_slow_platform_holds_up_no_other(hall: Hall, private
             both.wait()
 
     with Moodle() as first, Moodle() as second:
-        platforms = registered(tmp_path, private_key, first, second)
+        platforms = registered(tmp_path, first, second)
         for moodle in (first, second):
             moodle.intercept = wait_for_the_other
             hall.id, _, _ = hall.open()

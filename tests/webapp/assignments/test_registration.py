@@ -20,7 +20,7 @@ from engine.model.outcomes import Refused
 from tests.support.lti import register
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import Tool
-from tests.support.server import Server
+from tests.support.server import Server, create_database
 from webapp.app import create_app
 from webapp.assignments.lti import outgoing, platforms
 from webapp.assignments.lti.invitations import invite
@@ -40,6 +40,7 @@ class Worker:
 
     def __init__(self, folder: Path, **settings: str) -> None:
         self.environment = {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": SITE} | settings
+        create_database(folder)
         self.app, self.site = create_app(from_environment(self.environment), "threading")
         self.close = self.site.close
         self.platforms = self.site[Platforms]

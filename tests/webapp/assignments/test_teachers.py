@@ -8,31 +8,26 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import pytest
 from itsdangerous import TimestampSigner
 
+from tests.support.campus import ADDRESS, Campus
+from tests.support.lti import register
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import READ_MEMBERS, SPEC, Activity, Course, Json, User
-from tests.support.oidc_provider import rsa_key
-from tests.support.server import until
 from webapp.accounts.accounts import Accounts
-from webapp.app import create_app
 from webapp.assignments.lti import terms
-from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.services import CourseServices
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.chapters import BUILT_IN, ClassChapter
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
-from webapp.settings import ServerSettings
 from webapp.store.platform_store import PlatformStore
 
 pytestmark = pytest.mark.slow
 
-IN_FRAME = {"Accept": "text/html", "Sec-Fetch-Dest": "iframe"}
 SETTINGS = f"{SPEC}/lti-dl/claim/deep_linking_settings"
 NEXT_YEAR = "2028-01-01T00:00:00+00:00"
 
@@ -40,21 +35,17 @@ NEXT_YEAR = "2028-01-01T00:00:00+00:00"
 class Faculty:
     """A class with the own chapter c2, and a Moodle with two installations of the tool. ``other`` is another Moodle."""
 
-    def __init__(self, stack: ExitStack, folder: Path, **settings: Any) -> None:
+    def __init__(self, stack: ExitStack, folder: Path, **settings: str) -> None:
         self.moodle, self.other = stack.enter_context(Moodle()), stack.enter_context(Moodle())
-        self.tool, self.second_tool = (self.moodle.add_tool("http://localhost") for _ in range(2))
+        self.tool, self.second_tool = (self.moodle.add_tool(ADDRESS) for _ in range(2))
         self.tool.deep_link_url = self.tool.launch_url
         self.tool.custom = {"course_start": "$CourseSection.timeFrame.begin", "context_history": "$Context.id.history"}
-        self.other_tool = self.other.add_tool("http://localhost", self.tool.client_id)
-        other_table = self.other.settings(self.other_tool).partition("[[")[2]
-        (folder / "lti.pem").write_bytes(rsa_key("tool").as_pem(private=True))
-        (folder / "lti.toml").write_text(f"{self.moodle.settings(self.tool, self.second_tool)}\n[[{other_table}")
-        self.app, self.site = create_app(
-            ServerSettings(data_dir=folder, lti=folder / "lti.toml", **settings), "threading"
-        )
-        stack.enter_context(closing(self.site))
-        keys = self.app.test_client().get("/lti/jwks").get_json()
-        self.moodle.fetch_keys = lambda url: keys
+        self.other_tool = self.other.add_tool(ADDRESS, self.tool.client_id)
+        registrations = self.moodle.settings(self.tool, self.second_tool), self.other.settings(self.other_tool)
+        self.campus = Campus(folder, self.moodle, settings | register(folder, *registrations))
+        self.site = stack.enter_context(closing(self.campus.site))
+        self.post = self.campus.post
+        self.send_grades = self.campus.work
         self.classes = self.site[Classes]
         self.id, self.token = self.add_class("Secret class", "Secret chapter")
 
@@ -68,10 +59,6 @@ class Faculty:
 
     def do(self, command: commands.ClassCommand) -> None:
         self.classes.do(self.classes.access(self.token), command)
-
-    def post(self, url: str, fields: Json) -> Any:
-        answer = self.app.test_client().post(urlsplit(url).path, data=fields, headers=IN_FRAME)
-        return self.post(answer.location, fields) if answer.status_code == 307 else answer
 
     def launch(self, claims: Json, moodle: Moodle | None = None) -> TeacherPage:
         moodle = moodle or self.moodle
@@ -99,12 +86,9 @@ class Faculty:
         for student in (self.moodle.dev, self.moodle.fay):
             assert self.enter(activities[0], student) == f"{self.id} quorums"
         self.do(commands.Assign("quorums", self.classes.wall_ms() - 20 * terms.WEEK_MS))
-        until(lambda: self.send_grades() or self.moodle.grade(activities[0], self.moodle.fay) == 0)
+        self.send_grades()
+        assert self.moodle.grade(activities[0], self.moodle.fay) == 0
         return activities
-
-    def send_grades(self) -> None:
-        self.site[Reconciler].tick()
-        self.site[Reconciler].run_due()
 
     def copied(self) -> list[Activity]:
         return self.moodle.activities_of(self.moodle.copy_course(self.moodle.course))
@@ -251,7 +235,8 @@ def test_grades_that_go_out_during_the_check_do_not_look_lost(
 
     def send_after_the_results_were_read(_: CourseServices) -> None:
         monkeypatch.setattr(CourseServices, "learners", learners)
-        until(lambda: faculty.send_grades() or moodle.grade(own, moodle.dev) == 0)
+        faculty.send_grades()
+        assert moodle.grade(own, moodle.dev) == 0
 
     learners = CourseServices.learners
     monkeypatch.setattr(CourseServices, "learners", send_after_the_results_were_read)
@@ -392,12 +377,12 @@ def test_the_limit_on_new_classes_applies_in_a_frame(
 
 
 def test_a_new_class_needs_an_account_if_the_site_has_them(new_faculty: Callable[..., Faculty]) -> None:
-    faculty = new_faculty(accounts="password", sign_up="open")
+    faculty = new_faculty(QUORUMSCOPE_ACCOUNTS="password", QUORUMSCOPE_SIGN_UP="open")
     page = faculty.deep_link()
     for proof in ("", "forged"):
         assert page.submit("create", account=proof).status >= 400
 
-    browser = faculty.app.test_client()
+    browser = faculty.campus.app.test_client()
     fields = dict(re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', browser.get("/account/sign-up").text))
     browser.post("/account/sign-up", data=fields | {"name": "ada", "password": "a long and odd phrase"})
     boot = json.loads(re.findall(r'id="boot">(.*?)</script>', browser.get("/lti/proof").text)[0])

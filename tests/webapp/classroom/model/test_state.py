@@ -32,7 +32,7 @@ def test_a_replaced_link_has_its_id_or_else_a_count() -> None:
     assert state.people.members[ADA].token_id == "new"
 
 
-def test_a_launch_uses_up_its_nonce_and_keeps_the_last_known_line_item() -> None:
+def test_a_launch_of_version_3_0_keeps_the_last_known_line_item() -> None:
     state = fold([events.Launched("first", "c1", "column"), events.Launched("second", "c1", None)])
     assert state.platform.columns == {"column": "c1"}
 
