@@ -45,7 +45,6 @@ class Faculty:
         self.campus = Campus(folder, self.moodle, settings | register(folder, *registrations))
         self.site = stack.enter_context(closing(self.campus.site))
         self.post = self.campus.post
-        self.send_grades = self.campus.work
         self.classes = self.site[Classes]
         self.id, self.token = self.add_class("Secret class", "Secret chapter")
 
@@ -89,6 +88,10 @@ class Faculty:
         self.send_grades()
         assert self.moodle.grade(activities[0], self.moodle.fay) == 0
         return activities
+
+    def send_grades(self) -> None:
+        self.campus.now_s += 1
+        self.campus.work()
 
     def copied(self) -> list[Activity]:
         return self.moodle.activities_of(self.moodle.copy_course(self.moodle.course))
@@ -383,8 +386,9 @@ def test_a_new_class_needs_an_account_if_the_site_has_them(new_faculty: Callable
         assert page.submit("create", account=proof).status >= 400
 
     browser = faculty.campus.app.test_client()
-    fields = dict(re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', browser.get("/account/sign-up").text))
-    browser.post("/account/sign-up", data=fields | {"name": "ada", "password": "a long and odd phrase"})
-    boot = json.loads(re.findall(r'id="boot">(.*?)</script>', browser.get("/lti/proof").text)[0])
+    form = browser.get("/account/sign-up", ADDRESS).text
+    fields = dict(re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', form))
+    browser.post("/account/sign-up", ADDRESS, data=fields | {"name": "ada", "password": "a long and odd phrase"})
+    boot = json.loads(re.findall(r'id="boot">(.*?)</script>', browser.get("/lti/proof", ADDRESS).text)[0])
     class_id, _ = page.submit("create", account=boot["account_proof"]).access
     assert faculty.site[Accounts].store.classes_of(boot["accounts"]["signed_in"]["id"]) == [class_id]
