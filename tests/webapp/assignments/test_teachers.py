@@ -360,6 +360,23 @@ def test_only_someone_who_edits_the_course_replaces_a_colleagues_class(faculty: 
     assert page.submit("prove", step="create", title="Mine").status == 403
     assert faculty.deep_link(user=faculty.moodle.manager).submit("create").access[0] != faculty.id
 
+    assert "should have another class" in faculty.open(quorums).text
+    faculty.deep_link().go_on()
+    assert faculty.enter(quorums, faculty.moodle.dev) == f"{faculty.id} quorums"
+    assert len(faculty.state().people.students) == 2
+
+
+def test_a_link_for_teachers_goes_to_the_worker_of_its_class(new_faculty: Callable[..., Faculty]) -> None:
+    faculty = new_faculty(QUORUMSCOPE_WORKER="a")
+    row, token = faculty.classes.create("On the other worker", "b")
+    action, fields = faculty.deep_link().forms[0]
+    form = fields | {"step": "prove", "link": token}
+    answer = faculty.campus.send("POST", action, data=form)
+    assert (answer.status_code, answer.location) == (307, f"/class/{row.id}/lti/teacher")
+    assert not faculty.state(row.id).platform.teachers
+    # If that worker is down, the proxy comes back to this one.
+    assert "On the other worker" in faculty.campus.send("POST", answer.location, data=form).text
+
 
 def test_replacing_the_links_ends_a_teachers_access(faculty: Faculty) -> None:
     page = faculty.deep_link().connect(f"https://localhost/teach/{faculty.id}#teacher={faculty.token} ")

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 import msgspec
-from flask import g, make_response, redirect, request
+from flask import g, make_response, redirect, request, url_for
 from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
@@ -138,7 +138,11 @@ def _assignment(chapter_id: str) -> commands.Assign:
 
 def _prove(visit: Visit) -> Response:
     token = request.form.get("link", "").rpartition("=")[2].strip()[: commands.TOKEN_MAX]
-    class_id = connections.link_teacher(token, _launch(visit).user)
+    class_id = site()[Classes].tokens.read(token).class_id
+    if not class_id.startswith(site().settings.worker) and request.view_args != {"class_id": class_id}:
+        # Only the token names the class. Taking it from its worker would disconnect everyone who's in it.
+        return redirect(url_for("lti.teacher_step", class_id=class_id), 307)
+    connections.link_teacher(token, _launch(visit).user)
     is_for_activity = bool(request.form.get("class_id"))
     if class_id == visit.class_id or is_for_activity:
         return teacher_pages.home(visit)
