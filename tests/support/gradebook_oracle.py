@@ -107,7 +107,8 @@ def check_report(known: KnownClass, course: Course, report: Any) -> list[str]:
     assert report["status"] == ("differs" if report["differences"] or report["warnings"] else "arrived"), report
     warnings = {(note["reason"], note["chapter"], *sorted(note["columns"])) for note in report["warnings"]}
     url = known.campus.moodle.urls.column
-    assert warnings == {(why, chapter, *sorted(map(url, own))) for why, chapter, own in _warnings(known, columns)}
+    expected = {(why, chapter, *sorted(map(url, own))) for why, chapter, own in _warnings(known, columns)}
+    assert warnings == expected, f"these warnings are missing or false: {warnings ^ expected}"
     return [*(warning[0] for warning in warnings), *_check_cells(known, columns, report)]
 
 
