@@ -5,11 +5,11 @@ import math
 import re
 import threading
 from collections import deque
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 import jwt
 import msgspec
@@ -24,21 +24,20 @@ from pylti1p3.tool_config import ToolConfDict
 from requests.structures import CaseInsensitiveDict
 
 from engine.model.outcomes import Refused
-from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url
+from webapp.assignments.lti.launches import CLAIM, Id, Launch, Url, without_forged_services
 from webapp.assignments.lti.outgoing import BadAnswer, check_stays, platform_session
-from webapp.classroom.model.events import PlatformConnected, PlatformCourse, snake_case
+from webapp.classroom.model.events import PlatformCourse
 from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
-
-if TYPE_CHECKING:
-    from webapp.store.platform_store import PlatformStore
 
 KEYS_FRESH_MS = 300_000
 # If a platform's keys can't be fetched, the last ones work for this long.
 KEYS_KEPT_MS = 3_600_000
 KEY_FETCHES_PER_MINUTE = 6
 PAGES_MAX = 200
+# Moodle refuses a message that's from the future by its own clock, even by one second.
+BACKDATED_S = 30
 # Moodle's Link header has curly quotes and &amp;, so the library would stop after the first page.
 _NEXT_LINK = re.compile(r"<([^<>]*)>;\s*rel=[^a-z,]{0,3}next")
 
@@ -60,6 +59,20 @@ class Platform(Struct, frozen=True, forbid_unknown_fields=True):
         return self.deployment_ids is None or deployment in self.deployment_ids
 
 
+class RegistrationStore(Protocol):
+    """Keeps the platforms that have registered themselves, and our key for them."""
+
+    wall_ms: Callable[[], int]
+
+    def registrations(self) -> list[str]: ...
+
+    def add_platform(self, issuer: str, client_id: str, registration: str) -> bool: ...
+
+    def private_key(self) -> bytes | None: ...
+
+    def add_private_key(self, pem: bytes) -> None: ...
+
+
 class _File(Struct, frozen=True, forbid_unknown_fields=True):
     private_key: str
     platform: list[Platform]
@@ -79,6 +92,7 @@ class _Connector(ServiceConnector):
         self._tokens[scope_key] = access_token
 
     def encode_jwt(self, message: dict[str, str | int], private_key: str, headers: dict[str, str]) -> str:
+        message = message | {"iat": int(message["iat"]) - BACKDATED_S}
         return super().encode_jwt(message, _signing_key(private_key), headers)
 
     def make_service_request(self, scopes: Sequence[str], url: str, **options: Any) -> TServiceConnectorResponse:
@@ -195,7 +209,7 @@ class Platforms:
     Each group has its own private key, so removing the file doesn't affect the others.
     """
 
-    def __init__(self, path: Path | None, store: "PlatformStore | None" = None) -> None:
+    def __init__(self, path: Path | None, store: RegistrationStore | None = None) -> None:
         self.in_file, self._file_key = _read_file(path) if path else ([], None)
         self._store = store
         self._key_caches: dict[str, _KeyCache] = {}
@@ -221,12 +235,6 @@ class Platforms:
         if not has_same_addresses or not all(map(known.has_deployment, platform.deployment_ids or ())):
             raise Refused("registration_exists")
 
-    def index_earlier_courses(self) -> None:
-        """Index the connections of version 3.0, which only had the file. They may come from a restored backup."""
-        if self._store and self.in_file:
-            for class_id, event in self._store.events_of_type(snake_case(PlatformConnected.__name__)):
-                self._store.index_class(msgspec.json.decode(event, type=PlatformConnected).course, class_id)
-
     def _stored_key(self) -> bytes | None:
         return self._store.private_key() if self._store else None
 
@@ -242,7 +250,7 @@ class Platforms:
             raise Refused("unknown_platform")
         return matches[0]
 
-    def verify(self, id_token: str) -> tuple[PlatformCourse, Launch]:
+    def verify(self, id_token: str) -> Launch:
         """Check that a platform has signed this for us. The caller must check its nonce.
 
         Raises:
@@ -269,6 +277,7 @@ class Platforms:
                 raise LookupError
             step = "claims"
             launch = msgspec.convert(message.validate_message().get_launch_data(), Launch)
+            launch = without_forged_services(launch, platform.auth_token_url)
         except StoreFailed:
             raise
         except Exception as error:
@@ -278,7 +287,9 @@ class Platforms:
             if isinstance(error.__cause__, jwt.ExpiredSignatureError):
                 raise refused_launch("expired") from None
             raise refused_launch(step) from None
-        return PlatformCourse(message.get_iss(), message.get_client_id(), launch.deployment, launch.context.id), launch
+        if (launch.course.issuer, launch.course.client_id) != (platform.issuer, platform.client_id):
+            raise refused_launch("registration")
+        return launch
 
     def _key_set(self, platform: Platform, id_token: str) -> Any:
         key_cache = self._key_caches.setdefault(platform.key_set_url, _KeyCache(platform.key_set_url))

@@ -361,6 +361,19 @@ class ColumnFound(_Event, frozen=True):
     chapter: str | None
 
 
+class ColumnRead(_Event, frozen=True):
+    """A found column has this resource ID. If that changes, a teacher has picked another chapter for its activity."""
+
+    line_item: str
+    resource_id: str
+
+
+class ColumnCeded(_Event, frozen=True):
+    """A launch has shown that a column is for another class of the same course. Version 3.0 allowed several."""
+
+    line_item: str
+
+
 class ActivityFound(_Event, frozen=True):
     """Like ``ColumnFound``, for a launch that names no column. Its activity may have several, or get one later."""
 
@@ -450,13 +463,13 @@ class GradeRefused(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
-    | StaffSeen
-    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount | PlatformDisconnected
-    | CourseDescribed | ColumnFound | NewTermSuspected | ChapterAliased | TeacherLinked
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
-    | GradeRefused | ActivityFound
-    | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
+    | Assigned | AnswerShown | LateWorkCounted | HandedIn
+    | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
+    | ColumnFound | ColumnRead | ColumnCeded | ActivityFound
+    | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | StaffSeen | GradeSent | GradeRefused
 )  # fmt: skip
 
 _DECODER = msgspec.json.Decoder(Event)
