@@ -172,4 +172,4 @@ def without_forged_services(launch: Launch, token_url: str) -> Launch:
         return url if url and re.fullmatch(pattern, url) else None
 
     grades = GradeService(launch.grades.scope, own(launch.grades.lineitem), own(launch.grades.lineitems))
-    return structs.replace(launch, grades=grades, roster=MemberService(own(launch.members_url)))
+    return structs.replace(launch, grades=grades, roster=MemberService(own(launch.roster.context_memberships_url)))
