@@ -98,6 +98,13 @@ def test_register_add_chapters_hand_in_and_copy_the_course(
     page.goto(moodle.activity_page(moodle.fay, copied))
     expect(work.locator("#working-as")).to_contain_text("Fay Test")
     expect(work.locator("[data-chapter]")).to_have_count(3)
+    # Moodle's header leaves a lesson less height than a window does.
+    work.get_by_role("link", name="Start: 1.1").click()
+    page.set_viewport_size({"width": 390, "height": 664})
+    expect(work.get_by_role("button", name="Next", exact=True)).to_be_in_viewport(ratio=0.99)
+    page.set_viewport_size({"width": 1366, "height": 650})
+    work.get_by_role("button", name="Step 1 of").click()
+    work.locator(".frame-steps .button").first.hover()
     assert list(week.results()) == ["Dev Test"]
     # Not even a partitioned one, which this browser would have allowed.
     assert {cookie["name"] for cookie in page.context.cookies()} == cookies
