@@ -1,6 +1,5 @@
 """The scores that a class has sent to a learning platform, and their outcomes."""
 
-from sys import intern
 from typing import TypeAlias
 
 from msgspec import Struct, structs
@@ -51,6 +50,11 @@ class SentGrades:
         self.changed_ms = 0
         # The latest event after which the platform may have other columns or students.
         self.course_seq = 0
+        self._texts: dict[str, str] = {}
+
+    def _key(self, user: str, line_item: str) -> CellKey:
+        """Return a key that shares its texts with the others. Unlike ``sys.intern``, this is freed with the class."""
+        return self._texts.setdefault(user, user), self._texts.setdefault(line_item, line_item)
 
     def repeats(self, event: GradeRefused) -> int:
         """Return how often in a row the same has already happened."""
@@ -63,14 +67,14 @@ class SentGrades:
         match event:
             case GradeSent(_, user, line_item, points, points_max, submitted_ms):
                 score = Score(points, points_max, submitted_ms)
-                self.deliveries[intern(user), intern(line_item)] = ScoreDelivery(score, wall_ms, points is not None)
+                self.deliveries[self._key(user, line_item)] = ScoreDelivery(score, wall_ms, points is not None)
                 self.missing_columns.discard(line_item)
             case GradeRefused(_, user, line_item, score, refusal):
                 last = self.deliveries.get((user, line_item))
                 had_grade = last is not None and last.has_grade and not last.is_outdated
                 has_grade = had_grade and refusal.status != OVERRIDDEN and None not in (refusal.found, score.points)
                 delivery = ScoreDelivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
-                self.deliveries[intern(user), intern(line_item)] = delivery
+                self.deliveries[self._key(user, line_item)] = delivery
                 if refusal.status == 404:
                     self.missing_columns.add(line_item)
             case events.PlatformConnected():
