@@ -15,8 +15,8 @@ from engine.model.guarantees import JudgedGuarantee
 from engine.model.spelling import suggestion
 from quorumscope import _advice
 from quorumscope._errors import explained
-from quorumscope._showing import RunLog, ShowsRun
-from quorumscope._simulation import Simulation
+from quorumscope._showing import RunLog
+from quorumscope._simulation import ShowsReplay, Simulation
 from quorumscope._text import Table, as_text
 from webapp.arguments import plain
 from webapp.histories.files import history_files, read_file
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from webapp.rooms.standalone import ShownVerdict
 
 
-class Verdict(checks.Verdict, ShowsRun, frozen=True, kw_only=True):
+class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
     """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:

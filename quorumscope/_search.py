@@ -17,8 +17,8 @@ from engine.model.settings import named
 from engine.model.spelling import nearest
 from quorumscope._checks import Verdict, history_of
 from quorumscope._errors import explain_refusal, explained
-from quorumscope._showing import RunLog, ShowsRun
-from quorumscope._simulation import Simulation, scenario_of, settings_from
+from quorumscope._showing import RunLog
+from quorumscope._simulation import ShowsReplay, Simulation, scenario_of, settings_from
 from quorumscope._text import Table
 from webapp.arguments import checked, checked_fields
 from webapp.histories.verdicts import violation_sentence
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _LISTED_FAULTS_MAX = 4
 
 
-class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
+class Counterexample(counterexamples.Counterexample, ShowsReplay, frozen=True):
     """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
 
     As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
@@ -66,7 +66,7 @@ class Counterexample(counterexamples.Counterexample, ShowsRun, frozen=True):
         return [self._summary(), *self.replay()._description()]
 
 
-class SearchResult(counterexamples.SearchResult, ShowsRun, frozen=True):
+class SearchResult(counterexamples.SearchResult, ShowsReplay, frozen=True):
     """How far a search has come. The ``status`` is searching, found, none, or out_of_runs. Only found is truthy.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1

@@ -177,8 +177,6 @@ class ShowsRun:
 
     def _description_for(self, options: PlayerOptions) -> list[str | Table]:
         """Describe the run up to ``to_ms``. As in the player, a verdict about a later moment stays secret."""
-        from quorumscope._simulation import Simulation
-
         log = self._run_log()
         if log is None or options.to_ms is None:
             return self._description()
@@ -186,7 +184,11 @@ class ShowsRun:
         verdict = self._shown_verdict()
         if to_us == log.until_us or (verdict and verdict.at_us <= to_us):
             return self._description()
-        return Simulation._replayed(log, to_us)._description()
+        return self._description_until(log, to_us)
+
+    def _description_until(self, log: RunLog, until_us: Us) -> list[str | Table]:
+        """Describe the beginning of a run."""
+        raise NotImplementedError
 
     def _shown_verdict(self) -> "ShownVerdict | None":
         return None

@@ -52,7 +52,20 @@ _PLAIN_TYPES = frozenset((str, int, type(None)))
 _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
-class Simulation(Shortcuts, ShowsRun):
+class ShowsReplay(ShowsRun):
+    """Describes the beginning of its run by replaying it."""
+
+    def _description_until(self, log: RunLog, until_us: Us) -> list[str | Table]:
+        simulation = Simulation(log.scenario, log.seed)
+        for entry in log.commands:
+            if entry.at_us <= until_us:
+                simulation.run_until(entry.at_us)
+                simulation._run.apply(entry.command)
+        simulation.run_until(until_us)
+        return simulation._description()
+
+
+class Simulation(Shortcuts, ShowsReplay):
     """A simulated cluster. Send it commands, and advance its clock with ``run`` or ``run_until``.
 
     The common commands are methods, such as ``write`` and ``crash``. For the others, there's ``apply``.
@@ -319,16 +332,6 @@ class Simulation(Shortcuts, ShowsRun):
 
     def _run_log(self) -> RunLog | None:
         return None if self._is_rerolled else RunLog(self.scenario, self.seed, tuple(self._run.log), self.now_us)
-
-    @classmethod
-    def _replayed(cls, log: RunLog, until_us: Us) -> "Simulation":
-        simulation = cls(log.scenario, log.seed)
-        for entry in log.commands:
-            if entry.at_us <= until_us:
-                simulation.run_until(entry.at_us)
-                simulation._run.apply(entry.command)
-        simulation.run_until(until_us)
-        return simulation
 
     def _summary(self) -> str:
         settings = self.settings
