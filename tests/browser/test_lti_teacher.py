@@ -41,7 +41,14 @@ def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_p
             deadline = frame.get_by_label("Deadline for Quorums")
             frame.get_by_role("checkbox", name="Quorums").first.check()
             expect(deadline).to_have_value(re.compile("T23:59"))
+            last = frame.locator(".chapter").filter(has=frame.locator(".deadline")).last
+            last.get_by_role("checkbox").check()
+            expect(last.get_by_label("Deadline for")).not_to_have_value(deadline.input_value())
             deadline.fill("2090-03-05T12:00")
+            expect(last.get_by_label("Deadline for")).to_have_value("2090-03-12T12:00")
+            week_later_ms = page.evaluate("new Date('2090-03-12T12:00:59.999').getTime()")
+            expect(last.locator("[type=hidden]")).to_have_value(str(week_later_ms))
+            last.get_by_role("checkbox").uncheck()
             frame.get_by_role("button", name="Add to the course").click()
             with page.expect_navigation():
                 press(page, "Save and return to course")

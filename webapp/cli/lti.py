@@ -69,6 +69,8 @@ def list_platforms(as_json: bool) -> None:
             for platform in platforms.all
         ]
     print_list(facts, as_json, "{issuer}  {client_id}  {source}".format_map)
+    if not facts and not as_json:
+        click.echo("No platforms are registered. To add one, run: quorumscope lti invite", err=True)
 
 
 @lti.command()

@@ -38,6 +38,34 @@ function startDeadline(deadline) {
   update();
 }
 
+/**
+ * Suggest a week for each picked chapter, because missing work gets 0 at its deadline. A date that the teacher has set
+ * stays, and the chapters after it follow.
+ * @param {HTMLFormElement} form
+ */
+function spaceDeadlines(form) {
+  /** @type {Set<EventTarget | null>} */
+  const edited = new Set();
+  /** @type {NodeListOf<HTMLInputElement>} */
+  const fields = form.querySelectorAll("[type=datetime-local]");
+  const first = fields[0]?.value;
+  /** @param {Event} event */
+  const update = ({ target }) => {
+    edited.add(target);
+    let next = first;
+    for (const field of fields) {
+      if (!field.closest(".chapter")?.querySelector(":checked")) continue;
+      if (!edited.has(field)) field.value = next;
+      const due = new Date(field.value);
+      // While the teacher types, it may not be a date yet.
+      if (due.getTime() > now_ms) next = deadlineText(due.setDate(due.getDate() + 7));
+    }
+  };
+  // Before the deadlines are converted to ms.
+  form.addEventListener("input", update, { capture: true });
+  form.dispatchEvent(new Event("input"));
+}
+
 /** A frame can't see what the browser has stored for this site, but a window of its own can. @param {HTMLFormElement} form */
 function askInPopup(form) {
   const request = new URLSearchParams({ wanted: form.dataset.asksFor ?? "", ...visitor });
@@ -69,5 +97,6 @@ for (const form of document.forms) {
   });
 }
 for (const deadline of document.querySelectorAll(".deadline")) startDeadline(deadline);
+for (const form of document.forms) spaceDeadlines(form);
 for (const time of document.querySelectorAll("time")) time.textContent = moment(Number(time.dataset.ms));
 document.forms.namedItem("deep-link")?.submit();

@@ -140,6 +140,8 @@ def test_every_worker_knows_a_platform_until_it_is_removed(worker: Worker, moodl
         assert worker.run("list").stdout.split() == [moodle.url, tool.client_id, "invitation"]
         assert worker.run("remove", moodle.url, "another", "--yes").exit_code == 2
         assert worker.run("remove", moodle.url, tool.client_id, "--yes").exit_code == 0
+        assert "lti invite" in worker.run("list").stderr
+        assert worker.run("list", "--json").output == "[]\n"
         with pytest.raises(Refused):
             other.platforms.verify(id_token(moodle, tool))
 

@@ -25,7 +25,8 @@ def school(tmp_path: Path) -> Iterator[School]:
 
 
 def stored(school: School, megabytes: int, students: int = 0) -> str:
-    row, _ = school.classes.create("Quorums", chapters=[MEGABYTE] * megabytes)
+    chapters = [(f"c{number + 1}", MEGABYTE) for number in range(megabytes)]
+    row, _ = school.classes.create("Quorums", chapters=chapters)
     for number in range(students):
         school.classes.join(row.id, JoinRequest(f"Student {number}"))
     return row.id
