@@ -55,6 +55,8 @@ _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 class ShowsReplay(ShowsRun):
     """Describes the beginning of its run by replaying it."""
 
+    __slots__ = ()
+
     def _description_until(self, log: RunLog, until_us: Us) -> list[str | Table]:
         simulation = Simulation(log.scenario, log.seed)
         for entry in log.commands:
