@@ -1,4 +1,4 @@
-"""What an operator learns about a platform, and the button in a platform's frame, against Open edX's code."""
+"""What an operator learns about a platform, and a refusal in a platform's frame, against Open edX's code."""
 
 import html
 import re
@@ -126,19 +126,12 @@ def test_doctor_finds_a_wrong_registration(registration: Path, right: str, wrong
 
 
 @pytest.mark.browser
-def test_after_a_refused_launch_the_button_says_what_to_do(platform: str, tool: Server, browser: Browser) -> None:
-    """The platform would only say "Invalid request". The link leads nowhere, so the launch is refused."""
+def test_after_a_refused_launch_the_frame_says_what_to_do(platform: str, tool: Server, browser: Browser) -> None:
+    """The course has no class, so the launch is refused."""
     with browser.new_context() as context:
         page = context.new_page()
-
-        def click() -> str:
-            with context.expect_page() as opened:
-                page.frame_locator("iframe").get_by_role("link").click()
-            expect(opened.value.get_by_role("main")).to_be_visible()
-            return opened.value.get_by_role("main").inner_text()
-
+        refusal = page.frame_locator("iframe").get_by_role("main")
         page.goto(course_page(platform, tool))
-        refusal = click()
-        assert "Reload the page of your course" in click()
+        expect(refusal).to_contain_text("Ask them to open this activity once")
         page.reload()
-        assert click() == refusal
+        expect(refusal).to_contain_text("Ask them to open this activity once")
