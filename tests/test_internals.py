@@ -9,13 +9,16 @@ from importlib import metadata
 
 import engineio.packet
 import engineio.socket
+import msgspec
 import pytest
 import socketio
+import sqlalchemy
 from packaging.requirements import Requirement
 
 from tests.support import ROOT
 from webapp.server.transport.sessions import Session
 from webapp.static_site import downloads
+from webapp.store.rows import struct_of
 
 
 def parameters(function: Callable[..., object]) -> list[str]:
@@ -111,6 +114,32 @@ def test_internals_of_pylti1p3next() -> None:
     assert parameters(ServiceConnector._cache_access_token) == ["self", "scope_key", "access_token", "expires_in"]
     caller = inspect.getsource(ServiceConnector.get_access_token)
     assert "self._get_cached_access_token(" in caller and "self._cache_access_token(" in caller
+
+
+def test_internals_of_msgspec() -> None:
+    """For engine/checks/history.py, engine/model/outcomes.py, and webapp/lessons/experiment.py, which read errors."""
+
+    class Write(msgspec.Struct, forbid_unknown_fields=True):
+        end: int
+
+    for given, message in (
+        ({"end": ""}, "Expected `int`, got `str` - at `$[0].end`"),
+        ({"start": 1, "end": 2}, "Object contains unknown field `start` - at `$[0]`"),
+        ({}, "Object missing required field `end` - at `$[0]`"),
+    ):
+        with pytest.raises(msgspec.ValidationError, match=f"^{re.escape(message)}$"):
+            msgspec.convert([given], list[Write])
+
+
+def test_internals_of_sqlalchemy() -> None:
+    """For webapp/store/rows.py. A field with another name than its column has broken a release before."""
+
+    class Room(msgspec.Struct):
+        realm: str = msgspec.field(name="class_id")
+
+    with sqlalchemy.create_engine("sqlite://", poolclass=sqlalchemy.NullPool).connect() as connection:
+        row = connection.execute(sqlalchemy.select(sqlalchemy.literal("a").label("class_id"))).one()
+    assert struct_of(row, Room) == Room("a")
 
 
 def test_internals_of_zensical() -> None:

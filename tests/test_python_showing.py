@@ -76,11 +76,11 @@ def test_only_a_violation_in_a_run_has_a_stage(tmp_path: Path) -> None:
 
 def test_without_playwright_an_image_says_what_to_install(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setitem(sys.modules, "playwright", None)
-    with pytest.raises(RuntimeError, match=r"-m pip install playwright$"):
+    with pytest.raises(RuntimeError, match=r"-m pip install -r .+images\.txt'?$"):
         stale_read().save(tmp_path / "run.png")
     result = CliRunner().invoke(run, ["leader-dies", "-o", str(tmp_path / "run.svg")])
     assert result.exit_code == 2
-    assert "-m pip install playwright" in result.stderr
+    assert "images.txt" in result.stderr
     stale_read().save(tmp_path / "run.html")
     assert [path.name for path in tmp_path.iterdir()] == ["run.html"]
 

@@ -4,7 +4,7 @@ Newer syntax is rewritten for the oldest browsers in browsers.json: by esbuild i
 sheets, where esbuild would leave ``light-dark()`` as it is.
 
 A wheel comes with its bundles. In a checkout, the server makes them again whenever a file has changed, with the
-tools that hatch_build.py has left there.
+tools that tools/install/vendor.py has left there.
 """
 
 import hashlib

@@ -7,6 +7,8 @@ _ROOT = _HERE if (_HERE / "static").is_dir() else _HERE.parent
 
 STATIC = _ROOT / "static"
 TEMPLATES = _ROOT / "templates"
+# The tested versions of all packages, with their hashes.
+LOCKS = _ROOT / "requirements"
 # The course and all texts. They are always inside the package.
 CONTENT = _HERE / "content"
 # The oldest version of each browser that the pages work in. The build, the checks, and the pages all read it.

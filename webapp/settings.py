@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from msgspec import Struct
 
 from webapp import system
+from webapp.extras import install_command
 
 # The variable that names another file with settings than the system's default.
 SETTINGS_VARIABLE = "QUORUMSCOPE_SETTINGS"
@@ -274,15 +275,15 @@ def from_environment(environ: Mapping[str, str]) -> ServerSettings:
 
 def _require_extras(settings: ServerSettings) -> None:
     """Raise SettingError if a setting needs a library that isn't installed."""
-    for is_needed, why, extra, module in (
-        (settings.async_mode == "gevent", "QUORUMSCOPE_ASYNC=gevent", "gevent", "gevent"),
-        (settings.accounts == "oidc", "QUORUMSCOPE_ACCOUNTS=oidc", "oidc", "authlib"),
-        (settings.lti, "QUORUMSCOPE_LTI", "lti", "pylti1p3"),
-        (settings.database_url, "DATABASE_URL", "postgresql", "pg8000"),
-        (settings.redis_url, "REDIS_URL", "redis", "redis"),
+    for is_needed, why, module in (
+        (settings.async_mode == "gevent", "QUORUMSCOPE_ASYNC=gevent", "gevent"),
+        (settings.accounts == "oidc", "QUORUMSCOPE_ACCOUNTS=oidc", "authlib"),
+        (settings.lti, "QUORUMSCOPE_LTI", "pylti1p3"),
+        (settings.database_url, "DATABASE_URL", "pg8000"),
+        (settings.redis_url, "REDIS_URL", "redis"),
     ):
         if is_needed and find_spec(module) is None:
-            raise SettingError(f"{why} needs another library. Run: pip install 'quorumscope[{extra}]'")
+            raise SettingError(f"{why} needs another library. Run: {install_command('site')}")
 
 
 def _refuse_misspelled(names: Iterable[str]) -> None:

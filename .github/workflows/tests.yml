@@ -27,7 +27,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
-      # `pip install` takes the newest versions, so try those once a week.
+      # Once a week, find out whether the locks can be upgraded.
       - if: github.event_name == 'schedule'
         run: make lock PYTHON=python ARGS=--upgrade
       - run: make test PYTHON=python ARGS="-m 'not (long or deploy)'"
@@ -49,9 +49,8 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
-      - run: python -m venv .venv
       # Runners have compilers, but laptops don't.
-      - run: ${{ matrix.programs }}/pip install .
+      - run: python run.py --install build-site
         env:
           PIP_ONLY_BINARY: ":all:"
       - run: ${{ matrix.programs }}/python -P tests/deployment/smoke.py

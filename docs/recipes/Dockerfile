@@ -5,7 +5,7 @@ FROM base AS build
 WORKDIR /source
 COPY requirements requirements
 RUN python -m venv /opt/build \
-    && /opt/build/bin/pip install --no-cache-dir --require-hashes --requirement requirements/run.txt \
+    && /opt/build/bin/pip install --no-cache-dir --require-hashes --requirement requirements/build-site.txt \
     && python -m venv /opt/quorumscope \
     && /opt/quorumscope/bin/pip install --no-cache-dir --require-hashes --requirement requirements/site.txt
 COPY . .

@@ -17,19 +17,20 @@ WINDOWS, WINDOWS_ON_ARM = "x86_64-pc-windows-msvc", "aarch64-pc-windows-msvc"
 INTEL_MAC, ARM_MAC = "x86_64-apple-darwin", "aarch64-apple-darwin"
 OLDEST_MACOS = "12.0"
 
+# build-site.txt contains run.txt and build.txt.
 # The combinations of a lock, a system, and a Python that lack a wheel.
 NEED_A_COMPILER = {
     # PyYAML
-    *product(["run", "site"], [WINDOWS_ON_ARM], ["3.11"]),
+    *product(["build-site", "site"], [WINDOWS_ON_ARM], ["3.11"]),
     # What mutmut depends on
     *product(["test"], [WINDOWS_ON_ARM, INTEL_MAC], PYTHONS),
     # gevent, whose wheel needs a newer macOS
     *product(["site", "test"], [INTEL_MAC, ARM_MAC], ["3.11"]),
 }
-SAMPLE = set(product(["run"], [WINDOWS, INTEL_MAC], PYTHONS[-1:]))
+SAMPLE = set(product(["build-site"], [WINDOWS, INTEL_MAC], PYTHONS[-1:]))
 CASES = [
     pytest.param(*case, marks=pytest.mark.deploy if case in SAMPLE else pytest.mark.long)
-    for case in product(["run", "site", "test"], [WINDOWS, WINDOWS_ON_ARM, INTEL_MAC, ARM_MAC], PYTHONS)
+    for case in product(["build-site", "site", "test"], [WINDOWS, WINDOWS_ON_ARM, INTEL_MAC, ARM_MAC], PYTHONS)
     if case not in NEED_A_COMPILER
 ]
 

@@ -1,7 +1,6 @@
 """Build and install a real wheel as a user would, and check what tracked files contain."""
 
 import ast
-import hashlib
 import json
 import os
 import re
@@ -22,14 +21,14 @@ from playwright.sync_api import Browser, expect
 
 import webapp
 from tests.support import ROOT
+from tests.support.deployment.checkout import copy_project
 from tests.support.deployment.wine import Wine
 from tests.support.project import PACKAGES, project_files
 from tests.support.server import START_WITHIN_S, Server
+from tools.install import vendor
 from webapp.lab.exercises import exercises
 
 SMOKE = Path(__file__).with_name("smoke.py")
-
-STAMPED_FILES = ("package-lock.json", "hatch_build.py")
 
 # Trust the same certificates as the system, for networks with a proxy.
 UV = (Path(sys.executable).with_name("uv"), "--system-certs")
@@ -56,10 +55,7 @@ def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> s
 @pytest.fixture(scope="module", params=["fetched before", pytest.param("to fetch", marks=pytest.mark.long)])
 def checkout(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy this checkout, with its browser libraries, or so that the build has to fetch them."""
-    checkout = tmp_path_factory.mktemp("checkout")
-    for file in project_files():
-        (checkout / file).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / file, checkout / file)
+    checkout = copy_project(tmp_path_factory.mktemp("checkout"))
     assert not (checkout / "static" / "vendor").exists()
     if request.param == "fetched before":
         shutil.copytree(ROOT / "static" / "vendor", checkout / "static" / "vendor")
@@ -91,9 +87,9 @@ def installed(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.slow
 def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> None:
     expected = {
-        Path("webapp", file) if file.parts[0] in ("static", "templates") else file
+        Path("webapp", file) if file.parts[0] in ("requirements", "static", "templates") else file
         for file in project_files()
-        if file.parts[0] in (*PACKAGES, "static", "templates")
+        if file.parts[0] in (*PACKAGES, "requirements", "static", "templates")
     }
     vendored = ("codemirror.js", "socket.io-client.js", "gifenc.js", "lit.js", "polyfills.js", "LICENSES.txt", ".stamp")
     alphabets = ("latin", "latin-ext", "cyrillic", "cyrillic-ext", "greek", "greek-ext", "vietnamese")
@@ -115,7 +111,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
     assert {"base.css", "lesson_page.js"} <= {file.name for file in bundles}
     assert carried - docs - lab - bundles == expected >= {Path(package, "py.typed") for package in PACKAGES}
     assert all(b"export{" in library for library in libraries)
-    assert stamp == hashlib.sha256(b"".join((ROOT / n).read_bytes() for n in STAMPED_FILES)).hexdigest()
+    assert stamp == vendor.stamp()
 
 
 @pytest.mark.slow
@@ -268,7 +264,7 @@ def _locked(file: str) -> set[tuple[str, str]]:
 @pytest.mark.slow
 def test_every_imported_package_is_declared() -> None:
     names_of = packages_distributions()
-    for folders, groups in (PACKAGES, ()), (("tests",), ("test",)):
+    for folders, groups in (PACKAGES, ()), (("tests",), ("build", "test")):
         declared = {
             canonicalize_name(requirement.name)
             for requirement in _declared("all", "build-site", "images", groups=groups)
@@ -281,7 +277,9 @@ def test_every_imported_package_is_declared() -> None:
     ("file", "extras", "groups"),
     [
         ("site", ["all"], ()),
-        ("run", ["build-site"], ("build",)),
+        ("run", [], ()),
+        ("build-site", ["build-site"], ("build",)),
+        ("notebook", ["images"], ("notebook",)),
         ("test", ["all", "build-site", "images"], ("build", "test")),
     ],
 )
@@ -291,7 +289,22 @@ def test_the_locks_match_what_is_declared_and_tested(file: str, extras: list[str
     assert locked <= _locked("test")
     for expected in _declared(*extras, groups=groups):
         versions = [version for name, version in locked if name == canonicalize_name(expected.name)]
-        assert versions or (file, expected.name) == ("run", "pip"), expected
+        assert versions or (file, expected.name) == ("build-site", "pip"), expected
         # A requirement for one system only has to fit that system's version.
         fits = any if expected.marker else all
         assert fits(map(expected.specifier.contains, versions)), expected
+
+
+def test_the_small_locks_are_parts_of_the_others() -> None:
+    assert set() < _locked("build") < _locked("build-site")
+    assert set() < _locked("images") < _locked("notebook")
+
+
+def test_every_documented_installation_uses_a_lock() -> None:
+    pages = [file for file in project_files() if file.suffix in (".md", ".ipynb") and file.name != "CHANGELOG.md"]
+    commands = [
+        line for page in pages for line in re.findall(r"(?:pip install|uvx) [^`\n]*", (ROOT / page).read_text())
+    ]
+    assert commands
+    locked = r"pip install(?:(?: -r \S+\.txt)+| --no-deps \S+\.whl| --no-deps --no-build-isolation [./]+)"
+    assert [command for command in commands if not re.fullmatch(locked, command)] == []

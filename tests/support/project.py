@@ -6,7 +6,18 @@ from tests.support import ROOT
 
 PACKAGES = ("engine", "quorumscope", "webapp")
 FOLDERS = (*PACKAGES, ".ci", ".github", "docs", "examples", "requirements", "static", "templates", "tests", "tools")
-AT_THE_TOP = ("*.md", "*.json*", "*.toml", "*.yml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
+AT_THE_TOP = (
+    "*.md",
+    "*.json*",
+    "*.toml",
+    "*.yml",
+    ".gitignore",
+    ".npmrc",
+    "hatch_build.py",
+    "run.py",
+    "LICENSE",
+    "Makefile",
+)
 NOT_OURS = {".DS_Store", ".env", "__pycache__", "vendor"}
 
 

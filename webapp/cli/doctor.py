@@ -25,6 +25,7 @@ from webapp import __version__, system
 from webapp.cli.console import json_option
 from webapp.cli.status import Status, overall, status_help
 from webapp.cli.upgrade import upgrade_effects
+from webapp.extras import install_command
 from webapp.lessons.experiment import BrokenLesson
 from webapp.paths import lab_runtime
 from webapp.server import DOCTOR, SOCKETS
@@ -150,7 +151,7 @@ def check_lab() -> Finding:
         return ok("The lab has its Python for browsers.")
     return problem(
         "The lab can't run code, because its Python for browsers is missing. In a checkout, `make run` builds it (see"
-        " .venv/build.log). Otherwise, install Quorumscope again."
+        " .venv/install.log). Otherwise, install Quorumscope again."
     )
 
 
@@ -278,8 +279,8 @@ def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Findi
             yield from check_platforms(settings.lti, store)
         else:
             yield problem(
-                "A learning platform is registered, but can't use this site. Set QUORUMSCOPE_SITE, and run: pip install"
-                " 'quorumscope[lti]'"
+                "A learning platform is registered, but can't use this site. Set QUORUMSCOPE_SITE, and run: "
+                + install_command("site")
             )
 
 

@@ -9,6 +9,7 @@ import click
 from engine.model.outcomes import Refused
 from webapp.cli.admin import Stores, format_time, open_stores, print_list, yes_option
 from webapp.cli.console import fail, json_option
+from webapp.extras import install_command
 from webapp.server.limits.retention import DAY_MS, wall_ms
 from webapp.settings import SettingError
 from webapp.store.platform_store import PlatformStore
@@ -24,7 +25,7 @@ def _open_platforms() -> Iterator[tuple[Stores, PlatformStore, "Platforms"]]:
         if not stores.settings.site and not stores.settings.lti:
             fail("a platform needs the site's address. Set QUORUMSCOPE_SITE, and restart the server.")
         if not stores.settings.offers_lti:
-            fail("LTI needs another library. Run: pip install 'quorumscope[lti]'. Then restart the server.")
+            fail(f"LTI needs another library. Run this, and then restart the server: {install_command('site')}")
         if not is_upgraded(stores.rooms.database):
             fail("the database is from an earlier version. Start this version's server, which upgrades it.")
         from webapp.assignments.lti.platforms import Platforms

@@ -21,6 +21,7 @@ from msgspec import Struct, structs
 from engine.model.units import MS, Us
 from webapp import system
 from webapp.bundles import bundles_of
+from webapp.extras import install_command
 from webapp.i18n.catalog import ENGLISH, all_words
 from webapp.paths import STATIC
 from webapp.rooms.player_options import PlayerOptions
@@ -137,7 +138,7 @@ class _HiddenBrowser:
         if not find_spec("playwright"):
             raise CannotDraw(
                 "Images need Playwright, and Chrome, Edge, or Chromium. A name that ends in .html needs neither."
-                f" Run: {python} -m pip install playwright"
+                f" Run: {install_command('images')}"
             )
         arguments = ["-P", str(Path(__file__).with_name("image_browser.py")), python]
         environment = os.environ | {"PYTHONIOENCODING": "utf-8"}

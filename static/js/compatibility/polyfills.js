@@ -1,5 +1,6 @@
 /** What the oldest supported browsers lack. Only they load this (detect.js), before the page's own script. */
 import "polyfills";
+import "./arrays.js";
 import { polyfillHas } from "./has.js";
 
 /** Before 119, Firefox has no properties for these attributes. */

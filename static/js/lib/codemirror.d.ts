@@ -1,4 +1,4 @@
-/** The parts of CodeMirror that hatch_build.py bundles into one module. */
+/** The parts of CodeMirror that tools/install/vendor.py bundles into one module. */
 declare module "codemirror" {
   export * from "@codemirror/commands";
   export * from "@codemirror/lang-python";

@@ -9,7 +9,7 @@ import { t } from "./words.js";
 
 const THIS_COMPUTER = /^(127(\.\d+){3}|0\.0\.0\.0|\[::(1|ffff:7f\w\w:\w+)?\]|(.+\.)?localhost\.?)$/;
 const CHECK_NETWORK_MS = 3000;
-const SHARE_COMMANDS = ["make run ARGS=--share", "quorumscope serve --share"];
+const SHARE_COMMANDS = ["make run ARGS=--share", "py run.py --share", "quorumscope serve --share"];
 
 /** Return a full URL for another device. @param {string} path */
 export function sharedUrlOf(path) {

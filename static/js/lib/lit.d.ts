@@ -1,4 +1,4 @@
-/** The parts of lit-html that hatch_build.py bundles into one module. */
+/** The parts of lit-html that tools/install/vendor.py bundles into one module. */
 declare module "lit" {
   export * from "lit-html";
   export * from "lit-html/directive.js";

@@ -1,2 +1,2 @@
-/** The libraries that hatch_build.py bundles under this name. They export nothing. */
+/** The libraries that tools/install/vendor.py bundles under this name. They export nothing. */
 declare module "polyfills";

@@ -3,6 +3,7 @@
 import errno
 import os
 import re
+import shlex
 import socket
 import subprocess
 import sys
@@ -150,28 +151,30 @@ def test_a_limit_of_0_means_no_limit() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "module", "extra"),
+    ("given", "module"),
     [
-        ({"QUORUMSCOPE_ASYNC": "gevent"}, "gevent", "gevent"),
-        ({"DATABASE_URL": "postgresql://owner@db/quorum"}, "pg8000", "postgresql"),
-        ({"REDIS_URL": "redis://cache"}, "redis", "redis"),
-        ({"QUORUMSCOPE_LTI": __file__}, "pylti1p3", "lti"),
+        ({"QUORUMSCOPE_ASYNC": "gevent"}, "gevent"),
+        ({"DATABASE_URL": "postgresql://owner@db/quorum"}, "pg8000"),
+        ({"REDIS_URL": "redis://cache"}, "redis"),
+        ({"QUORUMSCOPE_LTI": __file__}, "pylti1p3"),
         (
             {"QUORUMSCOPE_ACCOUNTS": "oidc"}
             | dict.fromkeys(("QUORUMSCOPE_OIDC_CLIENT_ID", "QUORUMSCOPE_OIDC_CLIENT_SECRET"), "quorum")
             | {"QUORUMSCOPE_OIDC_ISSUER": "https://id.example.org"},
             "authlib",
-            "oidc",
         ),
     ],
 )
 def test_if_a_library_is_missing_the_error_says_how_to_install_it(
-    given: dict[str, str], module: str, extra: str, monkeypatch: pytest.MonkeyPatch
+    given: dict[str, str], module: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from_environment(given)
     monkeypatch.setitem(sys.modules, module, None)
-    with pytest.raises(SettingError, match=re.escape(f"pip install 'quorumscope[{extra}]'")):
+    with pytest.raises(SettingError, match="Run: ") as error:
         from_environment(given)
+    *command, lock = shlex.split(str(error.value).partition("Run: ")[2])
+    assert command == [sys.executable, "-m", "pip", "install", "-r"]
+    assert re.search(rf"^{module}\w*==", Path(lock).read_text(), re.M)
 
 
 def test_openid_needs_all_of_its_settings() -> None:

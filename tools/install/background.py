@@ -1,0 +1,51 @@
+"""Get the lab and the docs while the server runs.
+
+This process reads the server's output, and passes it on. That tells it when the server is up, and when it has ended.
+"""
+
+import signal
+import sys
+import threading
+
+from tools.install import steps
+from tools.install.environment import CannotInstall, Environment
+from webapp.paths import lab_runtime
+
+# The first page gets the processor and the network to itself for this long.
+HEAD_START_S = 2
+
+
+def main() -> None:
+    stopping = threading.Event()
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: stopping.set())
+    environment = Environment()
+    for line in sys.stdin.buffer:
+        sys.stdout.buffer.write(line)
+        sys.stdout.flush()
+        if line.startswith(b"Quorumscope is at "):
+            threading.Thread(target=get_lab_and_docs, args=(environment, stopping), daemon=True).start()
+    stopping.set()
+    environment.stop()
+
+
+def get_lab_and_docs(environment: Environment, stopping: threading.Event) -> None:
+    if stopping.wait(HEAD_START_S):
+        return
+    is_missing = lab_runtime() is None
+    if is_missing:
+        print("You can start now. The lab and the docs are being set up in the background.", flush=True)
+    try:
+        for step in steps.extra(environment, "build-site"):
+            if not step.is_done():
+                step.run()
+    except (CannotInstall, OSError) as error:
+        if not stopping.is_set():
+            print(f"{error}\nThis only affects the lab and the docs. The next start tries again.", file=sys.stderr)
+        return
+    if is_missing:
+        print("The lab and the docs are ready.", flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,121 @@
+"""The virtual environment in .venv: create it, and run its Python and its pip."""
+
+import os
+import re
+import subprocess
+import sys
+import venv
+from importlib.metadata import distributions
+from importlib.util import find_spec
+
+from tools.install import ROOT
+
+FOLDER = ROOT / ".venv"
+PYTHON = FOLDER / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
+LOG = FOLDER / "install.log"
+
+_PRINT_SITE_PACKAGES = "import sys, sysconfig; sys.version_info >= (3, 11) and print(sysconfig.get_path('purelib'))"
+# pip has the same exit status for every failure.
+_NO_CONNECTION = re.compile(r"from versions: none|ConnectionPool|Connection broken|HTTP error|incomplete-download")
+
+
+class CannotInstall(Exception):
+    """The message is one sentence that says what to do."""
+
+
+class Environment:
+    """Open .venv. If it has no Python that we can use, create it again. Raises CannotInstall or OSError."""
+
+    def __init__(self) -> None:
+        self._processes: list[subprocess.Popen[str]] = []
+        self._is_stopped = False
+        self._site_packages = _site_packages() or _create()
+
+    def versions(self) -> dict[str, str]:
+        """Return the installed packages' versions, by their names as a lock spells them."""
+        packages = (package.metadata for package in distributions(path=[self._site_packages]))
+        return {re.sub(r"[_.]", "-", each["Name"].lower()): each["Version"] for each in packages if "Name" in each}
+
+    def source(self) -> str | None:
+        """Return pip's record of where Quorumscope was installed from, and whether it's editable."""
+        for package in distributions(name="quorumscope", path=[self._site_packages]):
+            return package.read_text("direct_url.json")
+        return None
+
+    def run(self, module: str, *arguments: str) -> None:
+        """Run a module in the checkout, and add its output to the log. Raises CannotInstall."""
+        command = [str(PYTHON), "-X", "utf8", "-m", module, *arguments]
+        with subprocess.Popen(
+            command,
+            cwd=ROOT,
+            env=_variables(),
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            encoding="utf-8",
+            errors="replace",
+        ) as process:
+            self._processes.append(process)
+            if self._is_stopped:
+                process.terminate()
+            output, _ = process.communicate()
+        if output:
+            with LOG.open("a", encoding="utf-8", newline="\n") as log:
+                log.write(f"== {module} {' '.join(arguments)}\n{output}\n")
+        if process.returncode:
+            raise CannotInstall(_explain(module, output))
+
+    def pip_install(self, *arguments: str) -> None:
+        # Python compiles a module when it's first imported, and most of the installed ones never are.
+        self.run("pip", "install", "--no-compile", "--no-deps", "--disable-pip-version-check", "--no-input", *arguments)
+
+    def stop(self) -> None:
+        """End the modules that other threads run, now or later."""
+        self._is_stopped = True
+        for process in self._processes:
+            process.terminate()
+
+
+def _variables() -> dict[str, str]:
+    """Return the environment variables for the Python in .venv."""
+    # With pip's five retries, a blocked network would take minutes to report.
+    defaults = {"PIP_RETRIES": "1"}
+    return defaults | dict(os.environ) | {"PIP_USER": "no"}
+
+
+def _site_packages() -> str:
+    """Return the folder of the installed packages, or "" if the environment's Python is gone or too old."""
+    try:
+        command = [PYTHON, "-X", "utf8", "-c", _PRINT_SITE_PACKAGES]
+        return subprocess.run(command, capture_output=True, encoding="utf-8", check=False).stdout.strip()
+    except OSError:
+        return ""
+
+
+def _create() -> str:
+    version = f"{sys.version_info.major}.{sys.version_info.minor}"
+    if not find_spec("ensurepip"):
+        raise CannotInstall(
+            f"A part of Python is missing, so run `sudo apt install python{version}-venv`, and try again."
+        )
+    tested = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+    if version not in tested:
+        print(f"We haven't tested Python {version}. If it fails, delete .venv, and use {tested[0]} to {tested[-1]}.")
+    if os.pathsep in str(FOLDER):
+        raise CannotInstall(f"Python can't install into a path with a '{os.pathsep}', so rename or move this folder.")
+    venv.create(FOLDER, clear=True, symlinks=os.name != "nt")
+    return _site_packages()
+
+
+def _explain(module: str, output: str) -> str:
+    """Return one sentence about the output of a module that has failed."""
+    if "No space left on device" in output:
+        return "The disk is full, so free some space, and try again."
+    if module == "pip" and _NO_CONNECTION.search(output):
+        mirror = re.search(r"Looking in indexes: (.+)", output)
+        registry = f"PyPI's mirror at {mirror[1]}" if mirror else "PyPI"
+        return f"Can't download from {registry}, so check your connection, or set PIP_INDEX_URL to a mirror that works."
+    lines = output.strip().splitlines()
+    # Our own modules end with such a sentence.
+    if len(lines) == 1:
+        return lines[0]
+    return f"{module} has failed, so read why at the end of {LOG}, or delete .venv and try again."
