@@ -1,10 +1,13 @@
 """Run the docs' examples, and check that what the docs mention exists."""
 
 import doctest
+import inspect
 import json
 import re
 import subprocess
 import sys
+from importlib import import_module
+from operator import attrgetter
 from pathlib import Path
 
 import click
@@ -17,6 +20,7 @@ from webapp.cli import COMMANDS, main
 from webapp.i18n.catalog import ENGLISH
 
 DOCS = ROOT / "docs"
+README = (ROOT / "README.md").read_text()
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 SOURCES = (".github", "docs", "engine", "examples", "quorumscope", "static", "templates", "tests", "tools", "webapp")
 
@@ -126,13 +130,28 @@ def test_contributing_names_files_and_functions_that_exist() -> None:
         assert re.search(defined, (ROOT / file).read_text(), re.M), f"{file} has no {function}"
 
 
-def test_the_readme_leads_to_the_lines_that_decide() -> None:
-    rows = re.findall(r"^\| (.+) \| `(\S+)` \| `(\S+)` in \[.+\]\((.+)\) \|$", (ROOT / "README.md").read_text(), re.M)
-    assert len(rows) == 2
-    for rule, in_example, in_engine, engine_file in rows:
-        for file, name in (("examples/leaderless.py", in_example), (engine_file, in_engine)):
-            _, _, rest = (ROOT / file).read_text().partition(f"def {name.split('.')[-1]}(")
-            assert f"# {rule}" in rest.partition("def ")[0], f"{name} in {file}"
+def source_of(file: str, name: str) -> str:
+    """Return the code of a class, function, or method. Raises AttributeError if the file doesn't define it."""
+    module = import_module(file.removesuffix(".py").replace("/", "."))
+    definition = attrgetter(name)(module)
+    assert definition.__module__ == module.__name__, f"{file} only imports {name}"
+    return inspect.getsource(definition)
+
+
+def test_the_readme_leads_from_each_idea_to_its_code() -> None:
+    places = re.findall(r"\| \[`(\S+)`\]\((\S+)\) \|$", README, re.M)
+    sources = {name: source_of(file, name) for name, file in places}
+    assert len(sources) == 7
+    assert "# A write becomes OK" in sources["Tally.verdict"]
+    assert "# The higher version wins" in sources["merge"]
+    assert "w + r > n" in sources["QuorumTracker.overlap"]
+
+
+@pytest.mark.parametrize("rule", ["A write becomes OK", "The higher version wins"])
+def test_the_readme_leads_to_the_lines_of_the_example_that_decide(rule: str) -> None:
+    (method,) = re.findall(rf"{rule} in\s`\w+\.(\w+)`", README, re.I)
+    _, _, rest = (ROOT / "examples" / "leaderless.py").read_text().partition(f"def {method}(")
+    assert f"# {rule}" in rest.partition("def ")[0]
 
 
 def test_every_link_and_path_in_the_docs_leads_somewhere() -> None:

@@ -16,7 +16,7 @@ import pytest
 from PIL import Image, ImageChops
 from playwright.sync_api import Page, expect
 
-from engine.model.commands import AddNode
+from engine.model.commands import AddNode, Gossip
 from tests.support import ROOT
 from tests.support.browser import class_scenes, runs
 from tests.support.browser.axe import check_accessible
@@ -281,23 +281,27 @@ def test_the_animation_in_the_readme_shows_what_its_description_says(
         (11.0, runs.Write("A", "x", "plum")),
         *((13.8, runs.Restart(node)) for node in ("n1", "n2")),
         (14.6, runs.Read("B", "x")),
+        (17.8, Gossip()),
     ]
-    page = open_page(runs.link(server, *story, until_ms=18, scenario="five-nodes"))
+    page = open_page(runs.link(server, *story, until_ms=21, scenario="five-nodes"))
     page.wait_for_function("() => window.quorumscope.timeline.from_us === 0")
     # The caption and the cluster.
     top, stage = (page.locator(part).bounding_box() for part in ("#caption", "#stage"))
     assert top and stage
     clip = stage | {"y": top["y"], "height": stage["y"] + stage["height"] - top["y"]}
     frames = []
-    for at_us in range(10_000, 17_000, 40):
+    for at_us in range(10_000, 20_400, 40):
         page.evaluate("at_us => window.quorumscope.playhead.seek(at_us)", at_us)
         painted(page)
         settled(page)
         frames.append(Image.open(io.BytesIO(page.screenshot(clip=clip))).convert("RGB"))
+    expect(page.locator("g.node[data-version='2']", has_text="plum")).to_have_count(5)
+    # Between the read and the gossip.
+    page.evaluate("window.quorumscope.playhead.seek(17_000)")
     expect(page.locator("g.client[data-client=B][data-outcome=ok]")).to_contain_text("plum")
     expect(page.locator("g.node", has_text="apple")).to_have_count(2)
     # With one palette, a frame only stores what has changed.
-    samples = Image.new("RGB", (frames[0].width, frames[0].height * 7))
+    samples = Image.new("RGB", (frames[0].width, frames[0].height * len(frames[::25])))
     for place, frame in enumerate(frames[::25]):
         samples.paste(frame, (0, place * frame.height))
     palette = samples.quantize(255, Image.Quantize.MAXCOVERAGE)

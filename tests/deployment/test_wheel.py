@@ -145,10 +145,9 @@ def test_the_installed_command_runs_from_any_folder(installed: Path, tmp_path: P
 
 
 @pytest.mark.slow
-def test_the_example_in_the_readme_prints_what_the_readme_says(installed: Path, tmp_path: Path) -> None:
-    example, output = re.findall(r"^```\w+\n(.*?)^```", (ROOT / "README.md").read_text(), re.M | re.S)
-    (tmp_path / "example.py").write_text(example)
-    assert run(installed / "python", "example.py", cwd=tmp_path) == output
+def test_the_first_python_example_prints_what_the_docs_say(installed: Path, tmp_path: Path) -> None:
+    report = run(installed / "python", "-m", "doctest", "-v", ROOT / "docs" / "start" / "python.md", cwd=tmp_path)
+    assert "'violated'" in report and "Test passed." in report
 
 
 @pytest.mark.slow
