@@ -60,7 +60,6 @@ nav:
       - Reading list: ideas/reading.md
       - ideas/simplifications.md
       - ideas/real-databases.md
-      - ideas/comparison.md
   - Reference:
       - reference/python.md
       - reference/commands.md

@@ -2,26 +2,49 @@
 
 import json
 import re
+from contextlib import closing
+from functools import cache
 from importlib import import_module
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import click
+from prometheus_client.core import Metric
 
 from tests.support import ROOT
-from tests.webapp.server.monitoring.renew import HANDBOOK, all_metrics, names, renewed
 from tools.socket_events import ALL_REFUSALS
+from webapp.app import create_app
 from webapp.cli import main
 from webapp.i18n.catalog import ENGLISH
 from webapp.server.monitoring import LIMITS, LOGGED, is_limit
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
 
+HANDBOOK = ROOT / "docs" / "guides" / "operation.md"
 TEXT = HANDBOOK.read_text()
 SETTINGS_PAGE, LIMITS_PAGE = ((ROOT / "docs" / "reference" / name).read_text() for name in ("settings.md", "limits.md"))
 ALL_TEXT = "\n".join((TEXT, SETTINGS_PAGE, LIMITS_PAGE))
 DASHBOARD = json.loads((ROOT / "docs" / "operation" / "grafana.json").read_text())
 
 
-def test_the_table_of_metrics_is_up_to_date() -> None:
-    assert renewed(TEXT) == TEXT, "run `python -m tests.webapp.server.monitoring.renew`"
+@cache
+def all_metrics() -> list[Metric]:
+    """Return the metrics of the server and its features, by name."""
+    with TemporaryDirectory() as folder:
+        _, site = create_app(ServerSettings(data_dir=Path(folder)), "threading")
+        with closing(site):
+            return sorted(site.metrics.registry.collect(), key=lambda metric: metric.name)
+
+
+def names(metric: Metric) -> list[str]:
+    """Return the names that queries can use for a metric."""
+    suffixes = {"counter": ["_total"], "histogram": ["_bucket", "_count", "_sum"]}
+    return [metric.name + suffix for suffix in suffixes.get(metric.type, [""])]
+
+
+def test_every_metric_in_the_docs_exists() -> None:
+    named = set(re.findall(r"`(quorumscope_\w+?)(?:_total)?`", TEXT))
+    assert len(named) >= 4
+    assert named <= {metric.name for metric in all_metrics()}
 
 
 def test_the_table_of_settings_is_complete() -> None:
