@@ -1,3 +1,3 @@
 """The Quorumscope server: pages, sockets, rooms, and their logs."""
 
-__version__ = "3.1.0.dev0"
+__version__ = "3.1.0"
