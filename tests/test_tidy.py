@@ -156,7 +156,7 @@ def test_only_one_module_uses_socket_io_and_drawings_do_not_use_the_connection()
         assert "draw" not in script.parts or not re.search(r"connection|actions|socket\.js", imports), script
 
 
-# The folders of static/js, and the files beside them, from the bottom up. Those in one layer don't import each other.
+# The folders of static/js, and the files next to them, from the bottom up. Those in one layer don't import each other.
 SCRIPT_LAYERS = (
     {"compatibility", "wire.js"},
     {"lib"},

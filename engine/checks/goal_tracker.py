@@ -259,7 +259,7 @@ class _PatternTracker:
         return self._is_due and all(condition.holds for condition in self.conditions)
 
     def begin(self, position: int) -> None:
-        """Note that the ``after`` goal is met. ``position`` is that of the next operation."""
+        """Note that the ``after`` goal is met. ``position`` is the next operation's position."""
         self._is_due = True
         self._start_over(position)
 
@@ -276,7 +276,7 @@ class _PatternTracker:
     def _start_over(self, position: int) -> None:
         self.is_open = self._may_count
         self.first_position = position
-        # With ``together``, what counts is a matter of the present.
+        # With ``together``, only the current state counts.
         if not self.pattern.together:
             self._forget()
 

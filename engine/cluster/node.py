@@ -200,7 +200,7 @@ class Node(Actor[S]):
         self.storage.clear()
 
     def restart(self) -> None:
-        """Start a new process with what is on the disk."""
+        """Start a new process with the data on the disk."""
         self.up = True
         self.listens = True
         self.restarted_us = self.out.date_us

@@ -304,7 +304,7 @@ class Network:
         self._record(self._remove(message), "lost")
 
     def duplicate(self, message: str) -> None:
-        """Send a copy of a message from its source, with a latency of its own."""
+        """Send a copy of a message from its source, with its own latency."""
         envelope = self.find(message)
         assert envelope is not None
         self.send(envelope.source, envelope.target, envelope.body, is_copy=True)

@@ -75,7 +75,7 @@ class Condition(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, o
 class Pattern(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
     """A pattern that matches entities of one kind if every field in ``where`` passes its test.
 
-    A test is a value, a list of accepted values, or Bounds. The fields are those of a change, and those in DERIVED.
+    A test is a value, a list of accepted values, or Bounds. The fields come from a change, or from DERIVED.
     ``id`` is the entity's id, a dot selects a nested field (``version.counter``), and ``.count`` is the length of a
     list.
 

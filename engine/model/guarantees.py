@@ -63,7 +63,7 @@ class Need(Struct, frozen=True):
 
 
 class Caveat(Struct, frozen=True):
-    """A way to lose some guarantees although a cluster has all that they need. Real databases have it, too.
+    """A way to lose some guarantees although a cluster has everything they need. Real databases have it, too.
 
     Attributes:
         only_if: A further condition on the settings, for those of its guarantees that have one.

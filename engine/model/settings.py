@@ -67,7 +67,7 @@ class Settings(Struct, frozen=True, kw_only=True):
         Datacenters,
         setting(
             "quorums",
-            "Where the nodes and clients are, and how many copies each place keeps. n is their sum. After the first"
+            "The places of nodes and clients, and how many copies each place keeps. n is their sum. After the first"
             " operation, nodes can't move. Without any, there is one place.",
             max_length=DATACENTERS_MAX,
         ),
@@ -108,7 +108,7 @@ class Settings(Struct, frozen=True, kw_only=True):
     ] = "ask"
     timestamps: Annotated[
         Literal["coordinator", "client"],
-        setting("expert", "Whose clock gives a write its timestamp, if versions come from clocks."),
+        setting("expert", "The clock that gives a write its timestamp, if versions come from clocks."),
     ] = "coordinator"
     ties: Annotated[
         Literal["writer", "cassandra"],

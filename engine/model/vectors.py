@@ -30,7 +30,7 @@ class Vector(Struct, frozen=True, gc=False):
 
 
 class ValueVector(Struct, frozen=True, gc=False):
-    """A value, and the vector of its own write together with all that its writer had seen."""
+    """A value, and a vector that covers its write and everything its writer had seen."""
 
     value: str
     vector: Vector

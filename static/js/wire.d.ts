@@ -3045,7 +3045,7 @@ export interface SeenRequest {
 /**
  * Event `command`: send a command to the current room.
  *
- * A room from another engine version stays as it is. The command starts a branch, and the answer is that of `fork`.
+ * A room from another engine version stays as it is. The command starts a branch, and is answered like `fork`.
  */
 export interface SendCommandRequest {
   readonly command: RoomCommand;
@@ -3458,7 +3458,7 @@ export interface TicketsItem {
 }
 
 /**
- * Who a token lets into the class with this `title`. Only a student has a `name`.
+ * The person that a token lets into the class with this `title`. Only a student has a `name`.
  */
 export interface TokenHolder {
   readonly title: string;
@@ -3508,7 +3508,7 @@ export interface UsableLesson {
 }
 
 /**
- * A value, and the vector of its own write together with all that its writer had seen.
+ * A value, and a vector that covers its write and everything its writer had seen.
  */
 export interface ValueVector {
   readonly value: string;

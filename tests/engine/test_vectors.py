@@ -58,7 +58,7 @@ def as_vector(writes: set[Version]) -> Vector:
 )
 @pytest.mark.parametrize("seed", range(10))
 def test_vectors_and_verdicts_agree_with_sets_of_writes(settings: Configure, seed: int) -> None:
-    """Each value is the set of writes that it includes. A node keeps those that are no subset of another."""
+    """Each value is the set of writes that it includes. A node keeps those that aren't a subset of another."""
     random = Random(seed)
     sim = Simulation(Scenario(name="", title="", claim="", nodes=3, clients=("A", "B", "C"), settings=settings), seed)
     seen: dict[str, set[Version]] = {client: set() for client in "ABC"}

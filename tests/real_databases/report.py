@@ -21,7 +21,7 @@ client's answer, and the disk of every node that's up, unless a race decides it.
 {cassandra_results}
 
 **Random stories** mix levels, transactions, outages, lost messages, hints, repairs, old tombstones, and data centers.
-Where a story leaves no choice, every seed of the engine must agree. Once it matters which replica is asked, one must.
+If a story leaves no choice, every seed of the engine must agree. Once it matters which replica is asked, one must.
 `make test` compares {recordings} recordings. They notice all {cassandra_bugs} bugs that we plant in the engine.
 
 **With concurrent clients** and lost messages, our checker passes transactions with SERIAL reads, and finds a violation

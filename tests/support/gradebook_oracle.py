@@ -25,7 +25,7 @@ class KnownClass:
 
     Attributes:
         students: Their tokens.
-        handed_in: Who has handed in anything, and in which chapter.
+        handed_in: The students who have handed in anything, and in which chapter.
         opened: The activities that someone has opened. That's the only way to learn a manual activity's chapter.
         leftovers: The grades that someone else has written, such as an earlier class.
     """

@@ -30,7 +30,7 @@ class ListedClass(Struct, frozen=True):
 
 
 class TokenHolder(Struct, frozen=True):
-    """Who a token lets into the class with this ``title``. Only a student has a ``name``."""
+    """The person that a token lets into the class with this ``title``. Only a student has a ``name``."""
 
     title: str
     role: Role

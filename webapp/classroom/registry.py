@@ -63,7 +63,7 @@ EVENTS_OF_MEMBER_MAX = 2_000
 # Each save stores the whole chapter again, except for its pictures.
 TEACHER_MEGABYTES_MAX = 30
 
-# Even if chapters have used all of that, a term can go on with this much for questions, assignments, and merges.
+# Even if chapters have used all of that, a term can continue with this much for questions, assignments, and merges.
 TEACHING_BYTES = 3_000_000
 
 
@@ -122,7 +122,7 @@ class Classes:
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
         # The classes that this process has read, perhaps only in part, but doesn't own.
         self._cached: dict[str, Classroom] = {}
-        # A copy shares its texts with its original, so it needs no memory of its own while it's being made.
+        # A copy shares its texts with its original, so it needs no extra memory while it's being made.
         self._creating: set[str] = set()
         self._preloading = LocksByKey()
         self._scanning = LocksByKey()
@@ -599,7 +599,7 @@ def _bytes_per_event(classroom: Classroom) -> float:
 
 
 def _is_mostly_work(classroom: Classroom) -> bool:
-    """Return True if a class is no larger than its students' work explains. Then it uses their allowance."""
+    """Return True if the students' work explains a class's size. Then it uses their allowance."""
     is_explained = classroom.memory_bytes <= BYTES_PER_STUDENT * len(classroom.state.people.members)
     return is_explained and _bytes_per_event(classroom) <= BYTES_PER_EVENT
 

@@ -2,7 +2,7 @@
 
 A lesson has a text (its prose) and an experiment, whose steps have scripts. The story is all steps but the puzzle.
 A task is a goal that the learner has to meet, a proof is one that confirms a claim, and a near miss is a typical
-mistake. A step's place is its index. Where learners choose their moves, the claims must hold in every ending (maps.py).
+mistake. A step's place is its index. If learners choose their moves, the claims must hold in every ending (maps.py).
 """
 
 import re
@@ -43,7 +43,7 @@ _ANSWER_S = 10
 # How much of the run to show if it misses a goal.
 _SEEN_MAX = 8
 
-# How many moves a quick check explores: a few seconds. Saving a chapter checks each of its own lessons.
+# How many moves a quick check explores: a few seconds. Saving a chapter checks each uploaded lesson.
 _QUICK_MOVES_MAX = 1_000
 
 
@@ -355,7 +355,7 @@ def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None)
     goals = {goal.id for goal in lesson.experiment.goals}
     yield from ((".excerpt", f"unknown goal {goal}") for goal in step.excerpt_goals if goal not in goals)
     if step.excerpt and step.kind in _KINDS_WITH_TASKS:
-        yield ".excerpt", "a step with tasks shows the run as it goes on, so it can't have an excerpt"
+        yield ".excerpt", "a step with tasks shows the live run, so it can't have an excerpt"
 
     if step.select:
         if step.select not in goals:

@@ -75,7 +75,7 @@ _UNKNOWN = re.compile(r"unknown field `([^`]+)`")
 
 class _Loader(CBaseLoader):
     def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> str:
-        """Return the tag of a node that has none. PyYAML's own rules are those of YAML 1.1."""
+        """Return the tag of a node that has none. By default, PyYAML follows YAML 1.1."""
         # For a scalar, the first flag says that it has no quotes.
         if kind is ScalarNode and implicit[0]:
             return next(tag for tag, (pattern, _) in _SCALARS.items() if re.fullmatch(pattern, value))

@@ -209,7 +209,7 @@ def _fresh_in(settings: ClusterState, write_level: WriteLevel, read_level: ReadL
 
 
 def _spares_no_replica(settings: ClusterState, level: WriteLevel) -> bool:
-    """Return True if a level needs several replicas, including all that the cluster or a data center has."""
+    """Return True if a level needs several replicas, including every one in the cluster or in a data center."""
     copies = copies_in(settings)
     for home in copies:
         needs = block_for(level, settings.n, settings.datacenters, home)

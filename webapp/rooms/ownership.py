@@ -12,7 +12,7 @@ from typing import TypeVar
 from webapp.server.memory import Reservation
 from webapp.store.log_store import OwnerStore, StoreFailed
 
-# Unload a room or class after no one has been in it for this long. Its log brings it back.
+# Unload a room or class after this long without a visitor. Its log brings it back.
 UNLOAD_AFTER_S = 60.0
 
 # How often to look for logs that another process has claimed.

@@ -45,7 +45,7 @@ class Join(SocketRequest, frozen=True):
 class SendCommand(SocketRequest, frozen=True):
     """Event `command`: send a command to the current room.
 
-    A room from another engine version stays as it is. The command starts a branch, and the answer is that of `fork`.
+    A room from another engine version stays as it is. The command starts a branch, and is answered like `fork`.
     """
 
     command: RoomCommand

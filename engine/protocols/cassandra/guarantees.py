@@ -169,7 +169,7 @@ def _spare_replicas(settings: ClusterState) -> int:
 
 def _survives(settings: ClusterState, places: Datacenters) -> Survives:
     """Return how many crashes the clients in all of these data centers survive."""
-    # A client only asks the nodes of its own data center to coordinate.
+    # A client only asks the nodes in its data center to coordinate.
     coordinators = min((len(datacenter.nodes) for datacenter in places), default=settings.nodes)
     reads = min(coordinators - 1, spare(settings, settings.read_level, places))
     writes = min(coordinators - 1, spare(settings, settings.write_level, places))

@@ -66,7 +66,7 @@ function spaceDeadlines(form) {
   form.dispatchEvent(new Event("input"));
 }
 
-/** A frame can't see what the browser has stored for this site, but a window of its own can. @param {HTMLFormElement} form */
+/** A frame can't see what the browser has stored for this site, but a separate window can. @param {HTMLFormElement} form */
 function askInPopup(form) {
   const request = new URLSearchParams({ wanted: form.dataset.asksFor ?? "", ...visitor });
   asking?.popup.close();

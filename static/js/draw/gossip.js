@@ -23,7 +23,7 @@ import { arrowhead, cutAt, pathOf, pointAt } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
-/** Where a label that doesn't move can be on its line, best first. */
+/** The possible positions of a fixed label on its line, best first. */
 const SPOTS = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82];
 /** A label prefers a shorter wording to covering a line. Moving along its own line costs less than 1. */
 const COSTS = { line: 2, wording: 1.5 };
@@ -215,7 +215,7 @@ export function gossipStatus(node, picture) {
 }
 
 /**
- * Say whom a node is asking, or that the round has left it out; "": neither.
+ * Say which peer a node is asking, or that the round has left it out; "": neither.
  * @param {string} node @param {NonNullable<Picture["gossip"]["round"]>} round @param {boolean} isBehind
  */
 function activityOf(node, { exchanges, mode, isCatchUp, isRunning }, isBehind) {

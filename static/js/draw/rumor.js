@@ -1,5 +1,5 @@
 /**
- * Next to the circle of a rumor: the tree of who told whom, and the curve of how many nodes know. They have the same
+ * Next to the circle of a rumor: the tree of how it spread, and the curve of how many nodes know. They have the same
  * columns, one for each round. A narrow stage has only the curve, and keeps the earlier arrows in the circle instead.
  *
  * @import { Holder, Rumor } from "../model/rumor.js"
@@ -155,7 +155,7 @@ function drawHolder(at, height, width) {
   return pill("holder", [at.node, at.node.slice(1)], lettering).draw(at);
 }
 
-/** Between rounds, draw who has told whom in the earlier ones. @param {Rumor} rumor @param {Drawing} drawing */
+/** Between rounds, draw how the rumor spread in the earlier ones. @param {Rumor} rumor @param {Drawing} drawing */
 function drawEarlierArrows({ roots }, drawing) {
   const { picture, layout, results } = drawing;
   if (picture.gossip.round?.isRunning || picture.nodes.length > ARROWS_MAX) return nothing;

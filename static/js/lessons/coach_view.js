@@ -358,7 +358,7 @@ export class CoachView {
     const at_us = this.moment_us;
     const command = changesOf(sent, app.run.timeline, at_us);
     if (!this.leads() || this.refusal(command)) return this.supervise(command, send);
-    // A move that was meant for the past must not be made in the present.
+    // A move that was meant for the past must not change the live run.
     if (at_us < Infinity && !(await this.rewind({ type: "returned", at_us }))) return null;
     if (place !== course.place) return null;
     this.explainWaiting();

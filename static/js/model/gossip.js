@@ -1,5 +1,5 @@
 /**
- * The part of the picture about gossip: who asks whom, who has learned what, and why an exchange didn't help. It's
+ * The part of the picture about gossip: which nodes talk, who has learned what, and why an exchange didn't help. It's
  * about the key on the stage, and only uses what has happened so far. So a live run looks the same as its replay.
  *
  * @import { ClusterState, RecordState } from "../wire.js"

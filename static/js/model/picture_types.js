@@ -9,7 +9,7 @@
  * @import { Value } from "./values.js"
  *
  * @typedef {readonly (string | [first: string, last: string])[]} ExcerptGoals the space-time diagram shows only what met
- *   these goals, and all that happened between those of a pair; empty: the whole run
+ *   these goals, and everything between the two of a pair; empty: the whole run
  *
  * @typedef {object} Shown a moment on screen
  * @property {Scene} scene

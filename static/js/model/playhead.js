@@ -180,7 +180,7 @@ export class Playhead {
   }
 
   /**
-   * Play from the current moment. At the end of the range, start from its beginning.
+   * Play from the current moment. At the end of the range, start over.
    * @param {number} [speed] @param {Pick<Past, "until_us" | "pacing">} [how]
    */
   play(speed = this.speed, how = {}) {

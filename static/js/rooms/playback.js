@@ -28,7 +28,7 @@ const USUAL_SPEED = 0.002;
 /** @implements {Part} */
 export class Playback {
   /**
-   * @param {HTMLElement} root has a `.stages` element with a `.stage` in it
+   * @param {HTMLElement} root has a `.stages` element that contains a `.stage`
    * @param {object} [options]
    * @param {Handlers} [options.handlers] the stage's buttons and switches
    * @param {number | null} [options.speed] in virtual seconds per second; null: fit it to the messages in flight

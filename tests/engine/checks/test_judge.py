@@ -125,7 +125,7 @@ RUNS: dict[str, dict[str, tuple[dict[str, Any], list[Command], str]]] = {
         "siblings": (VECTORS, [APPLE, PLUM, READ, READ], "unknown siblings op3"),
     },
     "one_winner": {
-        "a stale read is no winner": (SMALL, [APPLE, N3_DOWN, CLAIM, *ONLY_N3, READ], "ok one_winner"),
+        "a stale read isn't a winner": (SMALL, [APPLE, N3_DOWN, CLAIM, *ONLY_N3, READ], "ok one_winner"),
         "a value that was written twice": (SMALL, [APPLE, APPLE, N3_DOWN, CLAIM, *ONLY_N3, CLAIM], "violated"),
     },
     "changes_count_once": {

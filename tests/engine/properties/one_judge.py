@@ -4,7 +4,7 @@
     python -m tests.engine.properties.one_judge 500
 
 The second judge only knows the records at one moment. So it's asked after each moment, and gets hints and purged
-tombstones as further disks. Where its definitions leave the answer open, the run is counted as undecided.
+tombstones as further disks. If its definitions leave the answer open, the run is counted as undecided.
 """
 
 import sys

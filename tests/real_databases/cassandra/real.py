@@ -266,7 +266,7 @@ class Cassandra(Ring):
     # Requests and results
 
     def request(self, command: OperationCommand) -> str:
-        """Send a client's request, and return its answer. Several threads may call this at once."""
+        """Send a client's request, and return its answer. Several threads may call this at the same time."""
         import cassandra
 
         node = self._by_name[command.via] if command.via else self._up()[0]

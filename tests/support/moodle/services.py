@@ -1,4 +1,4 @@
-"""What a tool's server can ask of Moodle: registration, access tokens, columns, results, scores, and members."""
+"""Moodle's services for a tool's server: registration, access tokens, columns, results, scores, and members."""
 
 import json
 import secrets

@@ -1,6 +1,6 @@
 """Print random runs with gossip as JSON lines, for tests/page/gossip_property.test.js.
 
-The arguments are the first seed and the number of runs. Next to the changes, which are all that the page gets, a run
+The arguments are the first seed and the number of runs. Next to the changes, which are the page's only input, a run
 has what really happened. That comes from inside the engine: from the bodies of messages, the handlers, and the disks.
 Its times are the indexes of *steps*. A step is a command, or all events of one microsecond.
 """

@@ -382,7 +382,7 @@ class RandomCourse(RuleBasedStateMachine):
 
     @invariant()
     def work(self) -> None:
-        """Run the background task. A course only gets scores for the students of its own class."""
+        """Run the background task. A course only gets scores for the students in its class."""
         self.moodle.exchanges.clear()
         to_lose = self.moodle.answers_to_lose
         self.campus.work()

@@ -1,4 +1,4 @@
-"""Who of a platform's users gets a row, and with which name and ID."""
+"""Which of a platform's users get a row, and with which name and ID."""
 
 from contextlib import nullcontext
 

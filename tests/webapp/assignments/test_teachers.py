@@ -320,7 +320,7 @@ def test_after_a_crash_halfway_the_teacher_is_asked_again(faculty: Faculty, monk
     assert faculty.enter(quorums, faculty.moodle.eve) == f"{class_id} quorums"
 
 
-# Who may
+# Permissions
 
 
 def test_no_claim_gives_anyone_another_teachers_class(faculty: Faculty) -> None:

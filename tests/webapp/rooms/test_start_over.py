@@ -1,4 +1,4 @@
-"""Starting over keeps a room's setup, and nothing that has happened in it."""
+"""Starting over keeps a room's setup, but not its history."""
 
 import pytest
 

@@ -156,7 +156,7 @@ class Launch(Struct, frozen=True):
 
 
 def without_forged_services(launch: Launch, token_url: str) -> Launch:
-    """Return a launch from Moodle with only the services of its own course. Other platforms' launches stay the same.
+    """Return a launch from Moodle with only its course's services. Other platforms' launches stay the same.
 
     Where Moodle has no value, it signs what a teacher has typed as a custom parameter, such as ``lineitem_url``.
     That could send our access token to any server, or our scores to another teacher's gradebook.

@@ -399,7 +399,7 @@ class Teaching:
         ideal_length = len(step.script) if step.impossible else 0
         solutions = sorted(live.solutions.values(), key=lambda solved: abs(solved.score - ideal_length))
         if ideal_length > 1:
-            # One move is all that it takes to be allowed to give up.
+            # Giving up is allowed after just one move.
             solutions.sort(key=lambda solved: solved.score <= 1)
         proofs = list(dict.fromkeys(solved.proof for solved in solutions if solved.proof))
         ways = [json.decode(proof, type=Way) for proof in proofs[:WAYS_MAX]]

@@ -30,7 +30,7 @@ code passes, or that it doesn't."""
 ANY_CHAPTER = ""
 """The chapter of a solution to one of the site's lessons or challenges. It counts wherever that item is assigned."""
 
-# A student who comes back within this time, or a teacher who goes on, is still at the same lecture.
+# A student who comes back within this time, or a teacher who continues, is still at the same lecture.
 LECTURE_MS = 4 * 3_600_000
 
 # How many events to read under the lock. That takes a few milliseconds.
@@ -335,7 +335,7 @@ class PlatformServices(Struct, frozen=True):
 
 
 class PlatformConnected(_Event, frozen=True):
-    """A teacher has chosen this class for a course, or has said that its term goes on."""
+    """A teacher has chosen this class for a course, or has said that its term continues."""
 
     course: PlatformCourse
     title: str

@@ -99,7 +99,7 @@ class _Subject(Struct):
 
 
 class _People(Struct):
-    """Who has caused an entry of a class's log, and who its event is about."""
+    """The actor of an entry in a class's log, and who its event is about."""
 
     actor: str
     event: _Subject

@@ -91,7 +91,7 @@ def answer_claim(state: ClassState, sender: str | None, command: commands.Answer
 
 def confirm_claims(state: ClassState, member_ids: set[str]) -> list[Event]:
     """Merge each of these students who has the only claim to another. A rival may be newer than the teacher's list."""
-    # A device that was signed out is no rival. It may have been a stranger's, so it isn't merged either.
+    # A device that was signed out isn't a rival. It may have been a stranger's, so it isn't merged either.
     working = [member for member in state.people.students if not member.was_link_replaced]
     claim_counts = Counter(member.claim for member in working)
     new_events: list[Event] = []

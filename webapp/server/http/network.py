@@ -1,4 +1,4 @@
-"""Where other devices find a site that's shared with the local network, and the names of this computer."""
+"""The address of a site that's shared with the local network, and the names of this computer."""
 
 import socket
 from contextlib import suppress

@@ -101,7 +101,7 @@ class Assets:
         return self._modules[entry, imports]
 
     def code_prefixes(self, entry: str, *, at_start: bool = False) -> frozenset[str]:
-        """Return the text codes, or their starts, in all that a script may ever load, or only loads ``at_start``."""
+        """Return the text codes, or their starts, in everything a script can load, or only loads ``at_start``."""
         names = self.modules(entry, _IMPORT if at_start else _ANY_IMPORT)
         if (entry, at_start) not in self._code_prefixes:
             texts = (self._files[name].read_text(encoding="utf-8") for name in names)

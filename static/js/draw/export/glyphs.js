@@ -69,7 +69,7 @@ function drawLarge(letters, font, color) {
 function contoursOf({ data, width, height }) {
   const alpha = (/** @type {number} */ pixel) => data[4 * pixel + 3];
   const isInside = (/** @type {number} */ pixel) => alpha(pixel) > EDGE_ALPHA;
-  /** Where a contour passes between two pixels, and the key of the next such place. @type {Map<string, [Point, string]>} */
+  /** A contour's point between two pixels, and the key of its next point. @type {Map<string, [Point, string]>} */
   const crossings = new Map();
   for (let pixel = 0; pixel < width * (height - 1) - 1; pixel++) {
     const corners = [pixel, pixel + 1, pixel + width + 1, pixel + width];

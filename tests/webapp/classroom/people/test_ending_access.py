@@ -1,4 +1,4 @@
-"""Undoing a mistake can end the access that came from it, and many students can get back in at once."""
+"""Undoing a mistake can end the access that came from it, and many students can get back in together."""
 
 import pytest
 
