@@ -134,6 +134,8 @@ def source_of(file: str, name: str) -> str:
     """Return the code of a class, function, or method. Raises AttributeError if the file doesn't define it."""
     module = import_module(file.removesuffix(".py").replace("/", "."))
     definition = attrgetter(name)(module)
+    if isinstance(definition, property):
+        definition = definition.fget
     assert definition.__module__ == module.__name__, f"{file} only imports {name}"
     return inspect.getsource(definition)
 
