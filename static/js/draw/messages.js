@@ -1,7 +1,7 @@
 /**
  * Messages in flight. Each is at (now − sent) / (due − sent) of its curve, and says what it carries. Its path is solid
  * behind it and dotted ahead. Labels that touch lean away from each other. If that isn't enough, a message
- * is a bead with its value's shape. Gossip runs on the line of its exchange, and is slowest in the middle. Where lines
+ * is a bead with its value's shape. Gossip runs on the line of its exchange, and is slowest in the middle. If lines
  * meet, its words are short.
  *
  * Messages move in every frame. So this code doesn't read from the page, and changes only what has moved. If there are

@@ -55,7 +55,7 @@
  *   step's start; isOffMap: the learner leaves a goal in a situation that isn't on its map;
  *   isAtEnding: their lines have led to a situation for which the later steps were checked;
  *   returned: the learner is about to move in the past; paused, ran: the time control has sent that to
- *   the room; played: a replay has reached the present; an answer is null if it was lost
+ *   the room; played: a replay has caught up with the run; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean, start?: RewindRequest }
  *   | { type: "rewind", id: number, to: RewindRequest }
  *   | { type: "run" | "pause" | "count" | "send", id: number }
