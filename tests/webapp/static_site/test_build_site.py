@@ -1,27 +1,19 @@
-"""``quorumscope build-site`` trusts no download, and overwrites only its own files."""
+"""``quorumscope build-site`` explains its failures, and overwrites only its own files."""
 
-import hashlib
 from pathlib import Path
 
 import pytest
 
 from webapp.static_site import CannotBuild, read_files
 from webapp.static_site.build import INVENTORY, check_folder, save_site
-from webapp.static_site.downloads import cached
+from webapp.static_site.downloads import run_tool
 
 
-def test_a_download_is_checked_and_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-
-    def get(script: str) -> Path:
-        return cached("cake", hashlib.sha256(b"plum").hexdigest(), "-c", script)
-
-    with pytest.raises(CannotBuild, match="SHA-256"):
-        get("open('cake', 'w').write('pear')")
-    assert get("open('cake', 'w').write('plum')").read_text() == "plum"
-    get("exit('offline')").write_text("damaged")
-    with pytest.raises(CannotBuild, match="cannot download cake:\noffline"):
-        get("exit('offline')")
+def test_a_tool_that_fails_or_is_missing_is_explained(tmp_path: Path) -> None:
+    with pytest.raises(CannotBuild, match=r"(?s)cannot bake:\n.*unknown command"):
+        run_tool("bake", tmp_path, "pip", "cake")
+    with pytest.raises(CannotBuild, match=r"pip install -r .*build-site\.txt"):
+        run_tool("bake", tmp_path, "oven")
 
 
 def test_a_build_replaces_only_the_previous_one(tmp_path: Path) -> None:
