@@ -37,8 +37,7 @@ BUILD_DOCS := $(BIN)/python -m zensical build --strict --clean
 BUILD_LAB := $(BIN)/python -m webapp.static_site.runtime
 LOCK := $(UV) pip compile --quiet --universal --python-version $(OLDEST_PYTHON) --generate-hashes \
   --no-header --no-annotate
-# A new virtual environment already has pip.
-LOCK_PART := $(LOCK) --constraints requirements/test.txt --no-emit-package pip
+LOCK_PART := $(LOCK) --constraints requirements/test.txt
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
 # These share a cluster with real timeouts, so they run in one process.
@@ -147,6 +146,7 @@ lock: $(UV_READY)
 	$(LOCK_PART) pyproject.toml --extra all --output-file requirements/site.txt
 	$(LOCK_PART) pyproject.toml --extra build-site --group build --output-file requirements/build-site.txt
 	$(LOCK_PART) pyproject.toml --extra images --group notebook --output-file requirements/notebook.txt
+	echo pip | $(LOCK_PART) - --output-file requirements/pip.txt
 	echo playwright | $(LOCK_PART) - --output-file requirements/images.txt
 
 # The same commit always gives the same wheel, so it can't contain other changes. The lessons and translations of a site

@@ -288,7 +288,7 @@ def test_the_locks_match_what_is_declared_and_tested(file: str, extras: list[str
     assert locked <= _locked("test")
     for expected in _declared(*extras, groups=groups):
         versions = [version for name, version in locked if name == canonicalize_name(expected.name)]
-        assert versions or (file, expected.name) == ("build-site", "pip"), expected
+        assert versions, expected
         # A requirement for one system only has to fit that system's version.
         fits = any if expected.marker else all
         assert fits(map(expected.specifier.contains, versions)), expected
@@ -296,6 +296,7 @@ def test_the_locks_match_what_is_declared_and_tested(file: str, extras: list[str
 
 def test_the_small_locks_are_parts_of_the_others() -> None:
     assert set() < _locked("build") < _locked("build-site")
+    assert set() < _locked("pip") < _locked("build-site")
     assert set() < _locked("images") < _locked("notebook")
 
 

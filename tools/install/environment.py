@@ -64,9 +64,11 @@ class Environment:
         if process.returncode:
             raise CannotInstall(_explain(module, output))
 
-    def pip_install(self, *arguments: str) -> None:
+    def pip_install(self, *arguments: str, installer: str = "pip") -> None:
         # Python compiles a module when it's first imported, and most of the installed ones never are.
-        self.run("pip", "install", "--no-compile", "--no-deps", "--disable-pip-version-check", "--no-input", *arguments)
+        self.run(
+            installer, "install", "--no-compile", "--no-deps", "--disable-pip-version-check", "--no-input", *arguments
+        )
 
     def stop(self) -> None:
         """End the modules that other threads run, now or later."""
@@ -110,7 +112,7 @@ def _explain(module: str, output: str) -> str:
     """Return one sentence about the output of a module that has failed."""
     if "No space left on device" in output:
         return "The disk is full, so free some space, and try again."
-    if module == "pip" and _NO_CONNECTION.search(output):
+    if module.endswith("pip") and _NO_CONNECTION.search(output):
         mirror = re.search(r"Looking in indexes: (.+)", output)
         registry = f"PyPI's mirror at {mirror[1]}" if mirror else "PyPI"
         return f"Can't download from {registry}, so check your connection, or set PIP_INDEX_URL to a mirror that works."

@@ -34,12 +34,6 @@ class Step:
 
 def first_page(environment: Environment) -> list[list[Step]]:
     """Return what the server needs, in stages. The steps of a stage run at the same time."""
-    pip = Step(
-        "pip",
-        "Creating the folder .venv",
-        lambda: environment.run("tools.install.add_pip"),
-        lambda: "pip" in environment.versions(),
-    )
     pages = Step(
         "pages",
         "Downloading the browser's libraries from npm, and building the pages",
@@ -52,6 +46,7 @@ def first_page(environment: Environment) -> list[list[Step]]:
         lambda: _install_checkout(environment),
         lambda: (ROOT, hash_files("pyproject.toml"), _is_current(environment), environment.source()),
     )
+    pip = packages(environment, "pip", "pip", installer="tools.install.bundled_pip")
     build_tools = packages(environment, "build", "the build tools")
     libraries = packages(environment, "run", "Flask and the server's other libraries")
     return [[pip], [build_tools], [libraries, pages], [checkout]]
@@ -75,7 +70,7 @@ def extra(environment: Environment, name: str) -> list[Step]:
     return [download, docs, lab] if name == "build-site" else [download]
 
 
-def packages(environment: Environment, name: str, description: str) -> Step:
+def packages(environment: Environment, name: str, description: str, installer: str = "pip") -> Step:
     """Return the step that installs a lock. It also runs if someone has changed one of its packages."""
     lock = LOCKS / f"{name}.txt"
 
@@ -85,7 +80,7 @@ def packages(environment: Environment, name: str, description: str) -> Step:
         return hash_files(f"requirements/{lock.name}"), [installed.get(package) for package in locked]
 
     def install() -> None:
-        environment.pip_install("--require-hashes", "--requirement", str(lock))
+        environment.pip_install("--require-hashes", "--requirement", str(lock), installer=installer)
 
     return Step(name, f"Downloading {description} from PyPI", install, state)
 
