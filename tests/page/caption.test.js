@@ -172,3 +172,17 @@ test("a transaction on another key is no rival", async () => {
   // Meanwhile, the nodes have rejected Ada's ballot #1 for y.
   await says(10.5, "Propose: n3 asks the nodes to accept ballot #1", /^Key x: A replica accepts the result for Cleo/);
 });
+
+test("a read with small quorums is only lucky if some replica is behind", async () => {
+  const read = { type: "read", client: "B", key: "x" };
+  const { says } = await openRun(40, [
+    [0, { type: "configure", w: 2, r: 3 }],
+    [2, write("apple")],
+    [10, read],
+    [20, crash("n5")],
+    [21, write("plum")],
+    [30, read],
+  ]);
+  await says(19, /Ben reads apple/, /replied to the read\.$/);
+  await says(39, /Ben reads plum/, /That was luck/);
+});

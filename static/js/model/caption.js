@@ -54,6 +54,7 @@ import {
   idsWhere,
   isDown,
   isRunning,
+  lacksNews,
   nameWithoutVersion,
   nodeNames,
   notesWith,
@@ -756,7 +757,8 @@ function overlapRule({ nodes }, write, read) {
   if (!overlap) return "";
   const { basis, n, w, r, places } = overlap;
   if (basis === "local") return t("caption.always_local", { w, r, n, place: places[0] });
-  if (basis === "too_small") return t("caption.luck");
+  // If all replicas agree, any quorum would have found the value.
+  if (basis === "too_small") return nodes.some(lacksNews) ? t("caption.luck") : "";
   if (basis !== "sizes") return "";
 
   // Only name numbers that the reader can count on the stage.
