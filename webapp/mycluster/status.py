@@ -27,12 +27,13 @@ _COLUMNS = re.compile(r"Address\s+Load\s")
 _LEGEND = re.compile(rf"=+$|Status=Up|State=Normal|{_COLUMNS.pattern}")
 # The command and its remarks.
 _AROUND = re.compile(r"Note: |(?!.*(?:CREATE|ALTER|DROP)\s).*\bnodetool\b.*\bstatus\b[\w .-]*$", re.IGNORECASE)
+_SHARE = re.compile(r"\d{1,3}[.,]\d")
 _ROW_START = re.compile(r"[UDX?][NJLMS?]\s")
 _ROW = re.compile(
     r"""(?P<status>[UDX?]) (?P<state>[NJLMS?]) \s+ (?P<address>\S+) \s+
         \S+ (?:\s+[A-Za-z]+)? \s+                   # the load, and its unit
         (?: (?P<tokens>\d+|\?) \s+ )?
-        (?: \? | [\d.,]+\s?% ) \s+                  # what it owns
+        (?: \? | (?P<owns>[\d.,]+)\s?% ) \s+
         \S+ \s+                                     # the host ID
         (?: -?\d+ \s+ )?                            # without virtual nodes, its token
         (?! [0-9a-f]{8}\b | -?\d{10} )              # The line doesn't end before the rack.
@@ -86,6 +87,7 @@ class _StatusReader:
         self.rows: list[StatusRow] | None = None
         self.interruption: Token | None = None
         self.headings: list[Token] = []
+        self.shares: list[str] = []
 
     def read(self) -> tuple[Status, str]:
         lines = self.text.split("\n")
@@ -99,6 +101,8 @@ class _StatusReader:
                 raise self.refusal("no_nodes", heading)
         if self.headings and not storing(self.status):
             raise self.refusal("no_nodes", self.headings[0])
+        if _lacks_nodes(self.shares):
+            raise self.refusal("missing_nodes", self.headings[0])
         return self.status, "\n".join(rest)
 
     def refusal(self, code: str, line: Token, **facts: int) -> Refused:
@@ -138,10 +142,20 @@ class _StatusReader:
             raise self.refusal("status_row", self.interruption or line)
         if sum(map(len, self.status.values())) == REAL_NODES_MAX:
             raise self.refusal("nodes", line, max=REAL_NODES_MAX)
+        self.shares.append(row["owns"] or "?")
         # A node only gets its tokens while it joins.
         has_tokens = row["tokens"] != "0" or row["state"] == "J"
         address = "" if row["address"] == _NO_ADDRESS else printable(row["address"])
         self.rows.append(StatusRow(row["rack"], row["status"] == "U", row["state"], has_tokens, address))
+
+
+def _lacks_nodes(shares: list[str]) -> bool:
+    """Return True if all nodes say which percentage they own, and that doesn't add up to whole copies of the data."""
+    if not all(map(_SHARE.fullmatch, shares)):
+        return False
+    total = sum(float(share.replace(",", ".")) for share in shares)
+    # Each share is rounded to a tenth.
+    return abs(total - round(total, -2)) > 0.1 * len(shares)
 
 
 def _content(line: re.Match[str]) -> Token:

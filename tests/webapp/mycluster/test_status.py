@@ -13,7 +13,7 @@ from webapp.mycluster.status import REAL_NODES_MAX, StatusRow, read_status, writ
 
 ID = "0d2ce3b6-dcc9-4d16-ab72-1b2789f82526"
 HEAD = "Datacenter: us\n=====\nStatus=Up/Down\n|/ State=Normal\n--  Address  Load  Tokens  Owns  Host ID  Rack\n"
-ROW = f"UN  10.0.0.1  1.5 GiB  16  33.3%  {ID}  r1\n"
+ROW = f"UN  10.0.0.1  1.5 GiB  16  ?  {ID}  r1\n"
 CQL = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 3};\n"
 
 
@@ -64,6 +64,16 @@ def test_a_mistake_is_refused_at_its_place(marked: str, code: str) -> None:
         set_up(Choices(), marked.replace("»", ""))
     assert caught.value.facts["mistake"] == code
     assert explain(caught.value).startswith(f"keyspace: Line {len(before)}, column {len(before[-1]) + 1}: ")
+
+
+@pytest.mark.parametrize("shares", [["33.3"] * 3, ["76,0", "73,2", "74,7", "76,2"], ["4.3"] * 70])
+def test_the_shares_show_that_a_row_is_missing(shares: list[str]) -> None:
+    first, *others = (ROW.replace("?", f"{share}%") for share in shares)
+    # With SimpleStrategy, only all data centers together own whole copies.
+    assert read_status(HEAD + first + HEAD.replace(": us", ": eu") + "".join(others))[0].keys() == {"us", "eu"}
+    with pytest.raises(Refused) as caught:
+        read_status(HEAD + "".join(others[: len(shares) * 3 // 4]))
+    assert "nodes seem to be missing" in explain(caught.value)
 
 
 def test_cql_is_never_taken_for_a_part_of_the_status() -> None:
