@@ -176,3 +176,10 @@ def test_the_curve_agrees_with_the_numbers_that_a_lesson_measures(server: Server
     assert "count" in lesson_steps(page)
     for selector in ("#stage .rumor .count", "[data-step=count] td [data-number]"):
         expect(page.locator(selector)).to_contain_text(["6", "15", "16"])
+
+
+def test_a_small_cluster_has_room_for_whole_words(server: Server, open_page: Open) -> None:
+    commands = (0, Configure(latency="EVEN")), (1, APPLE), (10, Gossip())
+    for until_ms, words in (10.5, "have v1"), (11.5, "no news"):
+        page = open_page(link(server, *commands, until_ms=until_ms), PHONE)
+        expect(page.locator("#stage .message", has_text=words).first).to_be_visible()

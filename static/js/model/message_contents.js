@@ -13,6 +13,9 @@ import { isAhead } from "./gossip.js";
 import { signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { shortName, valuesOf } from "./values.js";
 
+/** With this many nodes, two words of gossip would cover the next line on a phone. */
+const CROWDED_NODES = 6;
+
 /** Messages with a number of records, which end with the sender's newest one. */
 const BATCHES = new Set(["validation_reply", "stream_request"]);
 /** The messages that name a ballot, and whether they agree with it. @type {Record<string, Contents["verdict"]>} */
@@ -130,8 +133,12 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   const values = record ? valuesOf(record, toValue) : [];
   const version = record ? shortName(values) : "";
   const about = values.length === 1 ? values[0] : null;
+  const isCrowded = Number(timeline.at("cluster", "cluster", message.sent_us)?.nodes) >= CROWDED_NODES;
   /** @param {string} code @param {Facts} [facts] */
-  const says = (code, facts) => ({ ...words(message, code, facts), shortText: t(`carries.${code}_short`, facts) });
+  const says = (code, facts) => {
+    const size = isCrowded && hasText(`carries.${code}_tiny`) ? "tiny" : "short";
+    return { ...words(message, code, facts), shortText: t(`carries.${code}_${size}`, facts) };
+  };
 
   const exchange = exchanges.byMessage.get(id);
   const isPush = exchange && exchanges.modeOf(exchange) === "push";
