@@ -15,6 +15,7 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live, reveal
 from tests.support.browser.pseudo import assert_fits
+from tests.support.browser.runs import Freeze, link
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED, latin_words, vocabulary
 from tools.programs import needs_chinese_font
@@ -191,3 +192,9 @@ def test_the_search_finds_each_term_by_both_of_its_names(server: Server, open_pa
       return !document.querySelector(".hit");
     })"""
     assert page.locator("#search-words").evaluate(unknown, names) == []
+
+
+def test_a_narrow_node_says_that_it_is_frozen_in_spanish(server: Server, open_page: Open) -> None:
+    address = link(server, (0, Freeze("n3")), until_ms=1).replace(server.address, f"{server.address}es/")
+    page = open_page(address, {"width": 320, "height": 664})
+    expect(page.locator("#stage [data-node=n3] text", has_text="helado")).to_be_visible()

@@ -50,8 +50,9 @@ export function columnsOf(coordinator, picture) {
   const { node, operations, isDown } = coordinator;
   // The foot covers the node's status.
   const isFrozen = picture.nodes.some(({ id, state }) => id === node && state.status === "frozen");
+  const statuses = new Set([t("node.frozen"), t("node.frozen_short")]);
   const withStatus = (/** @type {string[]} */ title) =>
-    isFrozen ? [...title.map((wording) => `${wording} · ${t("node.frozen")}`), t("node.frozen")] : title;
+    isFrozen ? [...title.map((wording) => `${wording} · ${t("node.frozen")}`), ...statuses] : title;
   if (isDown || !operations.length) {
     /** @type {Slot | null} */
     const summary = isDown ? { status: "failed", wordings: [t("node.down")] } : null;

@@ -334,6 +334,7 @@ const newTag = (name, ...wordings) => ({ name, wordings });
 function statusOf(node, picture) {
   const { id, state, standing, values, status } = node;
   const { shared, coordinators } = picture;
+  if (state.status === "frozen") return newTag("frozen", t("node.frozen"), t("node.frozen_short"));
   if (state.status !== "up") return newTag(state.status, t(`node.${state.status}`));
   if (status) return newTag(standing, status);
   if (shared.includes(id)) return newTag("both", t("node.both"), t("node.both_short"));
