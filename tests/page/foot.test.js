@@ -131,3 +131,11 @@ test("arches nest between the ceiling and the nodes, and no node has one to itse
     }
   }
 });
+
+test("a client that waits for its coordinator says so only once", async () => {
+  const read = { type: "read", client: "B", key: "x", via: "n1" };
+  const { page, seek } = await openRun(30, [configure("coordinator"), [1, read]]);
+  await seek(2.5);
+  await page.shows("#stage g[data-client=B]", "waits");
+  assert.deepEqual(page.texts("#stage g[data-client=B] .blank"), []);
+});

@@ -179,11 +179,12 @@ function wordsOf(client, { picture, actions }) {
 
   const { state, values } = operation;
   const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
+  const verdictSaysWaits = tense === "pending" && state.via;
   return {
     ...identity,
     verb: t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`),
     key: picture.hasKeys || state.key !== picture.key ? state.key : "",
-    blank: values.length ? "" : t(`card.blank.${tense}`),
+    blank: values.length || verdictSaysWaits ? "" : t(`card.blank.${tense}`),
     verdict: verdictOf(operation),
     reason: reasonLine(client, operation, picture.isRushing),
   };
