@@ -1,5 +1,6 @@
 /** The run that a page shows: its timeline, the scene at any moment, the playhead, quorums, and totals. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { typeOf } from "../../static/js/model/operations.js";
 import { Playhead } from "../../static/js/model/playhead.js";
@@ -195,4 +196,23 @@ test("totals and quorums agree with the operations", () => {
         state.outcome === "ok",
       );
   }
+});
+
+test("the marked replicas are the engine's, also after nodes join or leave, or n changes", () => {
+  const script = ["-m", "tests.support.page.member_changes"];
+  const output = execFileSync(process.env.PYTHON ?? ".venv/bin/python", script, { maxBuffer: 2 ** 28 });
+  let markedMoments = 0;
+  for (const line of String(output).trim().split("\n")) {
+    const { seed, changes, moments } = JSON.parse(line);
+    const timeline = new Timeline();
+    timeline.append(changes);
+    for (const [at_us, placements] of moments) {
+      const marked = sceneAt(timeline, at_us, "x").nodes.flatMap(({ id, replica }) => (replica ? id : []));
+      if (!marked.length) continue;
+      markedMoments += 1;
+      // While data moves, there are old and new replicas.
+      assert(placements.map(String).includes(String(marked.sort())), `seed ${seed}, ${at_us} µs: ${marked}`);
+    }
+  }
+  assert(markedMoments > 1000);
 });

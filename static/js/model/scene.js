@@ -175,18 +175,34 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
 
 /**
  * Return the n replicas of a key: the nodes that store it, and those that its operations asked, except fallback nodes.
- * Return null if that's every node, or not exactly n, as it is while data moves.
+ * Return null if that's every node, or if the run hasn't shown them since the nodes or n last changed.
  * @param {Timeline} timeline @param {number} at_us @param {ClusterState} cluster
  * @param {[string, OperationState][]} operations newest first @param {RecordState[]} records
  */
 function replicasOf(timeline, at_us, cluster, operations, records) {
   const { n, nodes } = cluster;
   if (n >= nodes || !uses(cluster, "n")) return null;
-  const replicas = new Set(records.map(({ node }) => node));
+  const versions = timeline.versions("cluster", "cluster").filter((version) => version.at_us <= at_us);
+  const lastOther = versions.findLastIndex(({ fields }) => fields?.n !== n || fields.nodes !== nodes);
+  const changed_us = lastOther < 0 ? -Infinity : versions[lastOther + 1].at_us;
+  /** @param {number} when_us @param {string[]} statuses */
+  const nodesWith = (when_us, ...statuses) =>
+    timeline.all("node", when_us).flatMap(([id, { status }]) => (statuses.includes(status) ? id : []));
+
+  // A former replica keeps its record until all new ones have it, or forever if a lower n doesn't move data.
+  const joining = nodesWith(at_us, "joining");
+  const holders = records.map(({ node }) => node).filter((node) => !joining.includes(node));
+  const awaitingWrite = (lastOther < 0 ? [] : timeline.inFlight(at_us))
+    .filter(([, { type, key }]) => type === "put_request" && key === records[0]?.key)
+    .map(([, { target }]) => target);
+  const mayHaveLeftovers =
+    [...nodesWith(changed_us, "down", "frozen"), ...awaitingWrite].some((node) => !holders.includes(node)) ||
+    (!cluster.moves_data && versions.some(({ fields }) => Number(fields?.n) > n));
+
+  const replicas = new Set(mayHaveLeftovers ? [] : holders);
   for (const [id, operation] of operations) {
-    const clusterThen = timeline.at("cluster", "cluster", operation.invoked_us) ?? cluster;
-    const hadOtherReplicas = clusterThen.n !== n || clusterThen.nodes !== nodes;
-    if (replicas.size >= n || hadOtherReplicas) break;
+    const { invoked_us } = operation;
+    if (replicas.size >= n || invoked_us < changed_us || nodesWith(invoked_us, "joining", "leaving").length) break;
 
     const request = operation.via ? timeline.at("coordination", `${id}@${operation.via}`, at_us) : operation;
     for (const node of request?.asked ?? []) replicas.add(request?.fallbacks[node] ?? node);
