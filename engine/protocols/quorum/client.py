@@ -39,7 +39,7 @@ class CausalClient(SessionClient, MergingRole):
         if isinstance(previous, CausalClient):
             self._seen = previous._seen
             self._parts = previous._parts
-            self.has_details = previous.has_details
+            self.has_details |= previous.has_details
 
     def configured(self, before: Settings) -> None:
         super().configured(before)

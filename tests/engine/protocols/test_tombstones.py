@@ -119,6 +119,11 @@ def test_only_vector_counters_start_over_and_only_after_a_purge_by_timeout() -> 
     assert next_version(versions="ask") == next_version(versions="vector", tombstone_gc="repair") == ["apple@2"]
 
 
+def test_operations_show_the_skipped_time_if_purges_begin_together_with_another_strategy() -> None:
+    cluster = TracedCluster(strategy="client").run(Configure(strategy="coordinator", tombstone_gc="timeout"))
+    assert cluster.run(write("apple"), 10).state("operation", "op1").skipped_us == 0
+
+
 def test_a_plain_write_shows_the_skipped_time_of_its_start_and_other_operations_that_of_their_end() -> None:
     cluster = purging().run(write("apple"), read(), CompareAndSet("A", "other", "pear"), SkipTime(DAY), 5)
     assert [cluster.state("operation", name).skipped_us for name in ("op1", "op2", "op3")] == [0, DAY, DAY]
