@@ -100,6 +100,7 @@ class Task:
         past: All inputs and memory that it could read so far. These determine its local variables.
         seen: By ID, the mutable objects that were in the actor's attributes while it ran. It may still refer to them,
             and other code can change them while it waits.
+        is_gathered: Whether ``gather`` takes its error. It can fail before that has begun to wait.
     """
 
     def __init__(self, coroutine: Coroutine[Any, Any, Any], cause: Event | None, number: int, line: int) -> None:
@@ -110,6 +111,7 @@ class Task:
         self.past: tuple[Hashable, ...] = (cause,)
         self.seen: dict[int, object] = {}
         self.call: Call | None = None
+        self.is_gathered = False
         self.is_done = False
         self.value: object = None
         self.error: BaseException | None = None
@@ -467,7 +469,7 @@ class Process:
             self._respond(task.cause, value, error)
             return
 
-        has_waiters = self.wake_waiters(task)
+        has_waiters = self.wake_waiters(task) or task.is_gathered
         # Otherwise, a bug in a background task would go unnoticed.
         if error and not has_waiters and not isinstance(error, Timeout | Failed | CancelledError):
             raise error

@@ -34,6 +34,8 @@ def asyncio_names(current_process: Callable[[], Any]) -> dict[str, object]:
 
     def gather(*awaitables: Any, return_exceptions: bool = False) -> Any:
         tasks = [create_task(awaitable) for awaitable in awaitables]
+        for task in tasks:
+            task.is_gathered = True
         return create_task(_gather(tasks, return_exceptions))
 
     async def sleep(delay: float, result: object = None) -> object:

@@ -57,6 +57,8 @@ def seen_by(code: str) -> list[object]:
             "for result in await asyncio.gather(inverse(0), inverse(2), return_exceptions=True): see(type(result))",
             [Failed, float],
         ),
+        ("try: await asyncio.gather(inverse('a'), inverse('b'))\nexcept TypeError: see(1)", [1]),
+        ("see(type(*await asyncio.gather(inverse('a'), return_exceptions=True)))", [TypeError]),
         ("try: await asyncio.gather(asyncio.Event().wait(), inverse(0))\nexcept Failed: see(1)", [1]),
         (
             "for task in asyncio.as_completed([asyncio.Event().wait(), inverse(2), inverse(1)]): see(await task)",
@@ -74,3 +76,10 @@ def test_a_missing_method_is_named() -> None:
     with pytest.raises(Mistake) as mistake:
         seen_by("asyncio.Queue().join()")
     assert (mistake.value.code, mistake.value.facts) == ("unsupported", {"name": "asyncio.Queue.join"})
+
+
+@pytest.mark.parametrize("code", ["await asyncio.gather(inverse('a'))", "asyncio.gather(inverse('a'))"])
+def test_an_error_in_gather_that_nothing_catches_is_a_mistake(code: str) -> None:
+    with pytest.raises(Mistake) as mistake:
+        seen_by(code)
+    assert "TypeError" in str(mistake.value.facts)
