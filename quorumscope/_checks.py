@@ -14,7 +14,7 @@ from engine.checks.history import WriteId
 from engine.model.guarantees import JudgedGuarantee
 from engine.model.spelling import suggestion
 from quorumscope import _advice
-from quorumscope._errors import explained
+from quorumscope._errors import explained, unknown_attribute
 from quorumscope._showing import RunLog
 from quorumscope._simulation import ShowsReplay, Simulation
 from quorumscope._text import Table, as_text
@@ -64,6 +64,14 @@ class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
 
     def __bool__(self) -> bool:
         return self.word == "ok"
+
+    # Otherwise, type checkers would accept any name.
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> object:
+            if name == "ok":
+                raise AttributeError('Verdict has no attribute ok. Write verdict.word == "ok".')
+            raise unknown_attribute(self, name)
 
     def __repr__(self) -> str:
         return f"<Verdict {self._summary()}>"

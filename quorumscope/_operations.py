@@ -73,6 +73,8 @@ class LiveOperation:
         return self._run.operations()[self.id]
 
     def __getattr__(self, name: str) -> Any:
+        if name == "ok":
+            raise AttributeError('LiveOperation has no attribute ok. Write op.outcome == "ok".')
         if name not in _FIELDS:
             raise unknown_attribute(self, name)
         state = self.state if name in _DETAILS else self._run.operations()[self.id]

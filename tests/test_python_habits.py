@@ -215,6 +215,17 @@ def test_a_read_of_one_key_does_not_hide_a_lost_write_of_another() -> None:
         assert (verdict.word, verdict.facts["key"]) == ("violated", "y")
 
 
+def test_asking_for_ok_gets_the_comparison_to_write() -> None:
+    sim = qs.Simulation()
+    op = sim.write("x", "apple")
+    sim.run()
+    names = {"op": op, "verdict": qs.check(sim)}
+    for name in names:
+        with pytest.raises(AttributeError, match="Write ") as caught:
+            eval(f"{name}.ok", {}, names)
+        assert eval(str(caught.value).partition("Write ")[2].rstrip("."), {}, names) is True
+
+
 def test_via_warns_if_there_is_no_coordinator() -> None:
     with pytest.warns(UserWarning, match="via has no effect") as caught:
         qs.Simulation().write("x", "apple", via="n1")
