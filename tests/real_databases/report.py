@@ -31,7 +31,7 @@ at ONE.
 promised failure.
 
 Cassandra's code is unchanged, but stories shift its clocks, and say when hints go out. Their clean stops only cut a
-node off and mark it as down, unless you pass `--really-stop`.
+node off and mark it as down.
 
 ### Not tried
 

@@ -44,7 +44,7 @@ def main() -> bool:
     path = OUTPUT / f"stories-{options.seed}.tsv"
     with (
         tempfile.TemporaryDirectory(prefix="cassandra-") as folder,
-        Cassandra(Path(folder), really_stops=options.really_stop) as cluster,
+        Cassandra(Path(folder)) as cluster,
     ):
         print("Starting six nodes. That takes about a minute ...", flush=True)
         cluster.warm_up()
@@ -58,7 +58,6 @@ def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog=f"python -m {__package__}", description=__doc__)
     parser.add_argument("--stories", type=int, default=50, help="how many to play (default: 50)")
     parser.add_argument("--seed", type=int, default=secrets.randbelow(10**9), help="of the first (default: random)")
-    parser.add_argument("--really-stop", action="store_true", help="stop nodes with SIGTERM, not by cutting them off")
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument(
         "--seconds", type=float, default=math.inf, help="stop after this time, once each theme has had a story"

@@ -41,11 +41,11 @@ DEFAULT_PHI, UNREACHABLE_PHI = 8, 1e9
 class Cassandra(Ring):
     """A cluster that takes the engine's commands.
 
-    A crash that isn't announced is SIGKILL, and a freeze is SIGSTOP. An announced one is SIGTERM if ``really_stops``.
-    Otherwise, the node is only cut off and marked as down, which is a hundred times as fast.
+    A crash that isn't announced is SIGKILL, and a freeze is SIGSTOP. In an announced one, the node is only cut off and
+    marked as down, which is a hundred times as fast as stopping it.
     """
 
-    def __init__(self, folder: Path, *, really_stops: bool = False) -> None:
+    def __init__(self, folder: Path) -> None:
         super().__init__(
             folder,
             ["dc1"] * 4 + ["dc2"] * 2,
@@ -59,7 +59,6 @@ class Cassandra(Ring):
         for node in self.nodes:
             places = [place for place, name in enumerate(RING) if name == node.name]
             node.settings["initial_token"] = ",".join(str(FIRST_TOKEN + place * 2**60) for place in places)
-        self.really_stops = really_stops
         self._by_name = {node.name: node for node in self.nodes}
         self._numbers = count(1)
         self._keyspaces: dict[tuple[str, str], str] = {}
@@ -220,8 +219,6 @@ class Cassandra(Ring):
     def _crash(self, node: Node, *, is_announced: bool) -> None:
         if not is_announced:
             node.kill()
-        elif self.really_stops:
-            self.stop(node)
         else:
             self._cut_off.add(node)
             self._connect()
