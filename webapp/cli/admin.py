@@ -233,11 +233,15 @@ def show_class(class_id: str, as_json: bool) -> None:
 @click.argument("id_or_code", metavar="CLASS")
 @click.option("--student", metavar="STUDENT", help="Print this student's link instead: a name, or an ID such as m3.")
 @click.option("--replace", is_flag=True, help="Make a new link. The old one stops working.")
-def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
+@click.option("--remove-account", is_flag=True, help="With --replace: take the class out of an account that added it.")
+def class_link(id_or_code: str, student: str | None, replace: bool, remove_account: bool) -> None:
     """Print a class's link for teachers. CLASS is its ID or its join code.
 
     Anyone with the link can read and change the whole class, so check who is asking.
     """
+    replaces_teacher_link = replace and student is None
+    if remove_account and not replaces_teacher_link:
+        fail("--remove-account needs --replace, and doesn't work with --student")
     with open_stores() as stores:
         store = stores.classes
         class_id = (store.class_by_code(as_typed(id_or_code)) or _class_row(store, id_or_code)).id
@@ -248,6 +252,14 @@ def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
             if member.removed:
                 fail(f"{student} was removed from the class. A teacher can bring them back.")
             member_id = member.id
+        if replaces_teacher_link and (account := stores.accounts.account_with(class_id)):
+            if remove_account and not state.was_added_to_account:
+                fail(f"the account {account.name} created this class. To lock it out: quorumscope accounts close")
+            elif remove_account:
+                stores.accounts.remove_class(class_id)
+            elif state.was_added_to_account:
+                warning = f"The account {account.name} gets the new link, too. To prevent that, add --remove-account."
+                click.echo(warning, err=True)
         if replace:
             events = replace_links(state, member_id) if member_id else [LinkReplaced(new_token_id())]
             store.append_as_operator(class_id, [msgspec.json.encode(event).decode() for event in events])

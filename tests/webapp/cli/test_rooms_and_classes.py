@@ -10,8 +10,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from engine import ENGINE_VERSION
-from webapp.classroom.model.events import ClassNamed, MemberJoined, StageChanged
+from webapp.classroom.model.events import AddedToAccount, ClassNamed, MemberJoined, StageChanged
 from webapp.cli import main
+from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.log_store import ClassEntry, ClassRow, Entry, RoomRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -25,7 +26,9 @@ class StoredSite:
     """A database that's a few days old."""
 
     def __init__(self, folder: Path, days: int) -> None:
-        self.logs = SqlLogStore(open_file(folder / "rooms.sqlite3"), lambda: time.time_ns() - days * DAY_NS)
+        database = open_file(folder / "rooms.sqlite3")
+        self.accounts = AccountStore(database)
+        self.logs = SqlLogStore(database, lambda: time.time_ns() - days * DAY_NS)
         self.classes = SqlClassStore(self.logs)
         self.logs.create(_room("old"), [Entry(1, 5, "viewer-1", '{"type":"crash","node":"n1"}')])
         self.logs.create(_room("run", is_recording=True))
@@ -193,3 +196,17 @@ def test_a_link_stays_until_it_is_replaced(stored: StoredSite, command: Command,
     assert command("classes", "link", "abc234", *options).stdout == link
     new_link = command("classes", "link", "klas", "--replace", *options).stdout
     assert link != new_link == command("classes", "link", "klas", *options).stdout
+
+
+@pytest.mark.parametrize("was_added", [True, False])
+def test_only_an_account_that_added_a_class_can_lose_it(stored: StoredSite, command: Command, was_added: bool) -> None:
+    stored.accounts.add_account(AccountRow("a1", "Mallory", "hash"), "mallory")
+    stored.accounts.add_class("a1", "klas")
+    if was_added:
+        stored.classes.append_as_operator("klas", [msgspec.json.encode(AddedToAccount()).decode()])
+    assert ("Mallory gets the new link" in command("classes", "link", "klas", "--replace").stderr) == was_added
+    assert command("classes", "link", "klas", "--remove-account").exit_code == 2
+    assert stored.accounts.classes_of("a1") == ["klas"]
+
+    done = command("classes", "link", "klas", "--replace", "--remove-account")
+    assert (done.exit_code, stored.accounts.classes_of("a1")) == ((0, []) if was_added else (2, ["klas"]))
