@@ -3326,6 +3326,7 @@ export interface StartLive {
  * Event `start_over`: join a new run with the current room's settings, nodes, clients, speed, and comparison.
  */
 export interface StartOverRequest {
+  readonly running?: boolean;
 }
 
 /**

@@ -70,6 +70,18 @@ test("after Pause, a move in the past starts a branch that waits for Play", asyn
   await page.shows("#run:not(.primary)", "Pause");
 });
 
+test("after Pause, Start over waits for Play", async () => {
+  const page = await openPage();
+  await page.press("#run", "Pause");
+  await page.shows("#run.primary", "Play");
+  const { room } = page.app.run;
+  await page.press("#again", "Start over");
+  await until(() => page.app.run.room && page.app.run.room !== room);
+  assert(page.app.playhead.isPaused);
+  await page.press("#run", "Play");
+  await page.shows("#run:not(.primary)", "Pause");
+});
+
 test("two buttons change the number of nodes, and n only follows if it has to", async () => {
   const page = await openPage();
   await page.reads("#nodes-note", "Each one stores every key.");

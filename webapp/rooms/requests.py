@@ -98,6 +98,8 @@ class Rewind(SocketRequest, frozen=True):
 class StartOver(SocketRequest, frozen=True):
     """Event `start_over`: join a new run with the current room's settings, nodes, clients, speed, and comparison."""
 
+    running: bool = True
+
 
 class ListBranches(SocketRequest, frozen=True):
     """Event `branches`: list all branches of the current room's tree."""
@@ -294,8 +296,8 @@ class RoomRequests(ABC, Generic[V]):
             case Rewind(at_us, running, seq):
                 create = partial(self._sharing.rewind, room, viewer.actor, at_us, seq, running=running)
                 return self._move_to_new_room(viewer, create, replaces=True)
-            case StartOver():
-                new_room, notes = self._sharing.start_over(room, viewer.actor)
+            case StartOver(running=running):
+                new_room, notes = self._sharing.start_over(room, viewer.actor, running=running)
                 joined = self.watch(viewer, new_room, is_new=True)
                 return structs.replace(joined, notes=[*joined.notes, *notes])
             case ListBranches():

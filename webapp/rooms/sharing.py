@@ -142,7 +142,7 @@ class Sharing:
             entries = [*entries, run.apply(actor, RunClock() if running else Pause())]
         return self._create(row, entries, run, room_id)
 
-    def start_over(self, room_id: str, actor: str) -> tuple[str, list[Note]]:
+    def start_over(self, room_id: str, actor: str, *, running: bool = True) -> tuple[str, list[Note]]:
         """Create a room with another one's setup, but without its operations and faults. Raises Refused.
 
         Returns:
@@ -162,6 +162,8 @@ class Sharing:
                     if refused.code in OF_THE_SERVER:
                         raise
         notes = [Note("setup_incomplete")] if len(log) < len(setup) else []
+        if not running:
+            log.append(run.apply(actor, Pause()))
         return self._create(row, log, run, room_id), notes
 
     def _setup_in(self, entries: list[Entry]) -> Iterator[RoomCommand | None]:

@@ -30,7 +30,8 @@ export class Scenarios {
   }
 
   async startOver() {
-    if (await this.begin("start_over", {})) announce(t("start_over.done"));
+    const running = !this.app.playhead.isPaused;
+    if (await this.begin("start_over", { running })) announce(t("start_over.done"));
   }
 
   /** Switch to a new run, and return whether that worked. @param {string} event @param {object} request */
