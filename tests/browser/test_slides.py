@@ -70,6 +70,7 @@ def check_remote(page: Page) -> None:
         (False, "PageDown", "PageUp"),
         (False, "Space", "Shift+Space"),
         (True, "PageDown", "PageUp"),
+        (True, "Space", "Shift+Space"),
         (True, "ArrowRight", "ArrowLeft"),
     ):
         for key, way in (forward, positions), (back, positions[::-1]):

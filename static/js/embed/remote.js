@@ -39,6 +39,7 @@ export class PlayerRemote {
     addEventListener("pointerdown", () => (this.isClicked = true), { capture: true });
     addEventListener("message", ({ source, data }) => source === parent && this.receive(data));
     document.addEventListener("keydown", (event) => this.press(event));
+    document.addEventListener("keydown", (event) => this.takeSpace(event), { capture: true });
   }
 
   /** @param {any} message */
@@ -59,6 +60,18 @@ export class PlayerRemote {
     this.offered = directions;
   }
 
+  /** Take Space before the stage does, which would select the clicked node again. @param {KeyboardEvent} event */
+  takeSpace(event) {
+    if (event.key !== " " || !this.isClickedInPicture(event.target)) return;
+    event.stopPropagation();
+    this.press(event);
+  }
+
+  /** @param {EventTarget | null} target */
+  isClickedInPicture(target) {
+    return this.isClicked && target instanceof SVGElement;
+  }
+
   /** @param {KeyboardEvent} event */
   press(event) {
     if (event.key === "Tab") this.isClicked = false;
@@ -74,7 +87,7 @@ export class PlayerRemote {
     const isIn = (/** @type {string} */ selector) => target instanceof Element && target.closest(selector) !== null;
     if (key === "PageDown" || key === "PageUp") return false;
     if (key === "Tab" || key === "Enter" || isIn("select")) return true;
-    if (key === " ") return isIn("button, summary, [role=button]");
+    if (key === " ") return isIn("button, summary, [role=button]") && !this.isClickedInPicture(target);
     return !this.isClicked && isIn("input, .spacetime, .console");
   }
 
