@@ -72,6 +72,27 @@ def test_any_two_nodes_can_miss_the_write() -> None:
         assert player.results[0].measures["missed"].value == " ".join(pair)
 
 
+@pytest.mark.parametrize(
+    ("slug", "step_id"), [("version-numbers", "price"), ("read-by-majority", "price"), ("leader-or-leaderless", "fuse")]
+)
+def test_a_crash_counts_while_the_request_is_in_flight(slug: str, step_id: str) -> None:
+    lesson = built_in().get(slug)
+    story = lesson.experiment.story
+    *earlier_steps, step = story.steps[: story.place(step_id) + 1]
+    player = lesson.player(story)
+    player.hand_over(0)
+    for earlier in earlier_steps:
+        player.take_step(earlier, THINK_S)
+
+    crash, operation = (cue.command for cue in step.script)
+    player.send(operation)
+    # A message takes 1 ms.
+    player.wait(0.0005 / story.speed)
+    player.send(crash)
+    player.settle()
+    assert list(ending_problems(lesson, step, player)) == []
+
+
 def test_a_loophole_in_an_impossible_goal_is_found() -> None:
     heal = ("      - &cherry", "      - {type: heal}\n      - &cherry")
     (error,) = errors(changed("64-data-centers", heal))

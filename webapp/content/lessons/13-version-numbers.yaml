@@ -70,8 +70,9 @@ steps:
     kind: goal
     allowed: [*read, *crash, *restart]
     tasks:
+      # The node may also crash while the request is in flight.
       - {id: refused, kind: operation, where: {type: read, outcome: fail}, after: newest,
-         while: [{kind: node, where: {status: down}, at_most: 1}]}
+         while: [{kind: node, where: {status: down}, at_least: 0, at_most: 1}]}
     near:
       - {id: answered, kind: operation, where: {type: read, outcome: ok}, after: newest,
          example: [{command: *read}]}

@@ -78,12 +78,12 @@ steps:
     allowed: [*read, *crash, *restart]
     tasks:
       # A reply with pear starts the count over, so its read doesn't count, even if it fails.
-      - {id: refused, kind: operation, where: {type: read, outcome: fail},
-         while: [&no-majority {kind: node, where: {status: down}, at_least: 3},
-                 {kind: message, where: {type: get_reply, value: pear, fate: in_flight}, at_least: 0, at_most: 0}]}
+      - {id: refused, kind: operation, where: {type: read, outcome: fail}, after: met,
+         while: [{kind: message, where: {type: get_reply, value: pear, fate: in_flight}, at_least: 0, at_most: 0}]}
     near:
       - {id: leaked, kind: message, where: {type: get_reply, value: pear, fate: delivered}, after: met,
-         while: [*no-majority], example: [{command: {type: crash, node: n4}}, {command: *read}]}
+         while: [{kind: node, where: {status: down}, at_least: 3}],
+         example: [{command: {type: crash, node: n4}}, {command: *read}]}
       - {id: another, kind: operation, where: {type: read, outcome: ok, value: pear}, after: met,
          example: [{command: *read}]}
     script:

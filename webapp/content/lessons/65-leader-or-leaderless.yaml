@@ -43,8 +43,9 @@ steps:
       - {type: crash, node: [n1, n2, n3]}
       - {type: restart, node: [n1, n2, n3]}
     tasks:
+      # The node may also crash while the request is in flight.
       - {id: refused, kind: operation, where: {type: write, outcome: fail},
-         while: [{kind: node, where: {status: down}, at_most: 1}]}
+         while: [{kind: node, where: {status: down}, at_least: 0, at_most: 1}]}
     near:
       - {id: both-ok, kind: operation, where: {type: write, outcome: ok}, after: ada-reads,
          example: [{command: {type: crash, node: n2}}, {at_ms: 1, command: *plum}]}
