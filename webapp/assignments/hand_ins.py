@@ -40,8 +40,8 @@ CODE_BYTES_MAX = 120_000
 
 RECEIPT_LENGTH = 8
 
-# How many tickets a student gets in an assignment. With no limit, guessing would pass in the end.
-TICKETS_MAX = 15
+# How many tickets a student gets in an assignment. More would help guessers, and fewer would punish slips.
+TICKETS_MAX = 9
 
 
 class _Proof(Struct, frozen=True, forbid_unknown_fields=True, tag_field="type"):

@@ -1,6 +1,7 @@
 """Each ticket can be found and fixed with the console, and rarely by guessing."""
 
 import re
+from collections.abc import Callable
 from functools import cache
 from itertools import product
 from random import Random
@@ -8,6 +9,7 @@ from random import Random
 import pytest
 from msgspec import json
 
+from webapp.assignments.hand_ins import TICKETS_MAX
 from webapp.course.on_call import STREAK, draw_ticket, judge, look
 from webapp.course.tickets import ALL, QUORUM, REPAIR, Ticket, alter, connect, read, tickets, write
 
@@ -114,6 +116,26 @@ def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
     assert one_recipe == 0
     assert any_fix < 0.01
     assert max(two_recipes, plausible_fix) < 0.04
+
+
+def test_an_assignment_has_enough_tickets_for_slips_but_few_for_guesses() -> None:
+    draws = ([draw_ticket(seed, number + 1) for number in range(TICKETS_MAX)] for seed in range(1000))
+    shifts = [[tickets(guest).index(ticket) for ticket, guest in drawn] for drawn in draws]
+    random = Random(1)
+
+    def pass_rate(solves: Callable[[int], bool]) -> float:
+        outcomes = ("".join("+" if solves(place) else "-" for place in shift) for shift in shifts)
+        return sum("+" * STREAK in outcome for outcome in outcomes) / len(shifts)
+
+    def guess(place: int) -> bool:
+        suspects = [ticket for ticket in TICKETS if ticket.symptom == TICKETS[place].symptom]
+        return closes(place, tuple(random.choice(suspects).fix))
+
+    by_guessing = pass_rate(guess)
+    with_slips = pass_rate(lambda _: random.random() < 0.8)
+    print(f"{by_guessing=:.1%} {with_slips=:.1%}")
+    assert by_guessing < 0.2
+    assert with_slips > 0.9
 
 
 @each_ticket
