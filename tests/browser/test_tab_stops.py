@@ -110,3 +110,40 @@ def test_the_cluster_is_one_stop(server: Server, open_page: Open, path: str, sel
         assert not has_focus(cluster)
         page.keyboard.press(enter)
         assert has_focus(cluster)
+
+
+@pytest.fixture
+def first_task(server: Server, open_page: Open) -> Page:
+    """The first lesson, at its first step with tasks."""
+    page = open_page(f"{server.address}lessons/one-leader")
+    page.click("#lesson-next")
+    page.wait_for_selector(".stage-actions [data-next-move]:enabled")
+    return page
+
+
+@pytest.mark.slow
+def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
+    page = first_task
+    card = page.locator("g.client[data-client=B]")
+    for tabs in range(3):
+        card.focus()
+        page.keyboard.press("Enter")
+        page.keyboard.press("Enter")
+        expect(page.locator("#inspector-title")).to_be_focused()
+        for _ in range(tabs):
+            page.keyboard.press("Tab")
+        page.keyboard.press("Escape")
+        expect(card, f"after {tabs} presses of Tab").to_be_focused()
+
+
+@pytest.mark.slow
+def test_a_task_says_its_number_and_the_way_to_its_controls_until_the_learner_has_found_it(first_task: Page) -> None:
+    page = first_task
+    task = page.locator(".task:visible").first
+    name = "Task 1 of 2: On Ada’s card, press Write pear. (not done yet)."
+    task.focus()
+    expect(task).to_have_accessible_name(f"{name} Press Shift+Tab to get to the cluster’s controls.")
+    page.keyboard.press("Shift+Tab")
+    expect(page.locator(".stage-actions [data-next-move]")).to_be_focused()
+    task.focus()
+    expect(task).to_have_accessible_name(name)

@@ -40,7 +40,7 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})
     for task in section.findall(".//li[@data-task]"):
-        _render_task(task, step)
+        _render_task(task, step, language)
     if choices := section.findall(".//li[@data-choice]"):
         _render_choices(choices, step)
     _gather_story(section, step)
@@ -191,7 +191,7 @@ def _render_choices(choices: list[Element], step: LessonStep) -> None:
         item.append(label)
 
 
-def _render_task(item: Element, step: LessonStep) -> None:
+def _render_task(item: Element, step: LessonStep, language: Language) -> None:
     """Give a task's list item its number and its state."""
     _add_state(item)
     item.set("class", f"{GOAL_CLASSES} task")
@@ -201,7 +201,10 @@ def _render_task(item: Element, step: LessonStep) -> None:
     task_ids = [task.id for task in step.tasks]
     if len(task_ids) > 1:
         number = etree.Element("em", {"class": "task-number"})
-        number.text = f"{task_ids.index(item.get('data-task')) + 1}/{len(task_ids)}"
+        place = task_ids.index(item.get("data-task")) + 1
+        etree.SubElement(number, "span", {"aria-hidden": "true"}).text = f"{place}/{len(task_ids)}"
+        spoken = language.words["lesson.task_number"].format(number=place, total=len(task_ids))
+        etree.SubElement(number, "span", {"class": "unseen"}).text = f"{spoken} "
         item.insert(0, number)
 
 

@@ -26,11 +26,7 @@ export class Card {
     this.card = byId("lesson", HTMLElement);
     this.frame = new Frame(byId("main", HTMLElement));
     this.sections = /** @type {HTMLElement[]} */ ([...byId("prose", HTMLElement).querySelectorAll("[data-step]")]);
-    for (const goal of this.card.querySelectorAll(".goal")) {
-      goal.setAttribute("tabindex", "0");
-      goal.setAttribute("role", "group");
-      goal.addEventListener("focus", () => nameByText(goal));
-    }
+    makeGoalsFocusable(this.card);
     makeToolbar(this.frame.part("actions"), t("frame.actions"));
     // On a laptop, it can be between a task and the actions.
     makeToolbar(/** @type {HTMLElement} */ (this.frame.panel.querySelector(".quorum-card")), t("quorum.title"));
@@ -349,5 +345,18 @@ class Choices {
     // The feedback answers a choice that's no longer on the screen.
     const label = document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
     if (label) feedback.dataset.chosen = t("lesson.your_choice", { choice: label.textContent ?? "" });
+  }
+}
+
+/** Let goals take the focus. They say where their controls are, until the learner has gone there. @param {Element} card */
+function makeGoalsFocusable(card) {
+  let hint = t("lesson.goal_keys");
+  for (const goal of /** @type {NodeListOf<HTMLElement>} */ (card.querySelectorAll(".goal"))) {
+    goal.setAttribute("tabindex", "0");
+    goal.setAttribute("role", "group");
+    goal.addEventListener("focus", () => nameByText(goal, hint));
+    goal.addEventListener("keydown", ({ key, shiftKey }) => {
+      if (key === "Tab" && shiftKey) hint = "";
+    });
   }
 }

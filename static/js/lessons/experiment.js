@@ -163,7 +163,7 @@ export class Results {
       item.classList.toggle("met", met.has(task));
       setText(
         /** @type {Element} */ (item.querySelector("[data-state]")),
-        met.has(task) ? t("lesson.done") : t("lesson.not_done"),
+        ` ${met.has(task) ? t("lesson.done") : t("lesson.not_done")}`,
       );
     }
     markGoals(this.prose, timeline);

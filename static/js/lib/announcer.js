@@ -78,10 +78,10 @@ export function focusText(element) {
 
 /**
  * Make an element's whole text its name, until it loses the focus. Otherwise, the focus only reads a line of it.
- * @param {Element} element
+ * @param {Element} element @param {string} [hint] a sentence to add
  */
-export function nameByText(element) {
-  element.setAttribute("aria-label", inWords(spokenText(element)));
+export function nameByText(element, hint) {
+  element.setAttribute("aria-label", inWords(joinSentences([spokenText(element), hint])));
   // Someone who reads the page line by line would hear the text twice.
   element.addEventListener("blur", () => element.removeAttribute("aria-label"), { once: true });
 }

@@ -160,11 +160,13 @@ export class Inspector {
   /** Close the card, and return the focus to the thing on the stage. */
   close() {
     const { thing } = this.app.selection;
-    const wasInside = this.box.contains(document.activeElement);
+    // A frame's details close with the card.
+    const wasInside = (this.box.closest(".frame-details") ?? this.box).contains(document.activeElement);
     this.app.selection.clear();
     if (!wasInside || !thing) return;
     const attribute = thing.kind === "operation" ? "data-why" : `data-${thing.kind}`;
-    const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]`);
+    // The group of a client's buttons has the same attribute, but can't take the focus.
+    const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`);
     /** @type {SVGElement | null} */ (element)?.focus();
   }
 }
