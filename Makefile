@@ -39,7 +39,7 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
 # These share a cluster with real timeouts, so they run in one process.
 CASSANDRA_TESTS := tests/real_databases/cassandra
-BENCHMARKS := browser checker engine first_click goal hall hints lab large_class large_rooms load search votes
+BENCHMARKS := browser checker engine first_click goal hall hints lab lab_start large_class large_rooms load search votes
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild dist/lightningcss
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
@@ -135,7 +135,7 @@ pictures: $(TEST_READY) $(NODE_READY)
 
 bench: $(TEST_READY) $(NODE_READY)
 	@$(if $(filter-out $(BENCHMARKS),$(NAME)),echo 'There is no benchmark $(NAME). Choose from: $(BENCHMARKS)' >&2; exit 2)
-	@$(if $(filter browser first_click hints,$(NAME)),$(PROVIDE) browser)
+	@$(if $(filter browser first_click hints lab_start,$(NAME)),$(PROVIDE) browser)
 	@for name in $(NAME); do echo "== $$name"; $(BIN)/python -m tests.bench.$$name $(ARGS) || exit; done
 
 # test.txt has every package, and keeps its versions if it can. The other two files are the parts of it that `make run`

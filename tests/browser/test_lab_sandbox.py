@@ -1,5 +1,6 @@
-"""Hostile code and exercises in a link to a server's lab. test_static_site.py has the same without a server."""
+"""A server's lab: hostile code and exercises in links, and its snapshot. See test_static_site.py, too."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,9 +10,30 @@ from playwright.sync_api import Browser, Page, expect
 from tests.support.browser.firefox import firefox
 from tests.support.browser.hostile import HOSTILE_PARTS, LOOP_IN_BUILTIN, Victim
 from tests.support.browser.pages import DESKTOP
+from tests.support.browser.snapshots import (
+    MARK_SNAPSHOT,
+    block_snapshots,
+    change_snapshot,
+    leave_no_room,
+    snapshot_marks,
+)
+from tests.support.browser.webkit import WebKit
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.deploy, pytest.mark.usefixtures("built_lab")]
+
+# It leaves a trace in Python's memory, and reports whether there was one, and a number from the real generator.
+LEAVE_TRACE = """import typing
+had_trace = hasattr(typing, "trace")
+typing.trace = True
+raise Exception(f"trace {had_trace}, number {typing.sys.modules['random'].getrandbits(64)}")"""
+# The worker's guards aren't what protects the snapshot. So assume that an attack has gotten hold of the port.
+OFFER_SNAPSHOT = """
+addEventListener("message", ({ ports: [port] }) => {
+  const post = port.postMessage.bind(port);
+  port.addEventListener("message", () => post({ memory: new Blob(), checksum: 0 }));
+});
+"""
 
 
 @pytest.fixture
@@ -49,3 +71,65 @@ def test_a_silent_worker_is_replaced(page: Page) -> None:
     victim.follow(LOOP_IN_BUILTIN)
     assert "didn’t respond for 30 seconds" in victim.run()
     victim.check_recovered()
+
+
+def visit(page: Page) -> str:
+    """Reload the lab, and check that its Python has no trace of earlier code. Return its first random number."""
+    page.reload()
+    victim = Victim(page.evaluate)
+    victim.follow(LEAVE_TRACE)
+    report = re.search(r"trace False, number (\d+)", victim.run())
+    assert report, victim.notices
+    return report[1]
+
+
+def test_later_visits_start_from_a_clean_snapshot_with_new_random_numbers(page: Page) -> None:
+    first = visit(page)
+    change_snapshot(page, MARK_SNAPSHOT)
+    assert len({first, visit(page), visit(page)}) == 3
+    assert snapshot_marks(page) == [True]
+
+
+def test_a_worker_that_has_run_code_cannot_store_a_snapshot(page: Page) -> None:
+    visit(page)
+    script = "stored.files['lab.js']"
+    change_snapshot(page, f"{MARK_SNAPSHOT}; {script} = new Blob([{OFFER_SNAPSHOT!r}, {script}])")
+    page.reload()
+    victim = Victim(page.evaluate)
+    victim.follow("pass")
+    assert "stopped unexpectedly" in victim.run()
+    assert snapshot_marks(page) == [True]
+
+
+def test_a_damaged_or_outdated_snapshot_is_replaced(page: Page) -> None:
+    visit(page)
+    for damage in (
+        "stored.memory = new Blob([stored.memory.slice(0, -4), 'oops'])",
+        "delete stored.files",
+        "stored.files['pyodide.wasm'] = new Blob(['oops'])",
+        "store.put(stored, cursor.key.with(1, 'another runtime')); return cursor.delete()",
+    ):
+        change_snapshot(page, f"{MARK_SNAPSHOT}; {damage}")
+        visit(page)
+        assert snapshot_marks(page) == [False], damage
+
+
+def test_the_lab_starts_if_the_snapshot_cannot_be_stored_or_is_blocked(browser: Browser, server: Server) -> None:
+    with browser.new_context() as context:
+        other, page = context.new_page(), context.new_page()
+        other.goto(f"{server.address}glossary")
+        leave_no_room(other)
+        page.goto(f"{server.address}lab/one-node")
+        visit(page)
+        assert snapshot_marks(page) == []
+        block_snapshots(other)
+        visit(page)
+
+
+def test_the_lab_does_not_block_the_snapshots_in_webkit(server: Server, webkit: WebKit) -> None:
+    webkit.open(f"{server.address}lab/one-node", DESKTOP)
+    victim = Victim(webkit.evaluate)
+    victim.follow(LEAVE_TRACE)
+    assert "trace False" in victim.run()
+    # A private window can't store blobs. What matters is that the database answers.
+    assert snapshot_marks(webkit) in ([], [False])

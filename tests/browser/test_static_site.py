@@ -26,6 +26,13 @@ from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, laid_out, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly
+from tests.support.browser.snapshots import (
+    MARK_SNAPSHOT,
+    block_snapshots,
+    change_snapshot,
+    leave_no_room,
+    snapshot_marks,
+)
 from tests.support.browser.webkit import WebKit
 from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
@@ -42,15 +49,6 @@ from webapp.store.log_store import RoomRow
 pytestmark = [pytest.mark.browser, pytest.mark.deploy]
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
-# It calls a function with the store of snapshots, and returns the result of that request.
-_WITH_SNAPSHOTS = """(use) => new Promise((done) => {
-  indexedDB.open("quorumscope.snapshot").onsuccess = ({ target: { result: database } }) => {
-    const request = use(database.transaction("snapshots", "readwrite").objectStore("snapshots"));
-    request.transaction.oncomplete = () => done(request.result);
-  };
-})"""
-# Unlike a start from the snapshot, one from scratch stores a new one, without this mark.
-MARK_SNAPSHOT = "stored.isMarked = true"
 # Then each page starts its own Python, as in Safari.
 NO_SHARED_WORKER = "delete window.SharedWorker"
 STORED_ROOMS = """() => new Promise((done) => {
@@ -115,24 +113,6 @@ def write(page: Page, value: str, operation: str) -> None:
     faster(page)
     act(page, "A", "write", value)
     expect(card(page, operation)).to_have_attribute("data-outcome", "ok")
-
-
-def change_snapshot(page: Page | WebKit, statement: str) -> None:
-    """Run a statement on the snapshot's record, which is called ``stored``."""
-    page.evaluate(f"""({_WITH_SNAPSHOTS})((store) => Object.assign(store.openCursor(), {{
-      onsuccess({{ target: {{ result: cursor }} }}) {{
-        const stored = cursor.value;
-        {statement};
-        cursor.update(stored);
-      }},
-    }})).then(() => null)""")
-
-
-def snapshot_marks(page: Page | WebKit) -> list[bool]:
-    """Return, for each stored snapshot, whether it has been marked."""
-    return page.evaluate(
-        f"({_WITH_SNAPSHOTS})((store) => store.getAll()).then((all) => all.map((one) => !!one.isMarked))"
-    )
 
 
 def downloads_of_python(host: StaticHost) -> list[str]:
@@ -262,13 +242,10 @@ def test_a_snapshot_of_another_version_is_replaced(host: StaticHost, open_page: 
 def test_python_starts_if_the_snapshot_is_blocked_or_cannot_be_stored(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     page.context.add_init_script(NO_SHARED_WORKER)
-    devtools = page.context.new_cdp_session(page)
-    devtools.send("Storage.overrideQuotaForOrigin", {"origin": page.evaluate("origin"), "quotaSize": 1_000_000})
+    leave_no_room(page)
     write(open_tab(page, host.sandbox), "apple", "op1")
     assert snapshot_marks(page) == []
-    page.evaluate(f"""void ({_WITH_SNAPSHOTS})(function keepBusy(store) {{
-      return Object.assign(store.count(), {{ onsuccess: () => keepBusy(store) }});
-    }})""")
+    block_snapshots(page)
     write(open_tab(page, host.sandbox), "apple", "op1")
 
 
@@ -749,8 +726,20 @@ def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser:
         Victim(page.evaluate).check_recovered()
 
 
-def test_the_lab_works_if_the_host_sends_the_policy(host: StaticHost, open_page: Open) -> None:
-    Victim(open_page(f"{host.address}lab/one-node/", ready=loaded).evaluate).check_recovered()
+def test_the_lab_works_if_the_host_sends_the_policy_and_has_its_own_snapshot(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}lab/one-node/", ready=loaded)
+    Victim(page.evaluate).check_recovered()
+    change_snapshot(page, MARK_SNAPSHOT)
+    page.evaluate("quorumscopeEngine.prepareSnapshot()")
+    page.reload()
+    Victim(page.evaluate).check_recovered()
+    assert snapshot_marks(page) == [True, False], "the lab's is used, and the rooms' is next to it"
+
+    change_snapshot(page, "return cursor.delete()")
+    change_snapshot(page, MARK_SNAPSHOT)
+    page.reload()
+    Victim(page.evaluate).check_recovered()
+    assert snapshot_marks(page) == [False, True], "a new one leaves the rooms' alone"
 
 
 def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: Open) -> None:

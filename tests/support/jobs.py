@@ -32,11 +32,11 @@ def is_there(pid: int) -> bool:
     return False
 
 
-def wait_until(holds: Callable[[], bool]) -> None:
+def wait_until(holds: Callable[[], bool], every_s: float = 0.02) -> None:
     deadline = time.monotonic() + WITHIN_S
     while not holds():
         assert time.monotonic() < deadline, "it did not come to pass"
-        time.sleep(0.02)
+        time.sleep(every_s)
 
 
 def results_of(pool: Pool, job: Job) -> list[dict[str, Any]]:

@@ -2,6 +2,10 @@
  * Run a learner's Python where it can't do harm: in a worker (worker.js), inside a frame that has no origin and no
  * network. Assume that the code takes over that worker, so nothing that comes back can be trusted.
  *
+ * Workers start from a snapshot. The page only accepts one from a worker that hasn't gotten any request yet.
+ *
+ * @import { Snapshot } from "../local/loader.js"
+ * @typedef {{ folder: string, script: string, files: Record<string, Blob>, snapshot: Snapshot | null }} LabRuntime
  * @typedef {"loading" | "ready" | "missing" | "unreachable" | "unsupported" | "failed"} SandboxState
  *   unreachable: the download has failed
  * @typedef {{ text: string, onProgress: (value: unknown) => void, resolve: (value: unknown) => void,
@@ -12,6 +16,7 @@ import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { DownloadError, downloadFiles, fromNetwork } from "../local/download.js";
+import { hasSnapshot, readSnapshot, saveSnapshot } from "../local/snapshot.js";
 
 /** The frame also inherits the page's policy, which allows this script by its hash (webapp/server/http/security.py). */
 const FRAME_SCRIPT =
@@ -49,8 +54,10 @@ export class Sandbox extends EventTarget {
   state = "loading";
   /** How much of Python has been downloaded. */
   percent = 0;
-  /** @type {{ script: string, files: Record<string, Blob> } | null} */
+  /** @type {LabRuntime | null} */
   #runtime = null;
+  /** Whether the runtime came from the browser's database. */
+  #isStored = false;
   /**
    * isTainted: it has run someone else's code.
    * @type {{ frame: HTMLIFrameElement, port: MessagePort, isTainted: boolean } | null}
@@ -112,7 +119,7 @@ export class Sandbox extends EventTarget {
   }
 
   /** Download the runtime if necessary, and start a worker. If the server has none yet, keep asking. */
-  async #load() {
+  async #load(mayUseStored = true) {
     if (!canRunPython()) return this.#giveUp("unsupported");
     if (this.#hasFailed) this.#setState("loading");
     try {
@@ -123,7 +130,10 @@ export class Sandbox extends EventTarget {
         return;
       }
       this.#setState("loading");
-      this.#runtime ??= await download(folder, (percent) => this.#setPercent(percent));
+      const stored = mayUseStored ? await findStored(folder) : null;
+      this.#isStored = stored !== null;
+      if (stored) this.#setPercent(100);
+      this.#runtime = stored ?? (await download(folder, (percent) => this.#setPercent(percent)));
       this.#restartWorker();
     } catch (error) {
       this.#giveUp(error instanceof DownloadError ? "unreachable" : "failed");
@@ -132,18 +142,35 @@ export class Sandbox extends EventTarget {
 
   /** Replace the worker. Removing its frame ends it, even inside an endless loop. */
   #restartWorker() {
+    if (!this.#runtime) return;
     this.#endWorker();
+    const { script, files, snapshot } = this.#runtime;
+    const message = { script, files: { ...files, snapshot } };
     const frame = Object.assign(document.createElement("iframe"), { hidden: true });
     const { port1: port, port2 } = new MessageChannel();
     frame.setAttribute("sandbox", "allow-scripts");
     frame.srcdoc = FRAME;
-    frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
-    port.onmessage = ({ data }) => this.#receive(data);
+    frame.addEventListener("load", () => frame.contentWindow?.postMessage(message, "*", [port2]), { once: true });
+    // A worker gets no request before it has said that it's ready, so only its first message is surely its own.
+    port.onmessage = ({ data: first }) => {
+      port.onmessage = ({ data }) => this.#receive(data);
+      if (typeof first === "string") this.#receive(first);
+      else this.#keepSnapshot(first);
+    };
     this.#worker = { frame, port, isTainted: false };
     this.#charactersSent = 0;
     document.body.append(frame);
     this.#resetWatchdog(START_MS);
     this.#setState("loading");
+  }
+
+  /** Keep a snapshot for the next worker, and if there's room, for the next visit. @param {Snapshot} snapshot */
+  #keepSnapshot(snapshot) {
+    if (!this.#runtime) return;
+    this.#runtime.snapshot = snapshot;
+    // Files from the browser's cache would have to be unpacked and copied on every visit.
+    const { folder, files } = this.#runtime;
+    saveSnapshot(folder, "lab", { ...snapshot, files }).catch(console.info);
   }
 
   #endWorker() {
@@ -212,9 +239,16 @@ export class Sandbox extends EventTarget {
 
   /** Replace a worker that has misbehaved. @param {string} why */
   #fail(why) {
-    if (this.state !== "ready") return this.#giveUp("failed");
+    if (this.state !== "ready") return this.#failToStart();
     this.#reject(new Error(t(`python.${why}`)));
     this.#restartWorker();
+  }
+
+  /** Stored files may be damaged, so try again with the site's. */
+  #failToStart() {
+    if (!this.#isStored) return this.#giveUp("failed");
+    this.#endWorker();
+    void this.#load(false);
   }
 
   /** Python didn't even start, so wait for the next request. @param {SandboxState} state */
@@ -249,7 +283,8 @@ async function findRuntime() {
   if (engine) return engine.runtime;
   const response = await fromNetwork(fetch(urlOf("python")));
   if (!response.ok) throw new DownloadError(`${response.url}: ${response.status}`);
-  return (await response.json()).folder;
+  const { folder } = await response.json();
+  return folder && new URL(folder, location.href).href;
 }
 
 /**
@@ -259,7 +294,18 @@ async function findRuntime() {
 async function download(folder, onProgress) {
   const downloads = Object.entries(downloadFiles(folder, FILES, onProgress));
   const files = Object.fromEntries(await Promise.all(downloads.map(async ([name, file]) => [name, await file])));
-  return { script: await files["lab.js"].text(), files };
+  return { folder, script: await files["lab.js"].text(), files, snapshot: null };
+}
+
+/** Return what an earlier visit has stored, if it can be read. @param {string} folder the runtime's URL */
+async function findStored(folder) {
+  if (!(await hasSnapshot(folder, "lab"))) return null;
+  try {
+    const { files = {}, ...snapshot } = await readSnapshot(folder, "lab");
+    return { folder, script: await files["lab.js"].text(), files, snapshot };
+  } catch {
+    return null;
+  }
 }
 
 /** Return undefined if it isn't JSON. @param {string} text @returns {unknown} */

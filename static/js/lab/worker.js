@@ -5,6 +5,7 @@
  */
 {
   const scope = /** @type {any} */ (self);
+  const MODULE = "webapp.static_site.browser.lab";
   const MEMORY_MAX = 512 * 2 ** 20;
   const WASM_PAGE = 2 ** 16;
   const MESSAGE_LENGTH_MAX = 4_000_000;
@@ -16,7 +17,7 @@
   let allowanceLeft = ALLOWANCE;
   let isOutOfMemory = false;
 
-  scope.onmessage = async (/** @type {MessageEvent} */ { data: files, ports: [port] }) => {
+  scope.onmessage = async (/** @type {MessageEvent} */ { data: { snapshot, ...files }, ports: [port] }) => {
     const post = port.postMessage.bind(port);
     const send = (/** @type {string} */ text) => {
       if (allowanceLeft < 0) return;
@@ -25,7 +26,7 @@
     };
     try {
       restrictWorker();
-      const answer = await startPython(files);
+      const answer = await startPython(files, snapshot, post);
       port.addEventListener("message", ({ data, isTrusted }) => {
         // The learner's code could dispatch this event, too.
         if (isTrusted) allowanceLeft = ALLOWANCE;
@@ -75,18 +76,23 @@
     Reflect.deleteProperty(MessagePort.prototype, "postMessage");
   };
 
-  /** Start Python, and return its function that answers requests. @param {Record<string, Blob>} files */
-  const startPython = async (files) => {
+  /**
+   * Start Python, and return its function that answers requests.
+   * @param {Record<string, Blob>} files @param {object | null} snapshot
+   * @param {(snapshot: object) => void} onSnapshot gets a new one, if Python has started from scratch
+   */
+  const startPython = async (files, snapshot, onSnapshot) => {
     const importFile = (/** @type {string} */ name) =>
       import(URL.createObjectURL(new Blob([files[name]], { type: "text/javascript" })));
     // Pyodide refuses to start if `importScripts` works.
     scope.importScripts = undefined;
-    const { load } = await importFile("loader.js");
-    const python = await load(files, "lab.bin", importFile);
+    const { start } = await importFile("loader.js");
+    const prepare = (/** @type {any} */ python) => python.pyimport(MODULE);
+    const { python, newSnapshot } = await start({ files, archive: "lab.bin", importFile }, snapshot, prepare);
+    // No one can change a blob, and the page can pass it on without a copy.
+    if (newSnapshot) onSnapshot({ ...newSnapshot, memory: new Blob([newSnapshot.memory]) });
     delete scope.fetch;
     delete scope.importScripts;
-    const { answer } = python.pyimport("webapp.static_site.browser.lab");
-    python.pyimport("gc").enable();
-    return answer;
+    return python.pyimport(MODULE).answer;
   };
 }

@@ -117,7 +117,7 @@ export class LocalEngine extends EventTarget {
 
   /** Make later starts faster. The first time, this takes another worker for a few seconds. */
   async prepareSnapshot() {
-    if (await hasSnapshot(this.runtime)) return;
+    if (await hasSnapshot(this.runtime, "rooms")) return;
     const worker = new PythonWorker(["snapshot", this.runtime]);
     // The next page continues the download. It would have to wait for the requests of a frozen worker.
     addEventListener("pagehide", () => worker.end(), { once: true });

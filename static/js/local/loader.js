@@ -1,4 +1,13 @@
-/** Load Pyodide. This module has no imports, because the lab's worker gets it as a text (lab/worker.js). */
+/**
+ * Start Pyodide. This module has no imports, because the lab's worker gets it as a text (lab/worker.js).
+ *
+ * @typedef {{ memory: Uint8Array<ArrayBuffer> | Blob, checksum: number }} Snapshot Python's memory after its imports
+ *
+ * @typedef {object} PythonFiles
+ * @property {Record<string, Blob | Promise<Blob>>} files Pyodide's, apart from its scripts, and the archive
+ * @property {string} archive the name of the file with Python's modules
+ * @property {(name: string) => Promise<any>} importFile returns one of Pyodide's scripts
+ */
 
 /** The unit of a tar file. */
 const BLOCK = 512;
@@ -14,13 +23,49 @@ const SNAPSHOT_OBJECTS = 3;
 const NOWHERE = "https://runtime.invalid/";
 
 /**
- * @param {Record<string, Blob | Promise<Blob>>} files Pyodide's, apart from its scripts, and the archive
- * @param {string} archive the name of the file with Python's modules
- * @param {(name: string) => Promise<any>} importFile returns one of Pyodide's scripts
- * @param {object} [more] options for Pyodide
- * @returns {Promise<any>}
+ * Start from a snapshot. If there's none, or it doesn't work, start from scratch, and take a new one.
+ * @param {PythonFiles} source
+ * @param {Snapshot | Promise<Snapshot> | null} snapshot
+ * @param {(python: any) => void} prepare does the work that a snapshot saves
+ * @returns {Promise<{ python: any, newSnapshot: Snapshot | null }>}
  */
-export function load(files, archive, importFile, more) {
+export async function start(source, snapshot, prepare) {
+  let python = snapshot && (await load(source, { _loadSnapshot: memoryOf(snapshot) }).catch(() => null));
+  let newSnapshot = null;
+  if (!python) {
+    python = await load(source, { _makeSnapshot: true });
+    prepare(python);
+    const memory = python.makeMemorySnapshot();
+    newSnapshot = { memory, checksum: checksumOf(memory) };
+  }
+  // Otherwise, all starts from a snapshot would get the same numbers.
+  python.pyimport("random").seed();
+  // The runtime starts without garbage collection, because importing makes no garbage.
+  const gc = python.pyimport("gc");
+  gc.freeze();
+  gc.enable();
+  return { python, newSnapshot };
+}
+
+/** Fail if the memory is damaged. Running that could crash the tab. @param {Snapshot | Promise<Snapshot>} snapshot */
+async function memoryOf(snapshot) {
+  const { memory, checksum } = await snapshot;
+  const bytes = memory instanceof Blob ? new Uint8Array(await memory.arrayBuffer()) : memory;
+  if (checksumOf(bytes) !== checksum) throw new Error("the snapshot is damaged");
+  return bytes;
+}
+
+/** FNV-1a, on words instead of bytes. Browsers only offer their own hashes with HTTPS. @param {Uint8Array} memory */
+function checksumOf(memory) {
+  const FNV_PRIME = 16_777_619;
+  const words = new Int32Array(memory.buffer);
+  let hash = words.length;
+  for (let i = 0; i < words.length; i++) hash = Math.imul(hash ^ (words[i] ?? 0), FNV_PRIME);
+  return hash;
+}
+
+/** @param {PythonFiles} source @param {object} more options for Pyodide @returns {Promise<any>} */
+function load({ files, archive, importFile }, more) {
   const { fetch } = self;
   const headers = { "Content-Type": "application/wasm" };
   const open = async (/** @type {string} */ name) => new Response(await files[name], { headers });

@@ -1,6 +1,6 @@
 /** Start Pyodide with the files from webapp/static_site/runtime.py. */
 import { downloadFiles, fromNetwork } from "./download.js";
-import { load } from "./loader.js";
+import { start } from "./loader.js";
 import { hasSnapshot, readSnapshot, saveSnapshot } from "./snapshot.js";
 
 const ARCHIVE = "start.bin";
@@ -25,24 +25,13 @@ export async function startPython(runtime, onProgress, needsMore = false) {
     await Promise.race([script, files["pyodide.wasm"]]).catch(() => {});
     return fromNetwork(script);
   };
-  const loadWith = (/** @type {object} */ options) => load(files, ARCHIVE, importFile, options);
+  // The snapshot has only modules, no rooms.
+  const prepare = (/** @type {any} */ python) => python.pyimport("webapp.static_site.browser.host");
 
-  let python = null;
-  let saved = Promise.resolve();
-  if (await hasSnapshot(runtime)) python = await loadWith({ _loadSnapshot: readSnapshot(runtime) }).catch(() => null);
-  if (!python) {
-    python = await loadWith({ _makeSnapshot: true });
-    // The snapshot has only modules, no rooms.
-    python.pyimport("webapp.static_site.browser.host");
-    saved = saveSnapshot(runtime, python.makeMemorySnapshot());
-    saved.catch(console.info);
-  }
-  // Otherwise, all sessions from a snapshot would get the same numbers.
-  python.pyimport("random").seed();
-  // The runtime starts without garbage collection, because importing makes no garbage.
-  const gc = python.pyimport("gc");
-  gc.freeze();
-  gc.enable();
+  const snapshot = (await hasSnapshot(runtime, "rooms")) ? readSnapshot(runtime, "rooms") : null;
+  const { python, newSnapshot } = await start({ files, archive: ARCHIVE, importFile }, snapshot, prepare);
+  const saved = newSnapshot ? saveSnapshot(runtime, "rooms", newSnapshot) : Promise.resolve();
+  saved.catch(console.info);
 
   const more = await files[MORE]?.then((file) => file.arrayBuffer());
   const save = (/** @type {string} */ name, /** @type {string} */ path) =>

@@ -4,7 +4,9 @@
  * It's in IndexedDB, because browsers only offer Cache Storage with HTTPS. It has its own database, so that it never
  * delays the rooms.
  *
- * @typedef {{ memory: Uint8Array<ArrayBuffer>, checksum: number }} StoredSnapshot
+ * @import { Snapshot } from "./loader.js"
+ * @typedef {Snapshot & { files?: Record<string, Blob> }} StoredSnapshot the lab also stores its runtime's files
+ * @typedef {"rooms" | "lab"} SnapshotKind a site has one of each
  */
 import { resultOf } from "./database.js";
 
@@ -12,6 +14,7 @@ const DATABASE = "quorumscope.snapshot";
 const SNAPSHOTS = "snapshots";
 /** If the database is blocked for this long, it's faster to start without it. */
 const BLOCKED_MS = 2000;
+const SCRIPTS = new URL("..", import.meta.url).href;
 
 /** Several sites may share an origin. @param {string} runtime */
 const siteOf = (runtime) => new URL("..", runtime).href;
@@ -19,9 +22,9 @@ const siteOf = (runtime) => new URL("..", runtime).href;
 /**
  * A snapshot only fits the runtime and the script that made it, whose URLs change with their content. Python also
  * remembers which features the browser has.
- * @param {string} runtime
+ * @param {string} runtime @param {SnapshotKind} kind
  */
-const keyOf = (runtime) => [siteOf(runtime), runtime, new URL("..", import.meta.url).href, navigator.userAgent];
+const keyOf = (runtime, kind) => [siteOf(runtime), runtime, SCRIPTS, navigator.userAgent, kind];
 
 /** @param {IDBTransactionMode} mode */
 async function openStore(mode) {
@@ -34,48 +37,45 @@ async function openStore(mode) {
   return store;
 }
 
-/** Return true if there's a snapshot that fits, and it can be read now. @param {string} runtime @returns {Promise<boolean>} */
-export function hasSnapshot(runtime) {
+/**
+ * Return true if there's a snapshot that fits, and it can be read now.
+ * @param {string} runtime @param {SnapshotKind} kind @returns {Promise<boolean>}
+ */
+export function hasSnapshot(runtime, kind) {
   return new Promise((resolve) => {
     setTimeout(() => resolve(false), BLOCKED_MS);
     openStore("readonly")
-      .then((store) => resultOf(store.count(keyOf(runtime))))
+      .then((store) => resultOf(store.count(keyOf(runtime, kind))))
       .then((count) => resolve(count > 0))
       .catch(() => resolve(false));
   });
 }
 
-/** Return the snapshot, or fail if it's damaged. Running that could crash the tab. @param {string} runtime */
-export async function readSnapshot(runtime) {
+/** @param {string} runtime @param {SnapshotKind} kind @returns {Promise<StoredSnapshot>} */
+export async function readSnapshot(runtime, kind) {
   const store = await openStore("readonly");
-  /** @type {StoredSnapshot} */
-  const { memory, checksum } = await resultOf(store.get(keyOf(runtime)));
-  if (checksumOf(memory) !== checksum) throw new Error("the snapshot is damaged");
-  return memory;
+  return resultOf(store.get(keyOf(runtime, kind)));
 }
 
-/** Replace the site's snapshot. Fails if the storage is full. @param {string} runtime @param {Uint8Array<ArrayBuffer>} memory */
-export async function saveSnapshot(runtime, memory) {
+/**
+ * Store a snapshot, and delete the site's outdated ones. Fails if the storage is full.
+ * @param {string} runtime @param {SnapshotKind} kind @param {StoredSnapshot} snapshot
+ */
+export async function saveSnapshot(runtime, kind, snapshot) {
   // Version 2.0 kept it there.
   self.caches?.delete(DATABASE).catch(() => {});
   const store = await openStore("readwrite");
   const site = siteOf(runtime);
-  // An array comes after all strings.
-  store.delete(IDBKeyRange.bound([site], [site, []]));
-  store.put({ memory, checksum: checksumOf(memory) }, keyOf(runtime));
+  // Keys are sorted, and an array comes after all strings. So this deletes all but the two that fit.
+  store.delete(IDBKeyRange.bound([site], keyOf(runtime, "lab"), false, true));
+  const deletion = store.delete(IDBKeyRange.bound(keyOf(runtime, "rooms"), [site, []], true));
+  // WebKit's private windows refuse blobs. If another request is pending then, the transaction never ends.
+  if (snapshot.memory instanceof Blob) await resultOf(deletion);
+  store.put(snapshot, keyOf(runtime, kind));
   // Now the browser can finish without this worker, which may be busy or frozen.
   store.transaction.commit();
   await new Promise((resolve, reject) => {
     store.transaction.oncomplete = resolve;
     store.transaction.onabort = () => reject(store.transaction.error);
   });
-}
-
-/** FNV-1a, on words instead of bytes. Browsers only offer their own hashes with HTTPS. @param {Uint8Array} memory */
-function checksumOf(memory) {
-  const FNV_PRIME = 16_777_619;
-  const words = new Int32Array(memory.buffer);
-  let hash = words.length;
-  for (let i = 0; i < words.length; i++) hash = Math.imul(hash ^ (words[i] ?? 0), FNV_PRIME);
-  return hash;
 }

@@ -21,6 +21,8 @@ HOSTILE_PARTS = ("code", "exercise")
 
 # A page that waits for the worker would never continue.
 PAUSE_MAX_MS = 3000
+# Asking the page more often takes the processor away from the worker that the test waits for.
+_ASK_EVERY_S = 0.25
 
 _ESCAPE = """import typing
 js = typing.sys.modules["builtins"].__import__("js")
@@ -145,7 +147,7 @@ class Victim:
         evaluate(_WATCH)
 
     def wait(self, condition: str) -> None:
-        wait_until(lambda: self.evaluate(f"Boolean({condition})"))
+        wait_until(lambda: self.evaluate(f"Boolean({condition})"), _ASK_EVERY_S)
 
     @property
     def notices(self) -> str:
