@@ -171,3 +171,20 @@ test("gossip's picture and captions agree with the run, whether it's played, scr
   assert.equal(report.problems.length, 0);
   assert.ok(report.counts["complete: a learner has its arrow"] > 0);
 });
+
+test("a stage that switches to another run keeps nothing of a message with the same ID", () => {
+  const timelines = randomRuns("0 6").map((line) =>
+    Timeline.of(JSON.parse(line).steps.flatMap((step) => step.changes)),
+  );
+  const contents = ({ stage }) => [...stage.messages.dots.values()].map(({ id, text }) => `${id} ${text}`).sort();
+  const screen = new Screen();
+  let switches = 0;
+  for (const id of [...exchangesIn(timelines[0]).byMessage.keys()].slice(0, 4)) {
+    for (const timeline of timelines.filter((each) => each.flightOf.has(id))) {
+      const view = viewOf(timeline, timeline.versions("message", id)[0].at_us);
+      assert.deepEqual(contents(screen.show(view)), contents(new Screen().show(view)));
+      switches += 1;
+    }
+  }
+  assert.ok(switches > 8);
+});

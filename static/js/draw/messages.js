@@ -158,7 +158,9 @@ export class Messages {
     set(this.crowd, { "stroke-width": sizesOf(drawing.layout).bead * 0.7 });
     for (const dot of this.dots.values()) {
       this.erasePath(dot);
-      const newDot = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.id, dot.state), drawing);
+      // In another run, the same ID belongs to another message.
+      const state = drawing.timeline.at("message", dot.id, drawing.at_us);
+      const newDot = state && dotOf(dot.id, state, this.routeFor(drawing, dot.id, state), drawing);
       const view = dot.view && { ...dot.view, signature: "", transform: "", words: undefined };
       if (newDot) Object.assign(dot, newDot, { view });
       else this.leave(dot);
