@@ -3,6 +3,7 @@
 import shutil
 import socket
 import sys
+import venv
 from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import urlopen
@@ -42,6 +43,8 @@ def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
     folder = copy_project(tmp_path / "año 分布式" / "quorumscope-main (1)")
     assert "choose from: build, " in failure(folder, "--install", "everything")
     assert f"PyPI's mirror at {CLOSED}" in failure(folder, **OFFLINE)
+    (tmp_path / "brotli-0.1-py3-none-any.whl").touch()
+    assert "PyPI's mirror" in failure(folder, PIP_INDEX_URL=CLOSED, PIP_FIND_LINKS=str(tmp_path))
     no_npm = failure(folder, npm_config_registry=CLOSED, XDG_CACHE_HOME=str(tmp_path))
     assert f"npm's registry at {CLOSED}" in no_npm
     assert not list(folder.glob(".venv/lib/*/site-packages/flask")), "It has waited for the large download."
@@ -55,7 +58,7 @@ def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
         assert run.finish() == 0, run.lines
     assert not list(folder.glob(".venv/lib/*/site-packages/nodejs*"))
 
-    folder = folder.rename(tmp_path / "moved")
+    folder = folder.rename(tmp_path / "José")
     with terminal(folder, "make", "run", **OFFLINE) as run:
         address = run.address()
         run.wait_for("PyPI's mirror")
@@ -68,13 +71,28 @@ def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
         run.finish()
         assert "Traceback" not in str(run.lines)
 
+    # Like Windows, this locale doesn't use UTF-8.
+    with terminal(folder, "sh", "-c", ". .venv/bin/activate; command -v python; quorumscope -h", LC_ALL="C") as run:
+        assert run.finish() == 0, run.lines
+        assert run.lines[0] == str(folder / ".venv/bin/python")
+
     with socket.create_server(("127.0.0.1", 0)) as taken:
         assert "PORT" in failure(folder, PORT=str(taken.getsockname()[1]))
 
 
+@pytest.mark.deploy
+def test_a_half_deleted_environment_is_created_again(tmp_path: Path) -> None:
+    folder = copy_project(tmp_path)
+    venv.create(folder / ".venv", symlinks=True)
+    (folder / ".venv/pyvenv.cfg").unlink()
+    with terminal(folder, sys.executable, "-c", "from tools.install import environment as e; e.Environment()") as run:
+        assert run.finish() == 0, run.lines
+    assert (folder / ".venv/pyvenv.cfg").is_file()
+
+
 @pytest.mark.long
 def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: Path) -> None:
-    folder = copy_project(tmp_path)
+    folder = copy_project(tmp_path / "año 分布式" / "quorumscope-main (1)")
     with terminal(folder, *RUN) as run:
         address = run.address()
         assert run.wait_for("are ready|only affects") == "are ready", run.lines

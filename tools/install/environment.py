@@ -5,8 +5,10 @@ import re
 import subprocess
 import sys
 import venv
+from contextlib import suppress
 from importlib.metadata import distributions
 from importlib.util import find_spec
+from pathlib import Path
 
 from tools.install import ROOT
 
@@ -16,7 +18,7 @@ LOG = FOLDER / "install.log"
 
 _PRINT_SITE_PACKAGES = "import sys, sysconfig; sys.version_info >= (3, 11) and print(sysconfig.get_path('purelib'))"
 # pip has the same exit status for every failure.
-_NO_CONNECTION = re.compile(r"from versions: none|ConnectionPool|Connection broken|HTTP error|incomplete-download")
+_NO_CONNECTION = re.compile(r"from versions: none|ConnectionPool|[Cc]onnection broken|HTTP error|incomplete-download")
 
 
 class CannotInstall(Exception):
@@ -68,6 +70,17 @@ class Environment:
         # Python compiles a module when it's first imported, and most of the installed ones never are.
         self.run("pip", "install", "--no-compile", "--no-deps", "--disable-pip-version-check", "--no-input", *arguments)
 
+    def link_checkout(self) -> None:
+        """Make the environment use the code in this folder, wherever the folder was before."""
+        self.pip_install("--no-build-isolation", "--editable", ".")
+        # Python 3.11 reads these files in the locale's encoding, which garbles a name like José on Windows.
+        for file in Path(self._site_packages).glob("*quorumscope.pth"):
+            file.write_text(os.path.relpath(ROOT, self._site_packages), encoding="utf-8", newline="\n")
+        # The script `activate` contains the folder's path. The server doesn't need it, so this may fail.
+        builder = venv.EnvBuilder()
+        with suppress(OSError, ValueError):
+            builder.setup_scripts(builder.ensure_directories(str(FOLDER)))
+
     def stop(self) -> None:
         """End the modules that other threads run, now or later."""
         self._is_stopped = True
@@ -84,6 +97,9 @@ def _variables() -> dict[str, str]:
 
 def _site_packages() -> str:
     """Return the folder of the installed packages, or "" if the environment's Python is gone or too old."""
+    # Without this file, pip would install into the system's Python.
+    if not (FOLDER / "pyvenv.cfg").is_file():
+        return ""
     try:
         command = [PYTHON, "-X", "utf8", "-c", _PRINT_SITE_PACKAGES]
         return subprocess.run(command, capture_output=True, encoding="utf-8", check=False).stdout.strip()

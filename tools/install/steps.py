@@ -105,4 +105,4 @@ def _install_checkout(environment: Environment) -> None:
         # Otherwise, the server would use those of another version until they're built again.
         shutil.rmtree(DOCS, ignore_errors=True)
         shutil.rmtree(LAB_RUNTIMES, ignore_errors=True)
-    environment.pip_install("--no-build-isolation", "--editable", ".")
+    environment.link_checkout()
