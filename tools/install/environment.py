@@ -92,8 +92,12 @@ class Environment:
 
 def _variables() -> dict[str, str]:
     """Return the environment variables for the Python in .venv."""
-    # With pip's five retries, a blocked network would take minutes to report.
-    defaults = {"PIP_RETRIES": "1"}
+    defaults = {
+        # With pip's five retries, a blocked network would take minutes to report.
+        "PIP_RETRIES": "1",
+        # esbuild is faster if it collects garbage less often.
+        "GOGC": "400",
+    }
     return defaults | dict(os.environ) | {"PIP_USER": "no"}
 
 

@@ -18,7 +18,7 @@ class Step:
     name: str
     title: str
     action: Callable[[], None]
-    state: Callable[[], object]
+    state: Callable[[], object] = lambda: None
 
     def is_done(self) -> bool:
         stamp = FOLDER / f"{self.name}.done"
@@ -49,7 +49,10 @@ def first_page(environment: Environment) -> list[list[Step]]:
     pip = packages(environment, "pip", "pip", installer="tools.install.bundled_pip")
     build_tools = packages(environment, "build", "the build tools")
     libraries = packages(environment, "run", "Flask and the server's other libraries")
-    return [[pip], [build_tools], [libraries, pages], [checkout]]
+    # Python would do this while the server starts. Here, it uses a core that would be idle.
+    code = Step("code", "Compiling the code", lambda: environment.run("compileall", "-q", "engine", "webapp"))
+    imports = Step("imports", "Compiling the libraries", lambda: environment.run("webapp.store.sql_store"))
+    return [[pip, code], [build_tools], [libraries, pages], [imports, checkout]]
 
 
 def extra(environment: Environment, name: str) -> list[Step]:
