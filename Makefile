@@ -76,6 +76,7 @@ run:
 
 site:
 	@$(RUN) --install build-site
+	$(BUILD_DOCS)
 	$(BIN)/quorumscope build-site dist/site
 
 install: $(TEST_READY) $(NODE_READY)

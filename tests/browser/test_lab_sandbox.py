@@ -51,7 +51,7 @@ def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
     page.reload()
     notices = page.locator("#notices")
-    expect(notices).to_contain_text("downloads it after starting")
+    expect(notices).to_contain_text("The lab isn’t ready yet")
     page.unroute("**/python")
     expect(notices).to_be_empty()
     Victim(page.evaluate).suffer_everything(server.address, part)

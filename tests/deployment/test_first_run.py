@@ -93,7 +93,8 @@ def test_a_half_deleted_environment_is_created_again(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: Path) -> None:
     folder = copy_project(tmp_path / "año 分布式" / "quorumscope-main (1)")
-    with terminal(folder, *RUN) as run:
+    uv = (Path(sys.executable).with_name("uv"), "run", "--python", sys.executable, "run.py")
+    with terminal(folder, *uv) as run:
         address = run.address()
         assert run.wait_for("are ready|only affects") == "are ready", run.lines
         assert "Quorumscope" in get(f"{address}docs/")
@@ -103,12 +104,18 @@ def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: P
     with terminal(folder, *RUN, "--install", **OFFLINE) as run:
         assert (run.finish(), run.lines) == (0, [])
 
+    with terminal(folder, *RUN, "--install", "site") as run:
+        assert run.finish() == 0, run.lines
     set_version(folder, "99.0.0")
-    for part in folder.glob(".venv/lib/*/site-packages/msgspec*"):
+    lost = [part for name in ("msgspec", "redis") for part in folder.glob(f".venv/lib/*/site-packages/{name}*")]
+    for part in lost:
         shutil.rmtree(part)
+    font = folder / "static" / "vendor" / "inter.css"
+    font.unlink()
     with terminal(folder, *RUN, "--install") as run:
         assert run.finish() == 0
     assert not (folder / "dist" / "lab").exists()
+    assert all(part.exists() for part in (*lost, font))
     with terminal(folder, ".venv/bin/quorumscope", "run", "leader-dies") as run:
         assert run.finish() == 0, run.lines
 

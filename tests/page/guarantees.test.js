@@ -50,7 +50,7 @@ test("a row that Read one has broken doesn't blame the settings after they chang
   const room = await openPage(await runAt(60, commands, { scenario: majorities }));
   await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed plum");
   await room.command({ type: "configure", read_repair: "blocking" });
-  await room.shows(FRESH, "Earlier, this run broke that. Ben missed plum, which was OK. “Read one” gives this up.");
+  await room.shows(FRESH, "Earlier, this run broke that. Ben missed the OK write of plum. “Read one” gives this up.");
 });
 
 test("a check mark names its exception once a value has a TTL, and shows it", async () => {
@@ -142,7 +142,10 @@ test("if clocks decide, the card says so, and a row that the run breaks shows wh
     [60, { type: "read", client: "B", key: "x" }],
   ];
   const room = await openPage(await runAt(90, commands, { scenario: "cassandra" }));
-  await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed plum, which was OK. A later write got a lower version.");
+  await room.shows(
+    `${FRESH}[data-holds=broken]`,
+    "Ben missed the OK write of plum. A later write got a lower version.",
+  );
   await room.press(`${FRESH} button`, "Why?");
   await room.shows("#why", "plum was written later and got OK, but it’s lost.");
 });

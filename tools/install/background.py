@@ -1,11 +1,13 @@
 """Get the lab and the docs while the server runs.
 
-This process reads the server's output, and passes it on. That tells it when the server is up, and when it has ended.
+This process reads the server's output, and passes it on. That tells it when the server is up.
 """
 
+import os
 import signal
 import sys
 import threading
+from collections.abc import Callable
 
 from tools.install import steps
 from tools.install.environment import CannotInstall, Environment
@@ -13,20 +15,33 @@ from webapp.paths import lab_runtime
 
 # The first page gets the processor and the network to itself for this long.
 HEAD_START_S = 2
+CHECK_SERVER_EVERY_S = 0.5
 
 
 def main() -> None:
     stopping = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
+    server = os.getppid()
     environment = Environment()
-    for line in sys.stdin.buffer:
+    builder = threading.Thread(target=get_lab_and_docs, args=(environment, stopping), daemon=True)
+    reader = threading.Thread(target=pass_on_output, args=(builder.start,), daemon=True)
+    reader.start()
+    # With --open, a browser can keep the output open after the server has ended.
+    while reader.is_alive() and os.getppid() == server:
+        reader.join(CHECK_SERVER_EVERY_S)
+    stopping.set()
+    environment.stop()
+    reader.join(CHECK_SERVER_EVERY_S)
+
+
+def pass_on_output(on_server_up: Callable[[], None]) -> None:
+    # Python can't exit while a thread waits in a buffered file.
+    for line in os.fdopen(sys.stdin.fileno(), "rb", buffering=0, closefd=False):
         sys.stdout.buffer.write(line)
         sys.stdout.flush()
         if line.startswith(b"Quorumscope is at "):
-            threading.Thread(target=get_lab_and_docs, args=(environment, stopping), daemon=True).start()
-    stopping.set()
-    environment.stop()
+            on_server_up()
 
 
 def get_lab_and_docs(environment: Environment, stopping: threading.Event) -> None:

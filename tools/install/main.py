@@ -25,7 +25,8 @@ def main(arguments: list[str]) -> int | str:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         environment = Environment()
-        extras = [[step] for name in locks for step in steps.extra(environment, name)]
+        names = sorted({*locks, *steps.earlier_extras()})
+        extras = [[step] for name in names for step in steps.extra(environment, name)]
         _install(environment, [*steps.first_page(environment), *extras])
         return 0 if only_installs else _serve(arguments)
     except CannotInstall as error:

@@ -1,7 +1,7 @@
 """Download a package from npm's registry, or from the user's mirror. npm itself would need 60 MB of Node.js.
 
-These of npm's settings apply, from the environment or the user's .npmrc: registry, https-proxy, cafile, and a
-registry's _authToken or _auth.
+These of npm's settings apply, from the environment or the user's .npmrc: registry, https-proxy, proxy, and cafile.
+The file can also have a registry's _authToken or _auth.
 """
 
 import base64
@@ -48,7 +48,8 @@ def _fetch(request: Request, settings: dict[str, str]) -> bytes:
     context = truststore.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if certificates := settings.get("cafile") or os.environ.get("NODE_EXTRA_CA_CERTS"):
         context.load_verify_locations(Path(certificates).expanduser())
-    proxies = {"https": settings["https-proxy"]} if settings.get("https-proxy") else None
+    proxy = settings.get("https-proxy") or settings.get("proxy")
+    proxies = {"https": proxy} if proxy else None
     with build_opener(HTTPSHandler(context=context), ProxyHandler(proxies)).open(request, timeout=TIMEOUT_S) as reply:
         return reply.read()
 
