@@ -48,7 +48,7 @@ test("a row that Read one has broken doesn't blame the settings after they chang
     ...[31, 32, 33, 34, 35, 36].map((at_ms) => [at_ms, { type: "read", client: "B", key: "x", read_from: "one" }]),
   ];
   const room = await openPage(await runAt(60, commands, { scenario: majorities }));
-  await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed plum");
+  await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed the OK write of plum");
   await room.command({ type: "configure", read_repair: "blocking" });
   await room.shows(FRESH, "Earlier, this run broke that. Ben missed the OK write of plum. “Read one” gives this up.");
 });
