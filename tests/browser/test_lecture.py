@@ -112,7 +112,8 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     hall.press_until("Ask for a prediction")
     hall.press("Ask for a prediction")
     expect(phone.locator("#poll .choice").first).to_be_visible()
-    choices = teacher.wait_for_function("() => quorumscope.classroom.classView.poll?.choices").json_value()
+    teacher.wait_for_function("() => quorumscope.classroom.classView.poll")
+    choices = teacher.evaluate("quorumscope.classroom.classView.poll.choices")
     phone.locator("#poll .choice").nth(choices.index("old")).click()
     for place in (teacher.locator("#live-count"), projector.locator(".poll-note")):
         expect(place).to_contain_text("1 of 1 answered")
@@ -313,7 +314,8 @@ def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests)
     expect(phone.locator(".node-message")).to_contain_text("Store")
     expect(phone.locator(".group-node")).to_have_count(5)
     check_pages(subtests, "message", *hall.pages, scheme="dark")
-    messages = teacher.wait_for_function("() => quorumscope.classroom.classView.activity?.messages").json_value()
+    teacher.wait_for_function("() => quorumscope.classroom.classView.activity")
+    messages = teacher.evaluate("quorumscope.classroom.classView.activity.messages")
     for step in range(1, messages + 1):
         phone.wait_for_function("(step) => quorumscope.classroom.ownView.node.step === step", arg=step)
         # Mia says OK to the last write, but doesn't store it.
