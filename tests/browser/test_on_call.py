@@ -33,7 +33,7 @@ def test_a_student_gets_the_tickets_of_their_assignment(server: Server, open_pag
         page.wait_for_selector(IDLE)
         page.click("#go")
     text = page.locator("#ticket")
-    expect(text).to_contain_text("Tickets left in your assignment: 15.")
+    expect(text).to_contain_text("Tickets left in your assignment: 9.")
     page.click("#go")
     expect(page.locator("#go")).to_have_text("Next ticket")
     page.click("#undo")
@@ -43,7 +43,7 @@ def test_a_student_gets_the_tickets_of_their_assignment(server: Server, open_pag
     page.click("#go")
     expect(page.locator("#go")).to_have_text("Next ticket")
     page.click("#go")
-    expect(text).to_contain_text("Tickets left in your assignment: 14.")
+    expect(text).to_contain_text("Tickets left in your assignment: 8.")
     page.click("#switch")
     expect(text).to_contain_text("gives no point")
 

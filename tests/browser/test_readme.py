@@ -12,11 +12,12 @@ from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
-READS_MAX = 30
+# Nodes are chosen at random.
+TRIES_MAX = 30
 
 
 def test_the_steps_work_and_show_each_idea_of_the_table(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.sandbox}?seed=1")
+    page = open_page(server.sandbox)
     faster(page)
     ben = page.locator("g.client[data-client=B]")
     behind = page.locator("g.node[data-version='1']")
@@ -40,13 +41,19 @@ def test_the_steps_work_and_show_each_idea_of_the_table(server: Server, open_pag
     for label in labels:
         expect(page.get_by_text(re.compile(label)).filter(visible=True).first).to_be_in_viewport()
 
-    for number in range(4, 4 + READS_MAX):
+    for number in range(4, 4 + TRIES_MAX):
         run("Read one", "B", number)
         if ben.get_attribute("data-outcome") == "stale":
             break
     expect(ben).to_have_attribute("data-outcome", "stale")
 
     expect(behind).to_have_count(2)
-    page.get_by_role("button", name="Gossip", exact=True).click()
-    # With this seed, one round is enough.
+    for _ in range(TRIES_MAX):
+        sent = page.evaluate("quorumscope.timeline.flights.length")
+        page.get_by_role("button", name="Gossip", exact=True).click()
+        page.wait_for_function(
+            f"quorumscope.timeline.flights[{sent}]?.until_us <= quorumscope.view.at_us && {IS_QUIET}"
+        )
+        if not behind.count():
+            break
     expect(page.locator("g.node[data-version='2']")).to_have_count(5)
