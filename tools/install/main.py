@@ -22,7 +22,9 @@ def main(arguments: list[str]) -> int | str:
     known = sorted(file.stem for file in LOCKS.glob("*.txt"))
     if unknown := [name for name in locks if name not in known]:
         return f"There's no {unknown[0]}.txt in requirements, so choose from: {', '.join(known)}."
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    # Like the server, also stop at SIGINT if a script has started this in the background, where Python ignores it.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.default_int_handler)
     try:
         environment = Environment()
         names = sorted({*locks, *steps.earlier_extras()})
