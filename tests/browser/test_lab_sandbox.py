@@ -131,5 +131,5 @@ def test_the_lab_does_not_block_the_snapshots_in_webkit(server: Server, webkit: 
     victim = Victim(webkit.evaluate)
     victim.follow(LEAVE_TRACE)
     assert "trace False" in victim.run()
-    # A private window can't store blobs. What matters is that the database answers.
+    # A private window can't store blobs, but the database must still answer.
     assert snapshot_marks(webkit) in ([], [False])

@@ -30,9 +30,10 @@ class Step:
     def run(self) -> None:
         """Run the action. Raises CannotInstall or OSError."""
         stamp = _stamp(self.name)
+        # An empty stamp isn't done, but ``earlier_extras`` still finds it after a failure.
         if stamp.exists():
             stamp.write_bytes(b"")
-        # They may change in the meantime.
+        # The inputs may change while the action runs.
         inputs = self.inputs()
         self.action()
         stamp.write_bytes(ascii((inputs, self.outputs())).encode())
