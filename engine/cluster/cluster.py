@@ -4,6 +4,7 @@ An *actor* is a node or a client. To *show* something is to record its new state
 A *note* is a line in the log panel. The *fate* of a message is how it ends: delivered, refused, or lost.
 """
 
+from collections.abc import Iterable
 from string import ascii_uppercase
 from typing import Any
 
@@ -23,7 +24,7 @@ from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.model import commands
-from engine.model.changes import ClientState, ClusterState, Fate, LinkState, PartitionState
+from engine.model.changes import ClientState, ClusterState, Fate, LinkState, PartitionState, ReplicasState
 from engine.model.datacenters import Datacenters, with_node, without_node
 from engine.model.outcomes import ProtocolError
 from engine.model.scenario import Scenario
@@ -56,6 +57,7 @@ class Cluster:
         self.generator = WorkloadGenerator()
         self._connections = ClientConnections()
         self._shown_faults: dict[str, LinkState | PartitionState] = {}
+        self._shown_replicas: dict[str, ReplicasState | None] = {}
         self.network = Network(self.settings.latency)
         self.attach(schedule, streams, journal)
         self._locate()
@@ -129,6 +131,20 @@ class Cluster:
         state = ClientState(list(self.clients).index(client), self.clients[client].skew_us)
         self._journal.show(self._schedule.now_us, client, state)
 
+    def _show_replicas(self, keys: Iterable[str]) -> None:
+        """Show the replicas of these keys where they have changed."""
+        placement = self.topology.placements[0]
+        for key in keys:
+            replicas = placement.replicas(key)
+            is_everywhere = set(replicas).issuperset(self.topology.members)
+            state = None if is_everywhere else ReplicasState(replicas)
+            shown = self._shown_replicas.get(key)
+            self._shown_replicas[key] = state
+            if state and state != shown:
+                self._journal.show(self._schedule.now_us, key, state)
+            elif shown and not state:
+                self._journal.gone(self._schedule.now_us, "replicas", key)
+
     def _note(self, code: str, /, **facts: str | int) -> None:
         # A note has no author, so any actor's outbox will do.
         any_client = next(iter(self.clients.values()))
@@ -198,6 +214,8 @@ class Cluster:
         """Run a command that ``preconditions.check`` has allowed."""
         if isinstance(command, commands.OperationCommand):
             self.operations += 1
+            if self._journal.has_details and command.key not in self._shown_replicas:
+                self._show_replicas([command.key])
             self.protocol.admit(command)
             self.clients[command.client].driver.begin(f"op{self.operations}", command)
             return
@@ -493,6 +511,8 @@ class Cluster:
         has_data = is_same_protocol and (self.operations > 0 or self.protocol.has_state)
         moves_data = settings.moves_data or "moves_data" not in self.protocol.settings
         topology.change(members, settings, self.nodes, has_data=has_data, moves_data=moves_data)
+        if topology.placements != old_placements:
+            self._show_replicas(self._shown_replicas)
 
         if is_same_protocol:
             self._configure_actors()
@@ -543,6 +563,7 @@ class Cluster:
         """Finish the changes of members and replicas that are complete."""
         if self.topology.is_changing and self.protocol.is_rebalanced():
             joined = self.topology.finish(len(self.stored_keys()))
+            self._show_replicas(self._shown_replicas)
             self._configure_actors()
             self.protocol.rebalance()
             for name in joined:

@@ -166,8 +166,8 @@ class Journal:
     To keep the simulation fast, it only appends lines. They become changes when someone reads them.
 
     Attributes:
-        has_details: Whether it has the messages, and the notes and answers of operations. They are most of a
-            run's changes. Without them, there is no digest.
+        has_details: Whether it has the messages, the replicas, and the notes and answers of operations. They are most
+            of a run's changes. Without them, there is no digest.
     """
 
     def __init__(self, own_defaults: Mapping[str, object], *, has_details: bool = True) -> None:
@@ -223,7 +223,7 @@ class Journal:
                     hashed.append(without_defaults(change, self._own_defaults))
                 elif getattr(state, "vectors", None):
                     hashed.append(_without_vectors(change))
-                else:
+                elif change.kind != "replicas":  # They follow from the settings and the nodes.
                     hashed.append(change)
             changes.append(change)
         self.lines.clear()

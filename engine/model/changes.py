@@ -202,6 +202,16 @@ class AcceptorState(Struct, frozen=True, gc=False, tag_field="kind", tag="accept
     value: str | None
 
 
+class ReplicasState(Struct, frozen=True, gc=False, tag_field="kind", tag="replicas"):
+    """The replicas of the key in its id. While data moves, these are the old ones, which still answer the reads.
+
+    It exists from the key's first operation on, unless every node is a replica.
+    """
+
+    kind: ClassVar[str] = "replicas"
+    nodes: tuple[str, ...]
+
+
 class PartitionState(Struct, frozen=True, tag_field="kind", tag="partition"):
     """A partition of the network into groups that cannot reach each other. The id is always ``partition``."""
 
@@ -666,6 +676,7 @@ State: TypeAlias = (
     | RecordState
     | HintState
     | AcceptorState
+    | ReplicasState
     | PartitionState
     | LinkState
     | MessageState

@@ -503,6 +503,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "record"; readonly id: string; readonly fields: RecordState | null } |
   { readonly at_us: number; readonly kind: "hint"; readonly id: string; readonly fields: HintState | null } |
   { readonly at_us: number; readonly kind: "acceptor"; readonly id: string; readonly fields: AcceptorState | null } |
+  { readonly at_us: number; readonly kind: "replicas"; readonly id: string; readonly fields: ReplicasState | null } |
   { readonly at_us: number; readonly kind: "partition"; readonly id: string; readonly fields: PartitionState | null } |
   { readonly at_us: number; readonly kind: "link"; readonly id: string; readonly fields: LinkState | null } |
   { readonly at_us: number; readonly kind: "message"; readonly id: string; readonly fields: MessageState | null } |
@@ -2777,6 +2778,16 @@ export interface ReplaceMemberLink {
 }
 
 /**
+ * The replicas of the key in its id. While data moves, these are the old ones, which still answer the reads.
+ *
+ * It exists from the key's first operation on, unless every node is a replica.
+ */
+export interface ReplicasState {
+  readonly kind: "replicas";
+  readonly nodes: readonly string[];
+}
+
+/**
  * Get a place to try: a copy of the class cluster, or a client in it.
  *
  * Refusals: only the common ones.
@@ -3712,6 +3723,7 @@ export interface States {
   readonly record: RecordState;
   readonly hint: HintState;
   readonly acceptor: AcceptorState;
+  readonly replicas: ReplicasState;
   readonly partition: PartitionState;
   readonly link: LinkState;
   readonly message: MessageState;

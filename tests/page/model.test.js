@@ -206,12 +206,14 @@ test("the marked replicas are the engine's, also after nodes join or leave, or n
     const { seed, changes, moments } = JSON.parse(line);
     const timeline = new Timeline();
     timeline.append(changes);
-    for (const [at_us, placements] of moments) {
-      const marked = sceneAt(timeline, at_us, "x").nodes.flatMap(({ id, replica }) => (replica ? id : []));
-      if (!marked.length) continue;
-      markedMoments += 1;
-      // While data moves, there are old and new replicas.
-      assert(placements.map(String).includes(String(marked.sort())), `seed ${seed}, ${at_us} µs: ${marked}`);
+    for (const [at_us, replicas] of moments) {
+      const { nodes, operations } = sceneAt(timeline, at_us, "x");
+      if (!operations.length) continue;
+      if (nodes.some(({ replica }) => replica)) markedMoments += 1;
+      for (const { id, replica, state } of nodes) {
+        const isUnmarkedLeaver = replica === null && state.status === "leaving";
+        if (!isUnmarkedLeaver) assert.equal(replica ?? true, replicas.includes(id), `seed ${seed}, ${at_us} µs: ${id}`);
+      }
     }
   }
   assert(markedMoments > 1000);

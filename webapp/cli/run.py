@@ -38,6 +38,7 @@ from engine.model.changes import (
     NoteState,
     OperationState,
     ReadReportState,
+    ReplicasState,
     SessionState,
     StaleReadState,
     VerdictState,
@@ -191,8 +192,9 @@ def run(
 
 def _print_changes(changes: Iterable[Change]) -> None:
     """Print changes as JSON lines."""
-    # These aren't part of the run. The digest doesn't include them either.
-    results_of_checks = (
+    # These follow from the other changes. The digest doesn't include them either.
+    derived = (
+        ReplicasState,
         VerdictState,
         StaleReadState,
         ReadReportState,
@@ -202,7 +204,7 @@ def _print_changes(changes: Iterable[Change]) -> None:
         MeasureState,
     )
     for change in changes:
-        if not isinstance(change.fields, results_of_checks):
+        if not isinstance(change.fields, derived):
             sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
 
 

@@ -12,8 +12,7 @@
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
  * @property {number} behind how many newer versions of the key exist on other nodes; 0: it's up to date
- * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the run hasn't shown it
- *   yet
+ * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the key is unused
  * @property {number} hints how many hints it stores for other nodes
  *
  * @typedef {object} SceneClient
@@ -68,7 +67,7 @@ export function sceneAt(timeline, at_us, chosenKey) {
   const usedKey = session ? operations[0]?.[1].key : records[0]?.key;
   const key = (isUnused && usedKey) || chosenKey;
 
-  const nodes = nodesAt(timeline, at_us, key, cluster, records, hints, operations);
+  const nodes = nodesAt(timeline, at_us, key, cluster, records, hints);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
   const staleReads = staleInWorkload(timeline, at_us);
   const clients = timeline
@@ -148,14 +147,13 @@ export function isRushing({ scene, isMoving }) {
 
 /**
  * @param {Timeline} timeline @param {number} at_us @param {string} key @param {ClusterState} cluster
- * @param {RecordState[]} records @param {HintState[]} hints @param {[string, OperationState][]} operations
+ * @param {RecordState[]} records @param {HintState[]} hints
  * @returns {SceneNode[]}
  */
-function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
+function nodesAt(timeline, at_us, key, cluster, records, hints) {
   const keyRecords = records.filter((record) => record.key === key);
   const versions = distinctNewestFirst(keyRecords.map((record) => record.version));
-  const keyOperations = operations.filter(([, operation]) => operation.key === key);
-  const replicas = replicasOf(timeline, at_us, cluster, keyOperations, keyRecords);
+  const replicas = uses(cluster, "n") ? timeline.at("replicas", key, at_us) : null;
   return timeline
     .all("node", at_us)
     .sort(([, a], [, b]) => a.place - b.place)
@@ -167,47 +165,10 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
         state,
         record,
         behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
-        replica: replicas?.has(id) ?? null,
+        replica: replicas?.nodes.includes(id) ?? null,
         hints: hints.filter((hint) => hint.holder === id).length,
       };
     });
-}
-
-/**
- * Return the n replicas of a key: the nodes that store it, and those that its operations asked, except fallback nodes.
- * Return null if that's every node, or if the run hasn't shown them since the nodes or n last changed.
- * @param {Timeline} timeline @param {number} at_us @param {ClusterState} cluster
- * @param {[string, OperationState][]} operations newest first @param {RecordState[]} records
- */
-function replicasOf(timeline, at_us, cluster, operations, records) {
-  const { n, nodes } = cluster;
-  if (n >= nodes || !uses(cluster, "n")) return null;
-  const versions = timeline.versions("cluster", "cluster").filter((version) => version.at_us <= at_us);
-  const lastOther = versions.findLastIndex(({ fields }) => fields?.n !== n || fields.nodes !== nodes);
-  const changed_us = lastOther < 0 ? -Infinity : versions[lastOther + 1].at_us;
-  /** @param {number} when_us @param {string[]} statuses */
-  const nodesWith = (when_us, ...statuses) =>
-    timeline.all("node", when_us).flatMap(([id, { status }]) => (statuses.includes(status) ? id : []));
-
-  // A former replica keeps its record until all new ones have it, or forever if a lower n doesn't move data.
-  const joining = nodesWith(at_us, "joining");
-  const holders = records.map(({ node }) => node).filter((node) => !joining.includes(node));
-  const awaitingWrite = (lastOther < 0 ? [] : timeline.inFlight(at_us))
-    .filter(([, { type, key }]) => type === "put_request" && key === records[0]?.key)
-    .map(([, { target }]) => target);
-  const mayHaveLeftovers =
-    [...nodesWith(changed_us, "down", "frozen"), ...awaitingWrite].some((node) => !holders.includes(node)) ||
-    (!cluster.moves_data && versions.some(({ fields }) => Number(fields?.n) > n));
-
-  const replicas = new Set(mayHaveLeftovers ? [] : holders);
-  for (const [id, operation] of operations) {
-    const { invoked_us } = operation;
-    if (replicas.size >= n || invoked_us < changed_us || nodesWith(invoked_us, "joining", "leaving").length) break;
-
-    const request = operation.via ? timeline.at("coordination", `${id}@${operation.via}`, at_us) : operation;
-    for (const node of request?.asked ?? []) replicas.add(request?.fallbacks[node] ?? node);
-  }
-  return replicas.size === n ? replicas : null;
 }
 
 /**

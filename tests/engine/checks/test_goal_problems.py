@@ -19,7 +19,7 @@ def measures(*given: dict[str, object]) -> tuple[Measure, ...]:
 
 
 def test_patterns_match_all_entities_except_goals_and_measures() -> None:
-    assert {*Kind.__args__} == {state.kind for state in STATES} - {"goal", "measure", "answer"}  # type: ignore[attr-defined]
+    assert {*Kind.__args__} == {state.kind for state in STATES} - {"goal", "measure", "answer", "replicas"}  # type: ignore[attr-defined]
     assert set(DERIVED) <= {*Kind.__args__}  # type: ignore[attr-defined]
 
 
