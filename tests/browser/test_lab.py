@@ -328,6 +328,17 @@ def test_each_task_is_in_sight_to_its_end(server: Server, open_page: Open, width
 
 
 @pytest.mark.deploy
+def test_a_phone_says_that_the_lab_is_not_ready(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
+    page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
+    page.reload()
+    expect(page.get_by_text("The lab isn’t ready yet", exact=True)).to_be_in_viewport(ratio=0.99)
+    page.click("#break")
+    expect(page.locator("#no-run")).to_contain_text("The server sets it up")
+    expect(page.locator("#no-run")).to_be_in_viewport()
+
+
+@pytest.mark.deploy
 def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
     type_code(page, "def broken(:")

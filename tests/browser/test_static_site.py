@@ -362,9 +362,12 @@ def test_the_lab_only_blames_the_connection_for_a_download(host: StaticHost, ope
     expect(page.locator("#status")).not_to_have_text("Loading Python…", timeout=60_000)
     expect(page.locator("#notices")).not_to_contain_text("Python")
 
+    # That browser has stored Python, so only a new one downloads it.
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    page.clock.install()
     page.context.route("**/9-pyodide.wasm", lambda _: None)
     with page.expect_request("**/9-pyodide.wasm"):
-        page.reload()
+        page.goto(f"{host.address}lab/one-node/")
     # The computer is busy or asleep.
     page.clock.fast_forward(60_000)
     expect(page.locator("#notices")).not_to_contain_text("Check your connection")

@@ -326,8 +326,10 @@ export class Workbench {
     byId("percent").ariaLabel = t(isDownloading ? "exercise.status.loading" : "exercise.checks");
     byId("percent", HTMLProgressElement).value = percent;
     setText(byId("percent-text"), `${percent}%`);
-    byId("tabs-loading").hidden = sandbox.state !== "loading";
-    setText(byId("tabs-loading"), t("exercise.status.loading") + (isDownloading ? ` ${percent}%` : ""));
+    // On a phone, the sandbox's advice is below the task and the code.
+    const pythonStatus = t(sandbox.advice ? "exercise.status.not_ready" : "exercise.status.loading");
+    byId("tabs-loading").hidden = sandbox.state === "ready";
+    setText(byId("tabs-loading"), pythonStatus + (isDownloading ? ` ${percent}%` : ""));
     const isRunReady = this.view !== null && this.sandbox.state === "ready";
     byId("stop").hidden = !this.#isBusy || isRunReady;
   }
@@ -374,7 +376,8 @@ export class Workbench {
   /** Say why there's no result to show. */
   #placeholder() {
     if (this.problem) return t("exercise.empty.problem");
-    return t(this.#isBusy ? "exercise.empty.busy" : "exercise.empty.idle");
+    if (!this.#isBusy) return t("exercise.empty.idle");
+    return this.sandbox.advice || t("exercise.empty.busy");
   }
 
   #hintButtonLabel() {
