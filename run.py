@@ -15,6 +15,10 @@ if __name__ == "__main__":
     if sys.version_info < (3, 11):  # noqa: UP036
         sys.exit("Quorumscope needs Python 3.11 or newer, so install that, and try again.")
 
+    from pathlib import Path
+
+    # Python leaves this out with PYTHONSAFEPATH.
+    sys.path.insert(0, str(Path(__file__).resolve().parent))
     from tools.install.main import main
 
     sys.exit(main(sys.argv[1:]))

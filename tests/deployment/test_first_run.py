@@ -1,6 +1,7 @@
 """Start new copies of the project with the README's commands, and with what can go wrong."""
 
 import shutil
+import signal
 import socket
 import sys
 import venv
@@ -49,13 +50,16 @@ def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
     assert f"npm's registry at {CLOSED}" in no_npm
     assert not list(folder.glob(".venv/lib/*/site-packages/flask")), "It has waited for the large download."
 
-    with terminal(folder, *RUN) as run:
-        run.wait_for("Downloading Flask")
-        run.press_ctrl_c()
-        assert run.finish() == 130
-        assert "Traceback" not in str(run.lines)
-    with terminal(folder, *RUN, "--install") as run:
-        assert run.finish() == 0, run.lines
+    with terminal(folder, *RUN) as first:
+        first.wait_for("Downloading Flask")
+        first.process.send_signal(signal.SIGSTOP)
+        with terminal(folder, *RUN, "--install", PYTHONSAFEPATH="1") as second:
+            second.wait_for("Waiting for another setup")
+            first.process.send_signal(signal.SIGCONT)
+            first.press_ctrl_c()
+            assert first.finish() == 130
+            assert "Traceback" not in str(first.lines)
+            assert second.finish() == 0, second.lines
     assert not list(folder.glob(".venv/lib/*/site-packages/nodejs*"))
 
     folder = folder.rename(tmp_path / "José")

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Callable
 
 from tools.install import steps
-from tools.install.environment import CannotInstall, Environment
+from tools.install.environment import CannotInstall, Environment, setup_lock
 from webapp.paths import lab_runtime
 
 # The first page gets the processor and the network to itself for this long.
@@ -51,9 +51,10 @@ def get_lab_and_docs(environment: Environment, stopping: threading.Event) -> Non
     if is_missing:
         print("You can start now. The lab and the docs are being set up in the background.", flush=True)
     try:
-        for step in steps.extra(environment, "build-site"):
-            if not step.is_done():
-                step.run()
+        with setup_lock():
+            for step in steps.extra(environment, "build-site"):
+                if not step.is_done():
+                    step.run()
     except (CannotInstall, OSError) as error:
         if not stopping.is_set():
             print(f"{error}\nThis only affects the lab and the docs. The next start tries again.", file=sys.stderr)

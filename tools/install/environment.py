@@ -4,17 +4,21 @@ import os
 import re
 import subprocess
 import sys
+import time
 import venv
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from importlib.metadata import distributions
 from importlib.util import find_spec
 from pathlib import Path
 
 from tools.install import ROOT
+from webapp.system import try_lock
 
 FOLDER = ROOT / ".venv"
 PYTHON = FOLDER / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
 LOG = FOLDER / "install.log"
+TRY_LOCK_EVERY_S = 0.2
 
 _PRINT_SITE_PACKAGES = "import sys, sysconfig; sys.version_info >= (3, 11) and print(sysconfig.get_path('purelib'))"
 # pip has the same exit status for every failure.
@@ -90,6 +94,18 @@ class Environment:
             process.terminate()
 
 
+@contextmanager
+def setup_lock() -> Iterator[None]:
+    """Wait until no other process sets up this checkout, such as `make run` before a `make test`."""
+    # A file in .venv wouldn't do, because the setup may delete that folder.
+    with (ROOT / "run.py").open("rb") as file:
+        if not try_lock(file.fileno()):
+            print("Waiting for another setup in this folder to finish ...", flush=True)
+            while not try_lock(file.fileno()):
+                time.sleep(TRY_LOCK_EVERY_S)
+        yield
+
+
 def _variables() -> dict[str, str]:
     """Return the environment variables for the Python in .venv."""
     defaults = {
@@ -98,7 +114,7 @@ def _variables() -> dict[str, str]:
         # esbuild is faster if it collects garbage less often.
         "GOGC": "400",
     }
-    return defaults | dict(os.environ) | {"PIP_USER": "no"}
+    return defaults | dict(os.environ) | {"PIP_USER": "no", "PYTHONSAFEPATH": ""}
 
 
 def _site_packages() -> str:

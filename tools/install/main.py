@@ -7,7 +7,7 @@ import sys
 from concurrent.futures import FIRST_EXCEPTION, Future, ThreadPoolExecutor, wait
 
 from tools.install import ROOT, steps
-from tools.install.environment import PYTHON, CannotInstall, Environment
+from tools.install.environment import PYTHON, CannotInstall, Environment, setup_lock
 from webapp.paths import LOCKS
 
 DOT_EVERY_S = 2
@@ -26,10 +26,11 @@ def main(arguments: list[str]) -> int | str:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     try:
-        environment = Environment()
-        names = sorted({*locks, *steps.earlier_extras()})
-        extras = [[step] for name in names for step in steps.extra(environment, name)]
-        _install(environment, [*steps.first_page(environment), *extras])
+        with setup_lock():
+            environment = Environment()
+            names = sorted({*locks, *steps.earlier_extras()})
+            extras = [[step] for name in names for step in steps.extra(environment, name)]
+            _install(environment, [*steps.first_page(environment), *extras])
         return 0 if only_installs else _serve(arguments)
     except CannotInstall as error:
         return str(error)

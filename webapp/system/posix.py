@@ -87,6 +87,18 @@ def give_to_owner_of(folder: Path, descriptor: int) -> None:
             os.fchown(descriptor, status.st_uid, status.st_gid)
 
 
+def try_lock(descriptor: int) -> bool:
+    """Lock a file until it's closed. Return False if another process has the lock. Anyone can still read the file.
+
+    If the file system has no such locks, return True.
+    """
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        return not isinstance(error, BlockingIOError)
+    return True
+
+
 def user_name(uid: int) -> str:
     try:
         return pwd.getpwuid(uid).pw_name

@@ -4,6 +4,7 @@ import ctypes
 import errno
 import html
 import io
+import msvcrt
 import os
 import signal
 import socket
@@ -101,6 +102,16 @@ def make_private(file: Path | int) -> None:
 
 def give_to_owner_of(folder: Path, descriptor: int) -> None:
     pass
+
+
+def try_lock(descriptor: int) -> bool:
+    # No one else can read a locked byte, so take one far beyond the end.
+    os.lseek(descriptor, 2**30, os.SEEK_SET)
+    try:
+        msvcrt.locking(descriptor, msvcrt.LK_NBLCK, 1)
+    except OSError as error:
+        return not isinstance(error, PermissionError)
+    return True
 
 
 def user_name(uid: int) -> str:
