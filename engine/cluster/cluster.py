@@ -133,17 +133,16 @@ class Cluster:
 
     def _show_replicas(self, keys: Iterable[str]) -> None:
         """Show the replicas of these keys where they have changed."""
-        placement = self.topology.placements[0]
+        placements = self.topology.placements
         for key in keys:
-            replicas = placement.replicas(key)
-            is_everywhere = set(replicas).issuperset(self.topology.members)
-            state = None if is_everywhere else ReplicasState(replicas)
-            shown = self._shown_replicas.get(key)
-            self._shown_replicas[key] = state
-            if state and state != shown:
+            replicas = placements[0].replicas(key)
+            pending = tuple(node for node in placements[-1].replicas(key) if node not in replicas)
+            state = ReplicasState(replicas, pending)
+            shown = self._shown_replicas.setdefault(key, None)
+            is_everywhere = self.nodes.keys() <= set(replicas)
+            if state != shown and (shown or not is_everywhere):
+                self._shown_replicas[key] = state
                 self._journal.show(self._schedule.now_us, key, state)
-            elif shown and not state:
-                self._journal.gone(self._schedule.now_us, "replicas", key)
 
     def _note(self, code: str, /, **facts: str | int) -> None:
         # A note has no author, so any actor's outbox will do.

@@ -203,13 +203,14 @@ class AcceptorState(Struct, frozen=True, gc=False, tag_field="kind", tag="accept
 
 
 class ReplicasState(Struct, frozen=True, gc=False, tag_field="kind", tag="replicas"):
-    """The replicas of the key in its id. While data moves, these are the old ones, which still answer the reads.
+    """The replicas of the key in its id. It exists once the key has had an operation, and some node isn't a replica.
 
-    It exists from the key's first operation on, unless every node is a replica.
+    While data moves, ``nodes`` are the old ones, which still answer reads. The ``pending`` ones only get writes.
     """
 
     kind: ClassVar[str] = "replicas"
     nodes: tuple[str, ...]
+    pending: tuple[str, ...]
 
 
 class PartitionState(Struct, frozen=True, tag_field="kind", tag="partition"):

@@ -2778,13 +2778,14 @@ export interface ReplaceMemberLink {
 }
 
 /**
- * The replicas of the key in its id. While data moves, these are the old ones, which still answer the reads.
+ * The replicas of the key in its id. It exists once the key has had an operation, and some node isn't a replica.
  *
- * It exists from the key's first operation on, unless every node is a replica.
+ * While data moves, `nodes` are the old ones, which still answer reads. The `pending` ones only get writes.
  */
 export interface ReplicasState {
   readonly kind: "replicas";
   readonly nodes: readonly string[];
+  readonly pending: readonly string[];
 }
 
 /**

@@ -206,13 +206,16 @@ test("the marked replicas are the engine's, also after nodes join or leave, or n
     const { seed, changes, moments } = JSON.parse(line);
     const timeline = new Timeline();
     timeline.append(changes);
-    for (const [at_us, replicas] of moments) {
+    for (const [at_us, placements] of moments) {
       const { nodes, operations } = sceneAt(timeline, at_us, "x");
       if (!operations.length) continue;
       if (nodes.some(({ replica }) => replica)) markedMoments += 1;
-      for (const { id, replica, state } of nodes) {
-        const isUnmarkedLeaver = replica === null && state.status === "leaving";
-        if (!isUnmarkedLeaver) assert.equal(replica ?? true, replicas.includes(id), `seed ${seed}, ${at_us} µs: ${id}`);
+      // While data moves, there are old and new replicas.
+      const outsiders = nodes.filter(({ id }) => !placements.flat().includes(id));
+      for (const node of nodes) {
+        const where = `seed ${seed}, ${at_us} µs: ${node.id}`;
+        assert.equal(node.replica === false, outsiders.includes(node), where);
+        assert.equal(node.replica === true, outsiders.length > 0 && placements[0].includes(node.id), where);
       }
     }
   }

@@ -38,7 +38,6 @@ from engine.model.changes import (
     NoteState,
     OperationState,
     ReadReportState,
-    ReplicasState,
     SessionState,
     StaleReadState,
     VerdictState,
@@ -192,9 +191,8 @@ def run(
 
 def _print_changes(changes: Iterable[Change]) -> None:
     """Print changes as JSON lines."""
-    # These follow from the other changes. The digest doesn't include them either.
-    derived = (
-        ReplicasState,
+    # These aren't part of the run. The digest doesn't include them either.
+    results_of_checks = (
         VerdictState,
         StaleReadState,
         ReadReportState,
@@ -204,7 +202,7 @@ def _print_changes(changes: Iterable[Change]) -> None:
         MeasureState,
     )
     for change in changes:
-        if not isinstance(change.fields, derived):
+        if not isinstance(change.fields, results_of_checks):
             sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
 
 

@@ -352,6 +352,8 @@ export class Messages {
     view.signature = signature;
 
     const { element, box } = view;
+    // Words don't give way to a faint bead, so it has to be below them. Moving an element would take its focus.
+    if (dot.isFaint && !element.matches(":focus")) this.layer[look === "words" ? "append" : "prepend"](element);
     const isHeld = fate === "held";
     const [haloWidth, haloHeight] = [box.width, box.height].map((size) => Math.max(TARGET_MIN, size + 8));
     const halo = rect("halo", around(ORIGIN, haloWidth, haloHeight), 14);

@@ -327,8 +327,8 @@ export class Workbench {
     byId("percent", HTMLProgressElement).value = percent;
     setText(byId("percent-text"), `${percent}%`);
     // On a phone, the sandbox's advice is below the task and the code.
-    const pythonStatus = t(sandbox.advice ? "exercise.status.not_ready" : "exercise.status.loading");
-    byId("tabs-loading").hidden = sandbox.state === "ready";
+    const pythonStatus = t(sandbox.state === "missing" ? "exercise.status.not_ready" : "exercise.status.loading");
+    byId("tabs-loading").hidden = !["missing", "loading"].includes(sandbox.state);
     setText(byId("tabs-loading"), pythonStatus + (isDownloading ? ` ${percent}%` : ""));
     const isRunReady = this.view !== null && this.sandbox.state === "ready";
     byId("stop").hidden = !this.#isBusy || isRunReady;

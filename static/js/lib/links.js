@@ -92,7 +92,8 @@ function fillWarning(warning) {
   const [sentence = "", ...commands] = advice();
   warning.className = "card small accent address-warning";
   warning.toggleAttribute("hidden", !sentence);
-  warning.replaceChildren(createElement("p", "", sentence), ...commands.map((text) => createElement("code", "", text)));
+  const lines = commands.map((text) => Object.assign(createElement("code", "", text), { translate: false }));
+  warning.replaceChildren(createElement("p", "", sentence), ...lines);
 }
 
 if (globalThis.customElements) {

@@ -31,7 +31,8 @@ function newestIn(nodes, cluster) {
 
 /** Return the rumor; null: no node has a value, or its rounds are unknown. @param {Moment} moment @returns {Rumor | null} */
 export function rumorAt(moment) {
-  const replicas = moment.scene.nodes.filter(({ replica }) => replica !== false);
+  // As in the caption, a former replica counts while it has its copy.
+  const replicas = moment.scene.nodes.filter(({ replica, record }) => replica !== false || record);
   const all = roundsSinceWrite(moment);
   const newest = newestIn(replicas, moment.scene.cluster);
   if (!newest || !all.length) return null;

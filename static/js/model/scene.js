@@ -12,7 +12,8 @@
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
  * @property {number} behind how many newer versions of the key exist on other nodes; 0: it's up to date
- * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the key is unused
+ * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, it's becoming one, or
+ *   the key is unused
  * @property {number} hints how many hints it stores for other nodes
  *
  * @typedef {object} SceneClient
@@ -153,9 +154,13 @@ export function isRushing({ scene, isMoving }) {
 function nodesAt(timeline, at_us, key, cluster, records, hints) {
   const keyRecords = records.filter((record) => record.key === key);
   const versions = distinctNewestFirst(keyRecords.map((record) => record.version));
-  const replicas = uses(cluster, "n") ? timeline.at("replicas", key, at_us) : null;
-  return timeline
-    .all("node", at_us)
+  const replicas = timeline.at("replicas", key, at_us);
+  const nodes = timeline.all("node", at_us);
+  const marksReplicas =
+    replicas &&
+    uses(cluster, "n") &&
+    nodes.some(([id]) => !replicas.nodes.includes(id) && !replicas.pending.includes(id));
+  return nodes
     .sort(([, a], [, b]) => a.place - b.place)
     .map(([id, state], position) => {
       const record = keyRecords.find(({ node }) => node === id) ?? null;
@@ -165,7 +170,7 @@ function nodesAt(timeline, at_us, key, cluster, records, hints) {
         state,
         record,
         behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
-        replica: replicas?.nodes.includes(id) ?? null,
+        replica: marksReplicas && !replicas.pending.includes(id) ? replicas.nodes.includes(id) : null,
         hints: hints.filter((hint) => hint.holder === id).length,
       };
     });

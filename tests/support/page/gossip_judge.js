@@ -211,13 +211,10 @@ export class Judge {
     this.expect(holds, `${place}: ${claim}`, text);
   }
 
-  /** The nodes that should have the key. A page may not know them yet, and has to guess once members have changed. */
+  /** The nodes that should have the key, or still do. */
   get replicas() {
-    const { nodes, now, steps, step } = this.truth;
-    const isGuess = steps.some(({ command }, i) => i <= step && ["add_node", "remove_node"].includes(command?.type));
-    return nodes.filter(
-      (id) => this.cards.get(id).dataset.standing !== "aside" || (!isGuess && now.replicas.includes(id)),
-    );
+    const { nodes, now } = this.truth;
+    return nodes.filter((id) => this.cards.get(id).dataset.standing !== "aside" || now.replicas.includes(id));
   }
 
   checkMessages() {

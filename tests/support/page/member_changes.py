@@ -31,7 +31,8 @@ def _run(seed: int) -> dict[str, object]:
         with suppress(Refused):
             sim.apply(_move(random))
         sim.run_until(sim.now_us + random.choice([1, 50, 2000]) * MS)
-        moments.append((sim.now_us, sim.replicas_of("x")))
+        placements = sim._cluster.topology.placements
+        moments.append((sim.now_us, [sorted(placement.replicas("x")) for placement in placements]))
     return {"seed": seed, "changes": sim.take_changes(), "moments": moments}
 
 
