@@ -47,6 +47,8 @@ def test_back_and_forward_switch_between_branches(server: Server, open_page: Ope
     first = forked(page)
     second = room(page)
     expect(card(page, "op1")).to_contain_text("pear")
+    # The branch is paused, like the original.
+    reveal(page, "#step").click()
     for _ in range(2):
         # There's nothing to go back to before that.
         until_known(page)

@@ -30,10 +30,10 @@ const ENDINGS = {
   cas: () => /is applied|^Not applied|compare-and-set (fails|is UNKNOWN)|too small|Unavailable/,
   read: () => /^\w+ reads |read fails|read is UNKNOWN/,
   gossip: () =>
-    / caught up|behind after this round|^The cut kept|^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
+    / caught up|^After round|behind after this round|^The cut kept|^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
   crash: ({ node }) => new RegExp(`^${node} is down`),
   restart: ({ node }) => new RegExp(`^${node} is back`),
-  restart_all: () => /^Every node is back/,
+  restart_all: () => /^Every node is back| back, and asks? the others/,
   partition: () => /^The network is cut|^\w+ is cut off/,
   heal: () => /^The network is healed/,
 };

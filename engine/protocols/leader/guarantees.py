@@ -7,7 +7,7 @@ without some of them. The *card* shows the result on the page, with a code for i
 from typing import Any
 
 from engine.model.changes import ClusterState
-from engine.model.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, Rule, Survives
+from engine.model.guarantees import KEPT_DISKS, LOST_DISKS, Caveat, Guarantee, Guarantees, Need, Rule, Survives
 from engine.model.settings import majority
 from engine.protocols.leader.known_violations import plans
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
@@ -32,6 +32,16 @@ NEEDS: dict[str, Need] = {
     ),
 }
 
+CAVEATS: dict[str, Caveat] = {
+    "two_leaders": Caveat(
+        ("read_your_writes", "monotonic_reads"),
+        "A session compares versions, and each leader counts on from its own. If one lacks a write of another, after"
+        " a failover, a promotion, or a lost disk, the older value can have the higher version.",
+        lambda s: s.session == "version" and s.versions != "counter" and _can_elect_without_a_write(s),
+        only_if={"monotonic_reads": lambda s: s.follower_reads or not s.confirmed_reads},
+    ),
+}
+
 WITH_LEADER = ("leader",)
 RULES = (
     Rule("linearizability", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
@@ -51,9 +61,15 @@ WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
 }
 
 
+def _can_elect_without_a_write(settings: ClusterState) -> bool:
+    """Return True if the nodes that lack an acknowledged write can be enough to elect a leader."""
+    return bool(settings.failover_us) and settings.nodes - settings.w >= majority(settings.nodes)
+
+
 class LeaderGuarantees(Guarantees):
     rules = RULES
     needs = NEEDS
+    caveats = CAVEATS
     waivers = WAIVERS
     known_violations = staticmethod(plans)
 

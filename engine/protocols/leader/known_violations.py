@@ -31,7 +31,11 @@ def plans(attempt: Attempt) -> Iterator[Plan]:
         """Let a client learn about a write: by its OK, or for monotonic reads, by a read from a node."""
         return [write] if guarantee == "fresh_reads" else [Overlapping(write), STORED, via(READ, node)]
 
-    if guarantee == "availability":
+    if attempt.caveat == "two_leaders":
+        # The old leader counts to 2, and the new one only to 1.
+        old_side = [cut_off(settings.w), Gap(MS), first_write, Write("A", "x", "plum", via="n1")]
+        yield [*old_side, election, via(NEW, follower), via(READ, follower), via(READ, "n1")]
+    elif guarantee == "availability":
         needed_node = follower if settings.w == settings.n else "n1"
         yield [first_write, Crash(needed_node), election, Gap(SECOND // 5), NEW]
     elif attempt.reason == LOST_DISKS_REASON:

@@ -263,7 +263,8 @@ class Exchanges {
   /** Return a new exchange if a message is a duplicate, because that gets its own answers. @param {Flight} flight */
   copiedBy(flight) {
     const original = this.originalOf(flight);
-    if (!original) return undefined;
+    // A refusal gets no answer, and its copy tells the caller nothing new.
+    if (!original || isRefusal(messageOf(flight))) return undefined;
     this.originals.set(flight, this.originals.get(original) ?? original);
     const exchange = this.byMessage.get(original.id);
     if (!exchange) return undefined;

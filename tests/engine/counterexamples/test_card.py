@@ -27,6 +27,8 @@ from tests.support.random_runs import lacks
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.counterexamples import break_guarantee
 
+ELECTING_WITH_SESSION = {"strategy": "leader", "w": 1, "failover_us": 50_000, "session": "version"}
+
 
 def cluster(nodes: int = 3, **settings: Any) -> ClusterState:
     return first_settings(Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings)))
@@ -68,7 +70,10 @@ def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -
     settings = structs.replace(drawn, tombstone_gc="timeout", auto_compaction=seed % 3 > 0)
     if (promise := card_rows(settings).get("stays_deleted")) and promise.holds == "no":
         answer = break_guarantee(Claim("stays_deleted", settings), print)
-        assert "is back on every replica" in sentences_of(answer.broken)[-1]
+        *steps, conclusion = sentences_of(answer.broken)
+        assert any("The deleted value is back on" in step for step in steps)
+        # The second one concludes a run of the search, which is shown if it has fewer faults than the known one.
+        assert "is back on every replica" in conclusion or "outlived the tombstone" in conclusion
         assert "tombstones stay" in sentences_of(answer.fix.run)[-1]
 
 
@@ -88,6 +93,7 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
 def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
     sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
     clusters = [cluster(5, **sloppy), cluster(strategy="cassandra", versions="clock", tombstone_gc="repair")]
+    clusters.append(cluster(**ELECTING_WITH_SESSION))
     for copies in (
         {"us": 1},
         {"us": 1, "eu": 1},
@@ -242,6 +248,7 @@ def test_a_large_cluster_gets_its_known_violation_however_many_faults_that_takes
         ("fresh_reads", "unseen_write", {}, "B:apple B:apple A:pear A:apple"),
         ("no_lost_writes", "unseen_write", {"strategy": "coordinator"}, "B:apple B:apple A:pear A:apple"),
         ("monotonic_reads", "unseen_write", {"w": 1, "r": 1, "session": "version"}, "B:apple A:pear A:pear A:apple"),
+        ("monotonic_reads", "two_leaders", ELECTING_WITH_SESSION, "A:apple A:plum A:pear B:pear B:plum"),
         (
             "monotonic_reads",
             "wrong_clock",

@@ -23,7 +23,7 @@ from engine import Refused
 from engine.checks.guarantees import CAVEATS, RULES, caveats, missing
 from engine.cluster import PROTOCOLS
 from engine.model.changes import ClusterState, MessageState
-from engine.model.commands import Command, Compact, Configure, Mishandle, Read, Repair, SkipTime, Wipe
+from engine.model.commands import Command, Compact, Configure, Mishandle, Promote, Read, Repair, SkipTime, Wipe
 from engine.model.guarantees import Guarantee, Rule
 from engine.model.units import DAY, MS
 from tests.engine.properties.violations import VIOLATIONS
@@ -62,9 +62,12 @@ def _has_a_stated_exception(run: ObservedRun) -> bool:
     Then only the order of versions counts, unless the run is meant to show that very exception.
     """
     stated = {name for settings in _settings_in(run) for name in caveats(run.rule.guarantee, settings)}
-    if run.settings.versions == "ask" and any(map(_takes_copies_away, (command for _, command in run.log))):
+    commands = [command for _, command in run.log]
+    if run.settings.versions == "ask" and any(map(_takes_copies_away, commands)):
         stated.add("unseen_write")  # Its text names nodes that haven't kept a write.
-    if not (stated - run.faults) & {"wrong_clock", "unseen_write"}:
+    if run.settings.strategy == "leader" and "session" in run.rule.needs and any(map(_forks_log, commands)):
+        stated.add("two_leaders")  # Its text names promotions and lost disks.
+    if not (stated - run.faults) & {"wrong_clock", "unseen_write", "two_leaders"}:
         return False
     for key in observe(run.changes).values():
         starts = {call.name: call.start for call in key.calls}
@@ -76,6 +79,10 @@ def _has_a_stated_exception(run: ObservedRun) -> bool:
 
 def _takes_copies_away(command: Command) -> bool:
     return isinstance(command, Wipe | Mishandle) or getattr(command, "disk", None) == "lost"
+
+
+def _forks_log(command: Command) -> bool:
+    return isinstance(command, Promote) or _takes_copies_away(command)
 
 
 def _fresh_reads(run: ObservedRun) -> bool:
@@ -283,7 +290,12 @@ def has_known_violation(rule: Rule, change: str) -> bool:
 
 
 # The needs with which a caveat can't occur.
-_RULED_OUT = {"late_write": "keeps_tombstones", "expired_hints": "strict_quorums", "unseen_write": "version_vectors"}
+_RULED_OUT = {
+    "late_write": "keeps_tombstones",
+    "expired_hints": "strict_quorums",
+    "unseen_write": "version_vectors",
+    "two_leaders": "leader_reads",
+}
 
 
 def changes(rule: Rule) -> tuple[str, ...]:

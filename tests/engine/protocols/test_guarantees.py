@@ -164,6 +164,17 @@ def test_a_caveat_only_applies_with_its_settings() -> None:
     }
 
 
+def test_a_session_has_an_exception_if_a_new_leader_can_lack_a_write() -> None:
+    session = partial(electing, nodes=5, w=2, session="version")
+    assert caveats(session()) == {"two_leaders"}
+    for safe in ({"w": 3}, {"nodes": 4}, {"failover_us": 0}, {"versions": "counter"}, {"session": "none"}):
+        assert caveats(session(**safe)) == set()
+
+    can_go_back = partial(table(session()).caveats["two_leaders"].can_break, "monotonic_reads")
+    assert not can_go_back(session(confirmed_reads=True))
+    assert can_go_back(session(confirmed_reads=True, follower_reads=True))
+
+
 def test_quorums_survive_the_crashes_of_the_replicas_that_they_can_do_without() -> None:
     assert availability(quorum(nodes=7, n=5, w=2, r=4, versions="clock")) == (1, 3, "enough_left")
     assert availability(quorum(nodes=5, w=2, r=4, read_from="one")) == (0, 1, "reads_stop")

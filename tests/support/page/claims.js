@@ -30,6 +30,15 @@ function reasonOn(card) {
   return spoken.replace(/^.*(?=Earlier:)/, "");
 }
 
+const VERB = /^\w+ \w+ (tried to \w+|\w+)/;
+
+/** Return a card's verb. A crowded card draws less of it, but screen readers get it after the letter and the name. */
+function verbOn(card) {
+  const drawn = textOf(card.querySelector(".verb"));
+  const isShortened = !drawn || /^tried(?! to)/.test(drawn);
+  return isShortened ? (card.getAttribute("aria-label").match(VERB)?.[1] ?? "") : drawn;
+}
+
 /** Return what a column in a node's foot shows. Many slots are drawn as one, such as "4 of 6". */
 function readCount(column) {
   const slots = all(column, ".slot");
@@ -75,7 +84,7 @@ export function readStage(svg) {
   const read = (card) => ({
     id: card.dataset.client,
     name: textOf(card.querySelector(".name")),
-    verb: textOf(card.querySelector(".verb")),
+    verb: verbOn(card),
     text: textOf(card),
     spoken: card.getAttribute("aria-label"),
     outcome: card.dataset.outcome,
@@ -109,9 +118,8 @@ export function readStage(svg) {
   };
 }
 
-/** Whether a card has the key after its verb. If a wrong clock takes that room, it's only spoken. */
-const namesKey = ({ verb, spoken }, key) =>
-  verb.endsWith(` ${key}`) || (spoken.includes(" clock ") && `${spoken} `.includes(`${verb} ${key} `));
+/** Whether a card has the key after its verb. If values or a wrong clock take that room, it's only spoken. */
+const namesKey = ({ verb, spoken }, key) => verb.endsWith(` ${key}`) || `${spoken} `.includes(` ${verb} ${key} `);
 
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
 class Evidence {
@@ -533,6 +541,13 @@ const CLAIMS = {
       facts.others,
       seen.ids((node) => !isBehind(node)),
     ),
+  "caption.round.spread": ({ count, all, value }, seen) => {
+    const replicas = seen.nodes.filter(({ standing }) => standing !== "aside");
+    const holders = replicas.filter((node) => !isBehind(node) && node.values.some((text) => isValue(text, value)));
+    return replicas.length === Number(all) && holders.length === Number(count);
+  },
+  "caption.round.spread_all": (facts, seen) => CLAIMS["caption.round.spread"]({ ...facts, count: facts.all }, seen),
+  "caption.round.useful": ({ useful, all }) => Number(useful) <= Number(all),
   "caption.round.behind": areBehind,
   "caption.round.cut": areBehind,
   "caption.round.got": ({ node, source }, seen) => seen.arrows.includes(`${source}>${node}`) || !seen.node(source),
@@ -669,7 +684,7 @@ export function checkCaption(box, stage) {
   const checked = [];
   const [, key] = detail.match(/Key (\w+):/) ?? [];
   const isOfNodes =
-    (/caught up|behind/.test(headline) && !seen.card) ||
+    (/caught up|behind|^After round/.test(headline) && !seen.card) ||
     /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(detail.slice(detail.indexOf("Key ")));
   // A sentence about a ballot only names the nodes that propose.
   const cards = seen.card ? [seen.card] : seen.cards.filter(({ sockets }) => headline.match(/n\d+/)?.[0] in sockets);
@@ -678,7 +693,7 @@ export function checkCaption(box, stage) {
     : cards.some((card) => namesKey(card, key));
   if (key && !hasKey) wrong.push(`Key ${key}`);
   const sentences = [
-    headline,
+    headline.replace(/^Round \d+\. /, ""),
     ...detail
       .replace(/Key \w+: ?/, "")
       .split(SENTENCE_END)

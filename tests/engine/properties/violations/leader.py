@@ -5,6 +5,22 @@ from engine.model.units import MS, SECOND
 from tests.support.scripts import Script
 
 # These break several rules.
+OLD_LEADER_HAS_COUNTED_FURTHER = Script(
+    nodes=3,
+    settings={"strategy": "leader", "session": "version", "failover_us": 50 * MS, "w": 1},
+    steps=[
+        Partition((("n1",), ("n2", "n3"))),
+        Write("A", "x", "apple", via="n1"),
+        10 * MS,
+        Write("A", "x", "plum", via="n1"),
+        200 * MS,
+        Write("B", "x", "pear", via="n3"),
+        20 * MS,
+        Read("B", "x", via="n3"),
+        20 * MS,
+        Read("B", "x", via="n1"),
+    ],
+)
 FOLLOWER_MISSES_WRITE = Script(
     nodes=3,
     settings={"strategy": "leader", "follower_reads": True},
@@ -223,9 +239,11 @@ VIOLATIONS = {
     },
     "monotonic_reads (leader) with session": {
         "session": FOLLOWER_GOES_BACK,
+        "two_leaders": OLD_LEADER_HAS_COUNTED_FURTHER,
     },
     "read_your_writes (leader) with session": {
         "session": FOLLOWER_MISSES_WRITE,
+        "two_leaders": OLD_LEADER_HAS_COUNTED_FURTHER,
     },
     "no_lost_writes (leader) with leader_knows_all": {
         "leader_knows_all": Script(
