@@ -73,7 +73,13 @@ def test_any_two_nodes_can_miss_the_write() -> None:
 
 
 @pytest.mark.parametrize(
-    ("slug", "step_id"), [("version-numbers", "price"), ("read-by-majority", "price"), ("leader-or-leaderless", "fuse")]
+    ("slug", "step_id"),
+    [
+        ("version-numbers", "price"),
+        ("read-by-majority", "price"),
+        ("sessions", "fuse"),
+        ("leader-or-leaderless", "fuse"),
+    ],
 )
 def test_a_crash_counts_while_the_request_is_in_flight(slug: str, step_id: str) -> None:
     lesson = built_in().get(slug)

@@ -33,7 +33,8 @@ steps:
       - *read
       - &crash {type: crash, node: [n1, n2, n3]}
     tasks:
-      - {id: invoked, kind: operation, where: {type: read, outcome: pending}, after: back,
+      # n1 may also crash while the request is in flight.
+      - {id: invoked, kind: message, where: {type: get_request, target: [n2, n3]}, after: back,
          while: [&n1-down {kind: node, where: {id: n1, status: down}}, {kind: node, where: {status: up}}]}
     near:
       - {id: still-up, kind: operation, where: *plum, after: back,
@@ -43,7 +44,7 @@ steps:
     script:
       - {at_ms: 0, command: {type: crash, node: n1}}
       - {at_ms: 1, command: *read}
-    lasts_ms: 1.4
+    lasts_ms: 3.4
     stops: true
 
   - id: guess
@@ -51,7 +52,7 @@ steps:
     choices: [new, old, behind]
     right: old
     proof: older
-    lasts_ms: 5
+    lasts_ms: 3
 
   - id: count
     kind: number
