@@ -98,6 +98,15 @@ def test_get_has_the_answers_that_came_late(name: str, kind: str) -> None:
     assert states and {entity: public.get(kind, entity) for entity in states} == states
 
 
+def test_get_has_the_replicas_of_a_key() -> None:
+    sim = qs.Simulation(nodes=5, n=3)
+    sim.write("x", "apple")
+    sim.run()
+    holders = {node for node in ("n1", "n2", "n3", "n4", "n5") if sim.get("record", f"{node}/x")}
+    assert len(holders) == 3
+    assert set(sim.get("replicas", "x").nodes) == holders
+
+
 def test_a_copy_lacks_the_changes_of_a_script_that_has_just_run() -> None:
     sim = qs.Simulation(qs.Scenario(name="s", title="", claim="", script=(qs.Scripted(0, qs.Crash("n1")),)))
     sim.run_until(0)

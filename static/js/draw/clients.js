@@ -294,7 +294,9 @@ function head({ operation, staleRead }, words, place, drawing) {
 
   // From the left. The result matters more than the verb, but it gets smaller to make room for that.
   const resultEms = words.blank ? widthOf(words.blank) : sum(valuesAfter(words.verb, operation).map(chipWidth));
-  const resultWidthMin = resultEms * Math.max(SMALLEST, sizes.result * 0.7);
+  // “(no result)” only repeats the verdict.
+  const hasNoResult = words.blank === t("card.blank.tried");
+  const resultWidthMin = hasNoResult ? 0 : resultEms * Math.max(SMALLEST, sizes.result * 0.7);
   const room = wraps ? { right: verdictLeft, kept: 0 } : { right: resultRight, kept: resultWidthMin };
   const heading = title(words, { x: left + 1, y: titleY }, room, sizes.title, sizes === SIZES.wide);
   const values = valuesAfter(heading.verb, operation);

@@ -41,14 +41,18 @@ const MOVES = new Set(["node_joins", "node_leaves", "moves", "settings"]);
 export const isGossip = (name) =>
   /^(gossip|merkle)_(?!runs|by_hand)|^(catch_up|catches_up|recovers|append)$/.test(name);
 
+/** Return the ID of the operation that a line is about, if any. A lost write is news about a node. @param {LogLine} line */
+export const operationIn = ({ note }) => (note.code === "write_lost" ? undefined : note.facts.operation);
+
 /**
  * Return the latest note that's worth a caption, and the notes that belong with it.
  * @param {Timeline} timeline @param {number} at_us
- * @param {{ hidesHolds?: boolean, prepared_us?: number }} [setting] hidesHolds: messages are held only to put them in
- *   order; prepared_us: everything before this time has only set the scene
+ * @param {{ hidesHolds?: boolean, hidesOperations?: boolean, prepared_us?: number }} [setting] hidesHolds: messages are
+ *   held only to put them in order; hidesOperations: the stage shows none, although a coordinator may still work on
+ *   one; prepared_us: everything before this time has only set the scene
  * @returns {Focus}
  */
-export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 } = {}) {
+export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations = false, prepared_us = 0 } = {}) {
   const lines = timeline.notesBy(at_us, SEARCHED).filter((line) => line.at_us >= prepared_us);
   const isByHand = (/** @type {LogLine} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
   // Clients come first.
@@ -60,6 +64,7 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
     const { code } = line.note;
     if (code === "moves" || isSequel(line, lines)) return false;
     if (HOLDS.has(code)) return !hidesHolds;
+    if (hidesOperations && operationIn(line)) return false;
     const isGossipResult = code.startsWith("gossip") && isGossip(code) && !ASKS.has(code);
     if (isGossipResult && isDuringOperation(line)) return false;
     if (!DETAILS.has(code) && !ASKS.has(code)) return true;

@@ -30,15 +30,13 @@ const EXPLAINED_MAX = 3;
  * @param {Picture} picture @param {LogLine} line the latest note that matters @returns {Caption | null}
  */
 export function gossipCaption(picture, line) {
-  const { round, hasStage } = picture.gossip;
+  const { round } = picture.gossip;
   const isAboutGossip = isGossip(line.note.code);
   if (!round) return isAboutGossip ? captionFromNotes(picture) : null;
   // A lost message leaves no note, and a restart may leave its own after the questions.
   const isLater =
     round.ended_us < Infinity ? line.at_us < round.ended_us : round.isCatchUp && line.at_us === round.at_us;
-  // A coordinator may still work on an operation that its client has given up, but the stage doesn't show that.
-  const isOffStage = hasStage && "operation" in line.note.facts;
-  if (!isAboutGossip && !isLater && !isOffStage) return null;
+  if (!isAboutGossip && !isLater) return null;
   return round.isRunning ? ruleCaption(picture, round) : resultCaption(picture, round);
 }
 

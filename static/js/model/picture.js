@@ -17,7 +17,7 @@
 import { hasLevels, leads, merges, protocolOf, uses } from "../lib/protocols.js";
 import { clientName } from "../lib/words.js";
 import { ballotsIn, coordinatorsOf, runsPaxos, waitingTrails } from "./coordinators.js";
-import { focusAt } from "./focus.js";
+import { focusAt, operationIn } from "./focus.js";
 import { gossipAt, NO_GOSSIP } from "./gossip.js";
 import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
@@ -83,7 +83,7 @@ function describeMoment(shown) {
   // Gossip has no coordinator.
   const coordinators = lastCoordinators && gossip.hasStage ? [] : lastCoordinators;
 
-  const focus = focusOf(shown, selected);
+  const focus = focusOf(shown, selected, gossip.hasStage);
   const focusedClient = gossip.hasStage ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const isMarked = operation && (selected || !isRushing(shown));
@@ -154,20 +154,22 @@ function overlappingOperation({ operations, workload }, { id, state: { client, i
   return overlapping.sort(([, a], [, b]) => end_us(b) - end_us(a))[0];
 }
 
-/** Return the notes that a moment is about. @param {Shown} shown @param {Operation | null} selected @returns {Focus} */
-function focusOf(shown, selected) {
+/**
+ * Return the notes that a moment is about.
+ * @param {Shown} shown @param {Operation | null} selected @param {boolean} hidesOperations @returns {Focus}
+ */
+function focusOf(shown, selected, hidesOperations) {
   const { timeline, scene } = shown;
   if (selected) return { line: null, notes: [], isGossiping: false };
   // While a workload runs, no single event is the point.
   if (isRushing(shown)) return { line: timeline.notesBy(scene.at_us, 1)[0] ?? null, notes: [], isGossiping: false };
-  return focusAt(timeline, scene.at_us, shown);
+  return focusAt(timeline, scene.at_us, { ...shown, hidesOperations });
 }
 
 /** Return the client whose operation the note in focus is about, if any. @param {Shown} shown @param {Focus} focus */
 function clientInFocus({ timeline, scene }, { line }) {
-  // A lost write is news about a node. Its client has moved on.
-  if (!line || line.note.code === "write_lost") return undefined;
-  return timeline.at("operation", String(line.note.facts.operation), scene.at_us)?.client;
+  const id = line && operationIn(line);
+  return id ? timeline.at("operation", String(id), scene.at_us)?.client : undefined;
 }
 
 // Values

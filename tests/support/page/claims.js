@@ -30,14 +30,13 @@ function reasonOn(card) {
   return spoken.replace(/^.*(?=Earlier:)/, "");
 }
 
-const VERB = /^\w+ \w+ (tried to \w+|\w+)/;
+const VERBS = Object.entries({ ...WORDS, ...words("delete"), ...words("stage") })
+  .filter(([code]) => /^card\.((?!blank)\w+\.(pending|ok|tried)|found)$/.test(code))
+  .map(([, verb]) => verb);
+const VERB = new RegExp(`\\b(${VERBS.join("|")})\\b`);
 
-/** Return a card's verb. A crowded card draws less of it, but screen readers get it after the letter and the name. */
-function verbOn(card) {
-  const drawn = textOf(card.querySelector(".verb"));
-  const isShortened = !drawn || /^tried(?! to)/.test(drawn);
-  return isShortened ? (card.getAttribute("aria-label").match(VERB)?.[1] ?? "") : drawn;
-}
+/** Return a card's verb. If a crowded card draws only part of it, screen readers get it after the visible text. */
+const verbOn = (card) => card.getAttribute("aria-label").match(VERB)?.[0] ?? "";
 
 /** Return what a column in a node's foot shows. Many slots are drawn as one, such as "4 of 6". */
 function readCount(column) {
@@ -83,7 +82,7 @@ export function readStage(svg) {
   }));
   const read = (card) => ({
     id: card.dataset.client,
-    name: textOf(card.querySelector(".name")),
+    name: textOf(card.querySelector(".name") ?? card),
     verb: verbOn(card),
     text: textOf(card),
     spoken: card.getAttribute("aria-label"),
@@ -119,7 +118,7 @@ export function readStage(svg) {
 }
 
 /** Whether a card has the key after its verb. If values or a wrong clock take that room, it's only spoken. */
-const namesKey = ({ verb, spoken }, key) => verb.endsWith(` ${key}`) || `${spoken} `.includes(` ${verb} ${key} `);
+const namesKey = ({ verb, spoken }, key) => `${spoken} `.includes(` ${verb} ${key} `);
 
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
 class Evidence {

@@ -6,6 +6,7 @@ from engine.model.commands import (
     Configure,
     Crash,
     Delete,
+    Gossip,
     Partition,
     Promote,
     Read,
@@ -240,5 +241,10 @@ ONCE_WRONG = {
             "suspect_after_us": 3 * MS,
         },
         steps=[Slow("n1", 6), Slow("n4", 2), Slow("n5", 6), Write("B", "x", "plum", via="n3"), 30 * MS],
+    ),
+    "a request that reaches its coordinator after gossip has taken the stage": Script(
+        nodes=3,
+        settings={"strategy": "coordinator", "timeout_us": 10 * MS},
+        steps=[Slow("n1", 90), Read("B", "x", via="n1"), 50 * MS, Gossip("n2"), 5 * MS, Slow("n1", 1), 200 * MS],
     ),
 }
