@@ -61,8 +61,11 @@ def check_position(page: Page, title: str, clock: str | None) -> None:
         expect(slide.frame_locator("iframe").locator("#run")).to_have_text("Play")
 
 
-def check_remote(page: Page) -> None:
-    """Go to the end and back: first with keys alone, and then with a click on the player before each key."""
+def check_remote(page: Page, *, takes_focus: bool = False) -> None:
+    """Go to the end and back: first with keys alone, and then with a click on the player before each key.
+
+    If the player ``takes_focus``, it does so after a message from the slides. A script can press before that arrives.
+    """
     positions = [*(("Run 1", clock) for clock in STOPS), ("Text", None), *(("Run 2", clock) for clock in STOPS)]
     check_position(page, *positions[0])
     frame = page.locator(".slides > section.present iframe")
@@ -75,6 +78,8 @@ def check_remote(page: Page) -> None:
     ):
         for key, way in (forward, positions), (back, positions[::-1]):
             for position in way[1:]:
+                if takes_focus and frame.count():
+                    expect(frame).to_be_focused()
                 if clicks and frame.count():
                     frame.content_frame.locator("g.node").first.click()
                 page.keyboard.press(key)
@@ -134,7 +139,7 @@ def test_a_saved_file_in_a_frame_that_cannot_reach_the_slides(page: Page, tmp_pa
     frame = '<iframe src="run.html" width="800" height="500"></iframe>'
     open_with_nbconvert(page, lecture(frame, "Title", "Run 1", "Text", "Run 2"), tmp_path)
     page.keyboard.press("PageDown")
-    check_remote(page)
+    check_remote(page, takes_focus=True)
 
 
 def test_two_runs_on_one_slide_take_turns(page: Page, tmp_path: Path) -> None:
