@@ -146,7 +146,13 @@ def lost_by_reading_one(settings: ClusterState) -> list[Guarantee]:
     rows_with_one = card_rows(structs.replace(settings, read_from="one", follower_reads=True))
     about_reads: tuple[Guarantee, ...] = ("fresh_reads", "monotonic_reads")
     holding = [name for name in about_reads if name in rows and rows[name].holds == "yes"]
-    return [name for name in holding if rows_with_one[name].holds != "yes"]
+
+    def is_lost(name: Guarantee) -> bool:
+        with_one = rows_with_one[name]
+        has_new_exception = not set(with_one.caveats) <= set(rows[name].caveats)
+        return with_one.holds != "yes" or has_new_exception
+
+    return list(filter(is_lost, holding))
 
 
 def _availability_row(table: Guarantees, settings: ClusterState) -> CardRow:

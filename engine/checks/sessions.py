@@ -147,7 +147,11 @@ class _KeyHistory:
         # At the limit, there may be older ones.
         if not sources or len(sources) == _LATEST:
             return TIME_MAX
-        return max(self.locate(self.write_of(source)).known_us for source in sources)
+        known_us = max(self.locate(self.write_of(source)).known_us for source in sources)
+        if len(sources) == 1 and read.value is not None:
+            # Its writer may never learn the version, but another read can have returned the same one.
+            return min(known_us, self.locate(read).known_us)
+        return known_us
 
     def locate(self, operation: Operation) -> _SeenValue:
         """Return where an operation's version puts it in the order. An expiry has the version of its write."""

@@ -43,6 +43,8 @@ def is_older(read: Call, other: Call, calls: list[Call]) -> bool:
     if not sources or not origins or (other.value is None and not other.writes):
         return False
     known = max(_known(write.value, write.versions, calls) if write.versions else inf for write in sources)
+    if len(sources) == 1 and read.value is not None:
+        known = min(known, _known(read.value, read.versions, calls))
     return known < min(origin.start for origin in origins)
 
 

@@ -32,13 +32,27 @@ NEEDS: dict[str, Need] = {
     ),
 }
 
+
+def _can_elect_without(count: int, settings: ClusterState) -> bool:
+    """Return True if the others can elect a leader while this many nodes are cut off."""
+    return bool(settings.failover_us) and settings.nodes - count >= majority(settings.nodes)
+
+
+def _old_leader_answers(settings: ClusterState) -> bool:
+    """Return True if a leader that's cut off still answers reads, even with writes that were never acknowledged."""
+    return settings.follower_reads or not settings.confirmed_reads
+
+
 CAVEATS: dict[str, Caveat] = {
     "two_leaders": Caveat(
         ("read_your_writes", "monotonic_reads"),
         "A session compares versions, and each leader counts on from its own. If one lacks a write of another, after"
         " a failover, a promotion, or a lost disk, the older value can have the higher version.",
-        lambda s: s.session == "version" and s.versions != "counter" and _can_elect_without_a_write(s),
-        only_if={"monotonic_reads": lambda s: s.follower_reads or not s.confirmed_reads},
+        lambda s: s.session == "version" and s.versions != "counter" and _can_elect_without(1, s),
+        only_if={
+            "monotonic_reads": _old_leader_answers,
+            "read_your_writes": lambda s: _old_leader_answers(s) or _can_elect_without(s.w, s),
+        },
     ),
 }
 
@@ -59,11 +73,6 @@ WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
     "monotonic_reads": {("leader_reads", "same_leader"): lambda s: s.n == 1},
     "no_lost_writes": {},
 }
-
-
-def _can_elect_without_a_write(settings: ClusterState) -> bool:
-    """Return True if the nodes that lack an acknowledged write can be enough to elect a leader."""
-    return bool(settings.failover_us) and settings.nodes - settings.w >= majority(settings.nodes)
 
 
 class LeaderGuarantees(Guarantees):

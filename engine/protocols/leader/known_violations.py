@@ -5,7 +5,7 @@ A *plan* is a list of operations and faults. OLD and NEW are two writes of clien
 
 from collections.abc import Iterator
 
-from engine.model.commands import Crash, Heal, Hold, Partition, Wipe, Write
+from engine.model.commands import Crash, Heal, Hold, Partition, Read, Wipe, Write
 from engine.model.guarantees import LOST_DISKS_REASON, Attempt
 from engine.model.plans import NEW, OLD, READ, STORED, Gap, Overlapping, Plan, intercept, via, wipe_all
 from engine.model.settings import majority
@@ -33,8 +33,10 @@ def plans(attempt: Attempt) -> Iterator[Plan]:
 
     if attempt.caveat == "two_leaders":
         # The old leader counts to 2, and the new one only to 1.
-        old_side = [cut_off(settings.w), Gap(MS), first_write, Write("A", "x", "plum", via="n1")]
-        yield [*old_side, election, via(NEW, follower), via(READ, follower), via(READ, "n1")]
+        second_write = Write("A", "x", "plum", via="n1")
+        old_side = [Overlapping(first_write), STORED, Overlapping(second_write), STORED, Read("A", "x", via="n1")]
+        new_side = make_known(via(NEW, follower), follower)
+        yield [cut_off(1), Gap(MS), *old_side, election, *new_side, via(READ, "n1")]
     elif guarantee == "availability":
         needed_node = follower if settings.w == settings.n else "n1"
         yield [first_write, Crash(needed_node), election, Gap(SECOND // 5), NEW]

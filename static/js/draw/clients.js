@@ -295,7 +295,7 @@ function head({ operation, staleRead }, words, place, drawing) {
   // From the left. The result matters more than the verb, but it gets smaller to make room for that.
   const resultEms = words.blank ? widthOf(words.blank) : sum(valuesAfter(words.verb, operation).map(chipWidth));
   // “(no result)” only repeats the verdict.
-  const hasNoResult = words.blank === t("card.blank.tried");
+  const hasNoResult = words.blank && ["fail", "unknown"].includes(operation?.state.outcome ?? "");
   const resultWidthMin = hasNoResult ? 0 : resultEms * Math.max(SMALLEST, sizes.result * 0.7);
   const room = wraps ? { right: verdictLeft, kept: 0 } : { right: resultRight, kept: resultWidthMin };
   const heading = title(words, { x: left + 1, y: titleY }, room, sizes.title, sizes === SIZES.wide);

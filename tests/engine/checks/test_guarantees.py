@@ -198,6 +198,10 @@ def test_the_rows_for_sets_and_for_compare_and_set_have_their_caveats() -> None:
         ({"read_repair": "blocking"}, ["fresh_reads", "monotonic_reads"]),
         ({"session": "version"}, ["fresh_reads"]),
         ({"strategy": "leader"}, ["fresh_reads", "monotonic_reads"]),
+        (
+            {"strategy": "leader", "w": 2, "failover_us": 50_000, "confirmed_reads": True, "session": "version"},
+            ["fresh_reads", "monotonic_reads"],
+        ),
         ({"strategy": "cassandra"}, []),
     ],
 )

@@ -25,6 +25,7 @@ LEGAL = {
     "two readers, each forwards": story("r(2)@2W 0-5 by A, r(1)@1W 6-9 by B, r(2)@2W 10-12 by A"),
     "two concurrent writes, after a third": story("w(1)@1 0-1, w(2)@5 2-5, w(3)@6 3-4"),
     "a delete between equal values": story("w(1)@1 0-1, d()@2 2-3, w(1)@3 4-5"),
+    "an unanswered write may take effect late": story("w(1) 0-? by A, w(2)@1 4-5, r(2)@1A 6-7, r(1)@2A 8-9"),
     "two reads at once": story("r(2)@2W 0-5 by A, r(1)@1W 3-9 by A"),
     "a write after what was read": story("r(1)@1W 0-5 by A, w(2)@2 6-9 by A"),
     "a write after nothing was read": story("r() 0-5 by A, w(1)@1 6-9 by A"),
@@ -49,6 +50,12 @@ ILLEGAL = {
         "monotonic_reads",
         "21",
         "Client A read x = 1, but it had already read 2, which is newer.",
+    ),
+    "back to a value whose writer never got an answer": (
+        story("w(1) 0-? by A, r(1)@2A 2-3 by A, w(2)@1 4-5 by C, r(2)@1C 6-7 by B, r(1)@2A 8-9 by B"),
+        "monotonic_reads",
+        "54",
+        "Client B read x = 1, but it had already read 2, which is newer.",
     ),
     "back to nothing": (
         story("r(2)@2W 0-5 by A, r() 6-9 by A, r() 10-12 by A"),

@@ -248,7 +248,15 @@ def test_a_large_cluster_gets_its_known_violation_however_many_faults_that_takes
         ("fresh_reads", "unseen_write", {}, "B:apple B:apple A:pear A:apple"),
         ("no_lost_writes", "unseen_write", {"strategy": "coordinator"}, "B:apple B:apple A:pear A:apple"),
         ("monotonic_reads", "unseen_write", {"w": 1, "r": 1, "session": "version"}, "B:apple A:pear A:pear A:apple"),
-        ("monotonic_reads", "two_leaders", ELECTING_WITH_SESSION, "A:apple A:plum A:pear B:pear B:plum"),
+        *(
+            (
+                "monotonic_reads",
+                "two_leaders",
+                ELECTING_WITH_SESSION | more,
+                "A:apple A:plum A:plum A:pear B:pear B:plum",
+            )
+            for more in ({"w": 2}, {"w": 3}, {"w": 2, "follower_reads": True, "confirmed_reads": True})
+        ),
         (
             "monotonic_reads",
             "wrong_clock",

@@ -65,7 +65,8 @@ def _has_a_stated_exception(run: ObservedRun) -> bool:
     commands = [command for _, command in run.log]
     if run.settings.versions == "ask" and any(map(_takes_copies_away, commands)):
         stated.add("unseen_write")  # Its text names nodes that haven't kept a write.
-    if run.settings.strategy == "leader" and "session" in run.rule.needs and any(map(_forks_log, commands)):
+    has_leader_session = run.settings.strategy == "leader" and "session" in run.rule.needs
+    if has_leader_session and run.settings.versions != "counter" and any(map(_forks_log, commands)):
         stated.add("two_leaders")  # Its text names promotions and lost disks.
     if not (stated - run.faults) & {"wrong_clock", "unseen_write", "two_leaders"}:
         return False

@@ -165,14 +165,18 @@ def test_a_caveat_only_applies_with_its_settings() -> None:
 
 
 def test_a_session_has_an_exception_if_a_new_leader_can_lack_a_write() -> None:
-    session = partial(electing, nodes=5, w=2, session="version")
-    assert caveats(session()) == {"two_leaders"}
-    for safe in ({"w": 3}, {"nodes": 4}, {"failover_us": 0}, {"versions": "counter"}, {"session": "none"}):
+    session = partial(electing, nodes=5, w=3, session="version")
+    assert caveats(session()) == caveats(session(nodes=3)) == {"two_leaders"}
+    for safe in ({"nodes": 2, "w": 1}, {"failover_us": 0}, {"versions": "counter"}, {"session": "none"}):
         assert caveats(session(**safe)) == set()
 
-    can_go_back = partial(table(session()).caveats["two_leaders"].can_break, "monotonic_reads")
-    assert not can_go_back(session(confirmed_reads=True))
-    assert can_go_back(session(confirmed_reads=True, follower_reads=True))
+    can_break = table(session()).caveats["two_leaders"].can_break
+    for guarantee in ("monotonic_reads", "read_your_writes"):
+        assert can_break(guarantee, session())
+        assert can_break(guarantee, session(confirmed_reads=True, follower_reads=True))
+        assert not can_break(guarantee, session(confirmed_reads=True))
+    assert can_break("read_your_writes", session(confirmed_reads=True, w=2))
+    assert not can_break("monotonic_reads", session(confirmed_reads=True, w=2))
 
 
 def test_quorums_survive_the_crashes_of_the_replicas_that_they_can_do_without() -> None:

@@ -36,7 +36,11 @@ const VERBS = Object.entries({ ...WORDS, ...words("delete"), ...words("stage") }
 const VERB = new RegExp(`\\b(${VERBS.join("|")})\\b`);
 
 /** Return a card's verb. If a crowded card draws only part of it, screen readers get it after the visible text. */
-const verbOn = (card) => card.getAttribute("aria-label").match(VERB)?.[0] ?? "";
+function verbOn(card) {
+  const verb = card.getAttribute("aria-label").match(VERB)?.[0] ?? "";
+  const [drawn] = textOf(card.querySelector(".verb")).split(" ");
+  return verb.startsWith(drawn) ? verb : drawn;
+}
 
 /** Return what a column in a node's foot shows. Many slots are drawn as one, such as "4 of 6". */
 function readCount(column) {
@@ -82,7 +86,7 @@ export function readStage(svg) {
   }));
   const read = (card) => ({
     id: card.dataset.client,
-    name: textOf(card.querySelector(".name") ?? card),
+    name: textOf(card.matches(".folded") ? card : card.querySelector(".name")),
     verb: verbOn(card),
     text: textOf(card),
     spoken: card.getAttribute("aria-label"),
