@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { appendFileSync } from "node:fs";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { sent } from "../../static/js/draw/spacetime/causality.js";
 import { useWords } from "../../static/js/lib/words.js";
 import { captionText } from "../../static/js/model/caption.js";
@@ -52,6 +53,11 @@ const LEVELS = /\b(ANY|ONE|TWO|THREE|ALL|(LOCAL|EACH)_\w+)\b/g;
 const REFUSALS_PER_RUN = 12;
 const RUNS = (process.env.CAPTION_SEEDS ?? "0 4,1000000 2").split(",").flatMap(randomRuns);
 
+/** Yield one run per turn of the event loop. The document's caches use WeakRef, which frees nothing within a turn. */
+async function* eachRun() {
+  for (const run of RUNS) yield await setImmediate(run);
+}
+
 /** Draw each moment of a run, and yield the stage and the caption. */
 function* momentsOf({ mode, changes, actions }) {
   const timeline = new Timeline();
@@ -76,10 +82,10 @@ function* momentsOf({ mode, changes, actions }) {
   }
 }
 
-test("the stage shows each number, outcome, value, and node in the caption, and each action ends with a sentence", () => {
+test("the stage shows each number, outcome, value, and node in the caption, and each action ends with a sentence", async () => {
   const counts = { runs: 0, moments: 0, claims: 0, actions: 0 };
   const problems = [];
-  for (const run of RUNS) {
+  for await (const run of eachRun()) {
     const said = [];
     for (const { at_us, caption, stage } of momentsOf(run)) {
       const { wrong, checked } = checkCaption(caption, stage);
@@ -107,9 +113,9 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
   assert.ok(counts.claims > counts.moments);
 });
 
-test("nothing is drawn leaving a node that was down, and its refused requests stop at a bar", () => {
+test("nothing is drawn leaving a node that was down, and its refused requests stop at a bar", async () => {
   let refusals = 0;
-  for (const { seed, changes } of RUNS) {
+  for await (const { seed, changes } of eachRun()) {
     const timeline = new Timeline();
     timeline.append(changes);
     // A node can restart, send a message, and crash again in one moment.
