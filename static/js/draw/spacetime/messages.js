@@ -163,8 +163,9 @@ export class MessageMarks {
       const others = [...obstacles, ...this.placed.values()];
       const width = value ? chipWidth(value) * LABEL.size : words.width;
       const boxes = spotsOn(pathOf(flight, viewport).points, viewport).map((at) => around(at, width, LABEL.height));
-      // An excerpt doesn't scroll.
-      const right = viewport.isExcerpt ? viewport.visibleTo : Infinity;
+      // An excerpt doesn't scroll, and neither does a run that fits.
+      const fits = viewport.scale.end <= viewport.visibleTo - viewport.visibleFrom;
+      const right = viewport.isExcerpt || fits ? viewport.visibleTo : Infinity;
       const isFree = (/** @type {Box} */ box) =>
         box.x > 0 && box.x + box.width < right && !others.some((other) => other && overlaps(other, grown(box, 2)));
       const lines = othersThan(flight);
