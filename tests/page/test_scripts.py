@@ -94,6 +94,8 @@ def test_site_lesson(tmp_path: Path) -> None:
     [
         pytest.param("0 6", marks=pytest.mark.slow),
         pytest.param("once_wrong", marks=pytest.mark.slow),
+        # A tie with a value on a folded card, and a write whose replicas are being replaced.
+        pytest.param("148 1,187 1", marks=pytest.mark.slow),
         *(pytest.param(f"{first} 25", marks=pytest.mark.long) for first in range(0, 1_000, 25)),
     ],
 )

@@ -154,6 +154,8 @@ function slotsOf({ state, replies, needed, have, decision, rounds, round }, coor
   const counted = replies
     .filter(({ status, isDuplicate }) => status === "counted" && !isDuplicate)
     .sort((a, b) => a.arrival - b.arrival);
+  // Some of them are for another quorum, so only the count is right.
+  if (decision === "pending" && counted.length > have) return [];
   const isOwnCopy = needed === 1 && typeOf(state.type).writes && counted[0]?.kind === "ack";
 
   /** @type {Slot[]} */

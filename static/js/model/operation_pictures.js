@@ -113,7 +113,10 @@ function answerCount({ request, isRead }, quorum) {
   const writesBack = isRead && request.round > 1;
   if (writesBack || request.steps) return request.have;
   // A replica and its fallback count as one.
-  return new Set(quorum.map((node) => request.fallbacks[node] ?? node)).size;
+  const replicas = new Set(quorum.map((node) => request.fallbacks[node] ?? node)).size;
+  // While replicas change, it needs two quorums. The engine counts for the one that lacks the most.
+  const lacksAnotherQuorum = request.outcome === "pending" && replicas >= request.needed;
+  return lacksAnotherQuorum ? request.have : replicas;
 }
 
 /**

@@ -102,7 +102,8 @@ function describeMoment(shown) {
     coordinators,
     hasPaxos,
     toBallot,
-    tie: tieOf(scene, clients, toValue),
+    // Folded cards show no values.
+    tie: tieOf(scene, gossip.hasStage ? [] : clients, toValue),
     datacenters: datacentersOf(cluster, nodes, sortedClients, sides),
     ...focus,
     news: newsOf(timeline, scene),

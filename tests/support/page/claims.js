@@ -212,7 +212,9 @@ class Evidence {
       const [word, name = ""] = sibling.split(" by ");
       const writer = name.startsWith("n") ? name : name[0];
       const isInVector = this.card.vectors[i]?.some((cell) => cell.startsWith(`${writer}:`) && !cell.endsWith(":0"));
-      return isInVector ? word : sibling;
+      // A crowded card has no room for either, and only says it to screen readers.
+      const isOnlySpoken = !this.card.vectors[i]?.length && !this.card.text.includes(" by ");
+      return isInVector || (isOnlySpoken && this.card.spoken.includes(sibling)) ? word : sibling;
     });
   }
 
