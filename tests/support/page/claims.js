@@ -538,7 +538,7 @@ const CLAIMS = {
   "caption.round.caught_up": ({ nodes, value }, seen) =>
     seen.among(
       nodes,
-      seen.ids((node) => !isBehind(node) && node.values.includes(value)),
+      seen.ids((node) => !isBehind(node) && node.values.some((text) => isValue(text, value))),
     ) && !seen.ids(isBehind).length,
   "caption.round.partly": (facts, seen) =>
     areBehind(facts, seen) &&

@@ -83,7 +83,7 @@ steps:
     near:
       - {id: leaked, kind: message, where: {type: get_reply, value: pear, fate: delivered}, after: met,
          while: [{kind: node, where: {status: down}, at_least: 3}],
-         example: [{command: {type: crash, node: n4}}, {command: *read}]}
+         example: [{command: {type: crash, node: n4}}, {command: {type: crash, node: n5}}, {command: *read}]}
       - {id: another, kind: operation, where: {type: read, outcome: ok, value: pear}, after: met,
          example: [{command: *read}]}
     script:
