@@ -8,9 +8,11 @@
   const CODE = /\{[a-z_]{3,}\}|\b[a-z]{3,}\.[a-z_]{3,}\b|\b[a-z]+_[a-z_]+\b/;
   /** Addresses and the names of files look like codes. */
   const ADDRESS = /\S*:\/\/\S*|\S*\.(org|com|json|html|csv|svg|png|gif|yaml)\b\S*/g;
-  /** So do a set with one value of our examples, also in Spanish, an option of Cassandra, and the console's table. */
-  const INTENDED =
-    /\{(apple|cherry|grape|lemon|mango|peach|pear|plum|fig|kiwi|milk|eggs|manzana|pera|ciruela|higo|leche|huevos)\}|gc_grace_seconds|shop\.orders/g;
+  /** The values of our examples, also in Spanish. */
+  const VALUES = `apple berry cherry cocoa eggs fig grape kiwi lemon mango milk peach pear plum
+    cacao cereza ciruela durazno higo huevos leche manzana mora pera uva`.split(/\s+/);
+  /** A set with one of them looks like a code, too. So do an option of Cassandra, and the console's table. */
+  const INTENDED = new RegExp(`\\{(${VALUES.join("|")})\\}|gc_grace_seconds|shop\\.orders`, "g");
   /** A console's replies have Cassandra's identifiers, also when they're announced. */
   const WITH_CODE = "code, pre, textarea, body:has(.console) #announcer";
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
