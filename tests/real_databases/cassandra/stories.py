@@ -410,6 +410,9 @@ DIFFERENCES = [
         [
             *ONE_DOWN,
             Step(write("plum", "QUORUM"), "ok: plum plum ."),
+            # A kill can also lose the writes of the last 100 ms: the commit log only marks them as complete that often
+            # (DEFAULT_MARKER_INTERVAL_MILLIS in AbstractCommitLogService.java).
+            Step(Wait(SECOND), "plum plum ."),
             Step(Crash("n1"), ". plum ."),
             Step(Restart("n3"), ". plum apple"),
             Step(Restart("n1"), "plum plum apple"),
