@@ -137,6 +137,19 @@ def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
 
 
 @pytest.mark.slow
+def test_enter_selects_a_card_that_is_still_drawn_as_selected(first_task: Page) -> None:
+    card = first_task.locator("g.client[data-client=B]")
+    card.press("Enter")
+    expect(card).to_have_attribute("aria-pressed", "true")
+    # No frame is drawn between these keys.
+    card.evaluate("""card => {
+        for (const key of ["Escape", "Enter"]) card.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+    }""")
+    card.press("Enter")
+    expect(first_task.locator("#inspector-title")).to_be_focused()
+
+
+@pytest.mark.slow
 def test_a_task_says_its_number_and_the_way_to_its_controls_until_the_learner_has_found_it(first_task: Page) -> None:
     page = first_task
     task = page.locator(".task:visible").first

@@ -110,8 +110,6 @@ export class StageInput {
     const thing = thingOf(element);
     if (!thing || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "Enter" || event.key === " ") {
-      // If the thing is already selected, other code handles Enter: it shows the details.
-      if (element.getAttribute("aria-pressed") === "true" && event.key === "Enter") return;
       event.preventDefault();
       event.stopPropagation();
       this.handlers.onSelect?.(thing.kind, thing.id);
