@@ -14,6 +14,12 @@ VARIANTS = [
     *((DESKTOP, "light", view) for view in ("stage", "both")),
     (PHONE, "dark", "stage"),
 ]
+UNTIL_DRAWN_IN_VIEW = """async (element) => {
+  await new Promise((resolve) => {
+    new IntersectionObserver((entries) => entries.at(-1).isIntersecting && resolve()).observe(element);
+  });
+  for (let count = 0; count < 3; count++) await new Promise(requestAnimationFrame);
+}"""
 
 
 @pytest.mark.parametrize(
@@ -52,3 +58,20 @@ def test_it_plays_in_a_frame_and_opens_a_copy(server: Server, open_page: Open) -
     copy.wait_for_url("**/r/*")
     copy.wait_for_function("window.quorumscope?.joined?.scenario === 'partition'")
     drawn(copy)
+
+
+def test_it_stays_where_a_reader_has_moved_it_before_it_could_start(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox).context.new_page()
+    player = f"{server.address}embed/scenario/partition?speed=0.001&from=2&to=9"
+    # It starts when its middle comes into view.
+    page.set_content(f'<iframe src="{player}" width="640" height="480" style="position: fixed; top: -360px"></iframe>')
+    frame = page.frame_locator("iframe")
+    clock = frame.locator("#clock")
+    expect(clock).to_have_text("2.00 ms")
+    frame.get_by_role("slider").press("End")
+    expect(clock).to_have_text("9.00 ms")
+
+    page.locator("iframe").evaluate("frame => (frame.style.top = 0)")
+    frame.locator("#middle").evaluate(UNTIL_DRAWN_IN_VIEW)
+    assert clock.text_content() == "9.00 ms"
+    expect(frame.locator("#run")).to_have_text("Play")

@@ -75,6 +75,10 @@ export class Player {
     this.isWatched = false;
     /** Whether to play from the next frame that someone watches, however late it's drawn. */
     this.resumes = !app.reducedMotion.matches && !this.waits;
+    // A reader may be quicker than that, and their choice counts.
+    const cancelResuming = () => (this.resumes = false);
+    this.time.scrub.addEventListener("input", cancelResuming);
+    this.time.play.addEventListener("click", cancelResuming);
     remote.player = this;
     this.show(embedded, this.from_us);
     onWatched((isWatched) => {
