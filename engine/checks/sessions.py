@@ -5,7 +5,7 @@ Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data"
 An operation comes after another one if that one had ended with OK before it began. Times that touch order nothing.
 A write is newer than another if it began after that one was *known*: acknowledged, or returned by a read. So a wrong
 clock can't hide that a client has missed its own write. Otherwise, the versions that clients were told decide, so these
-checks don't apply to version vectors.
+checks don't apply to version vectors. If a retry gets another version, as at a new leader, it counts as another write.
 
 A read with a lower version is still right if it could have come from a newer write of the same value. For a read that
 finds nothing, that's a delete or an expiry. Such a write either began after the earlier value was known, or it has a
