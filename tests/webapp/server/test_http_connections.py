@@ -61,6 +61,22 @@ def test_a_body_counts_until_the_response_is_closed(
     assert exchange.environ["wsgi.input"].getvalue() == b""
 
 
+@pytest.mark.parametrize(
+    ("holder", "size", "pauses_while_evictable"),
+    [("Mia", 100_000, 0), ("Mia", 8 * PIECE_BYTES, 2), ("", 2 * PIECE_BYTES, 3)],
+)
+def test_a_hand_in_is_admitted_before_others_get_a_turn(
+    monkeypatch: pytest.MonkeyPatch, holder: str, size: int, pauses_while_evictable: int
+) -> None:
+    exchange = TrackedExchange(holder=holder)
+    held_in_pauses: list[int] = []
+    monkeypatch.setattr(exchange.connection, "yield_control", lambda: held_in_pauses.append(exchange.memory.held))
+    exchange.start(bytes(size))
+    held_once_admitted = BUSY + 2 * size
+    assert exchange.memory.held == held_once_admitted
+    assert sum(held < held_once_admitted for held in held_in_pauses) == pauses_while_evictable
+
+
 def test_reading_stops_just_above_the_largest_body(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connections, "PACKET_BYTES_MAX", 2 * PIECE_BYTES)
     exchange = TrackedExchange()

@@ -25,7 +25,7 @@ from webapp.server import CONNECTION, DOCTOR, HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
 from webapp.server.limits.tcp import TcpConnection
-from webapp.server.memory import Memory
+from webapp.server.memory import BODY, Memory
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 from webapp.settings import ServerSettings
 
@@ -40,6 +40,9 @@ CLOSE_AT_ONCE = 15
 
 # Bodies are read and written in pieces of this size, because the servers copy each piece several times.
 PIECE_BYTES = 16_384
+# Until its body is whole, a connection is evictable, and a flood can push it out during one pause. So a holder doesn't
+# pause in a body that fits into the reserve of their class, which also has to hold its copy.
+_UNPAUSED_BYTES = BODY.reserve // 2
 _REFUSAL_S = 0.001
 
 
@@ -210,6 +213,7 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
         # Hundreds of buffers that grow in turn would leave large gaps in memory.
         pieces = []
         size = 0
+        pauses_after = _UNPAUSED_BYTES if connection.holder else 0
         # No endpoint accepts more than this.
         while not connection.is_closed and size <= PACKET_BYTES_MAX:
             connection.reserve_for_upload(size)
@@ -217,7 +221,7 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
                 break
             pieces.append(piece)
             size += len(piece)
-            if len(piece) == PIECE_BYTES:
+            if len(piece) == PIECE_BYTES and size > pauses_after:
                 connection.yield_control()
         body = b"" if connection.is_closed else b"".join(pieces)
         if environ["PATH_INFO"].startswith(SOCKETS):
