@@ -14,7 +14,7 @@ from functools import partial
 from typing import Any, TypeAlias, TypeVar
 
 from msgspec import Struct, structs, to_builtins
-from sqlalchemy import Connection, bindparam, case, delete, func, insert, inspect, or_, select, update
+from sqlalchemy import Connection, bindparam, case, cast, delete, func, insert, inspect, or_, select, update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.schema import Column, MetaData, Table
 from sqlalchemy.sql import ColumnElement, Insert, Select
@@ -94,6 +94,20 @@ def _append_statement(owned: Table, column: Column[str], fields: Sequence[str]) 
     values = [bindparam(f"{field}_", type_=entries.c[field].type) for field in fields]
     new_entry = select(owned.c.id, *values).where(_is_own(owned), is_next).with_for_update(of=owned, key_share=True)
     return insert(entries).from_select([column.name, *fields], new_entry)
+
+
+def _batch_length(class_id: str, after: int, count: int) -> ColumnElement[int]:
+    """Count the entries of a batch. It ends with the one that takes the total of their sizes over the limit.
+
+    It goes from one entry to the next, because a window function would read all ``count`` of them to get their sizes.
+    """
+    first = select(cast(after + 1, BigInteger).label("seq"), cast(0, BigInteger).label("size_before"))
+    batch = first.cte("batch", recursive=True, nesting=True)
+    total_size = batch.c.size_before + func.length(class_log.c.event)
+    is_latest = (class_log.c["class"] == class_id) & (class_log.c.seq == batch.c.seq)
+    has_room = (batch.c.seq < after + count) & (total_size < _CHARACTERS_AT_ONCE)
+    following = select(batch.c.seq + 1, total_size).where(is_latest, has_room)
+    return select(func.count()).select_from(batch.union_all(following)).scalar_subquery()
 
 
 # These run often, so SQLAlchemy prepares them only once.
@@ -346,16 +360,9 @@ class SqlClassStore(SqlOwnership):
 
     def class_entries(self, class_id: str, after: int = 0, count: int | None = None) -> list[ClassEntry]:
         """Return the entries that follow the seq ``after``: all, or up to ``count`` of them, and fewer large ones."""
-        seq = class_log.c.seq
-        size = func.length(class_log.c.event)
-        follows = (class_log.c["class"] == class_id) & (seq > after)
-        entries = _CLASS_LOG.where(follows)
+        entries = _CLASS_LOG.where(class_log.c["class"] == class_id, class_log.c.seq > after)
         if count is not None:
-            # End with the entry that takes the running total of their sizes over the limit.
-            size_before = (func.sum(size).over(order_by=seq) - size).label("size_before")
-            batch = select(seq, size_before).where(follows, seq <= after + count).subquery()
-            last_seq = select(func.max(batch.c.seq)).where(batch.c.size_before < _CHARACTERS_AT_ONCE)
-            entries = entries.where(seq <= last_seq.scalar_subquery())
+            entries = entries.limit(_batch_length(class_id, after, count))
         return [ClassEntry(*row) for row in self.database.fetch_all(entries)]
 
     def append_to_class(self, class_id: str, entries: Sequence[ClassEntry], pictures: Mapping[str, str] = {}) -> None:

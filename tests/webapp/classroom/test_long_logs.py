@@ -6,11 +6,13 @@ from itertools import pairwise
 from typing import Any
 
 import pytest
+from msgspec import structs
 from sqlalchemy import event
 
 from engine.model.outcomes import Refused
 from tests.support.school import Hall
 from tests.support.server import ANSWER_WITHIN_S
+from tests.support.store import class_entry
 from webapp.app import create_app
 from webapp.classroom.model.events import ClassNamed
 from webapp.classroom.own_chapters.own_lessons import slug_in
@@ -55,6 +57,25 @@ def test_many_requests_read_a_log_once_and_in_batches(hall: Hall) -> None:
         list(threads.map(visit, range(8)))
     assert sum(sizes) == EVENTS
     assert max(sizes) <= STEP_MAX
+
+
+def test_a_batch_does_not_measure_the_large_events_after_it(hall: Hall) -> None:
+    store = hall.classes.store
+    large = [structs.replace(class_entry(EVENTS + number), event="x" * 600_000) for number in range(1, 9)]
+    store.append_to_class(hall.id, large)
+    measured: list[int] = []
+
+    def length(text: str) -> int:
+        measured.append(len(text))
+        return len(text)
+
+    @event.listens_for(store.database.engine, "before_cursor_execute")
+    def watch_length(_connection: object, cursor: Any, *_: object) -> None:
+        cursor.connection.create_function("length", 1, length)
+
+    assert store.class_entries(hall.id, EVENTS, count=8) == large[:2]
+    # Each is measured for its limit, and again for the total.
+    assert 0 < len(measured) <= 4
 
 
 def test_another_class_goes_on_while_a_log_is_read(hall: Hall) -> None:

@@ -1,6 +1,7 @@
 """What the store guarantees on SQLite and on PostgreSQL."""
 
 import pytest
+from msgspec import structs
 from sqlalchemy import insert, select, text
 
 from tests.support.store import Empty, class_entry, entry, room
@@ -187,6 +188,25 @@ def test_a_class_and_its_code(classes: SqlClassStore, logs: SqlLogStore, databas
     classes.create_class(ClassRow("d", "NEW"))
     assert [row.id for row in classes.all_classes()] == ["c", "d"]
     assert classes.class_by_code("NEW") == classes.class_row("d") == ClassRow("d", "NEW", logs.created_at())
+
+
+def class_with_events(classes: SqlClassStore, name: str, sizes: list[int]) -> None:
+    classes.create_class(ClassRow(name, name.upper()))
+    assert classes.claim(name)
+    entries = [structs.replace(class_entry(seq), event="x" * size) for seq, size in enumerate(sizes, 1)]
+    classes.append_to_class(name, entries)
+
+
+@pytest.mark.parametrize(
+    ("after", "count", "seqs"),
+    [(0, 1, [1]), (0, 2, [1, 2]), (0, 9, [1, 2, 3]), (1, 9, [2, 3, 4]), (3, 9, [4]), (4, 9, [5, 6]), (6, 9, [])],
+)
+def test_a_batch_ends_at_its_count_or_a_million_characters(
+    classes: SqlClassStore, after: int, count: int, seqs: list[int]
+) -> None:
+    class_with_events(classes, "other", [1_000_000] * 3)
+    class_with_events(classes, "c", [1, 499_999, 500_000, 1_000_000, 1, 1])
+    assert [found.seq for found in classes.class_entries("c", after, count)] == seqs
 
 
 def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, clock: Clock) -> None:
