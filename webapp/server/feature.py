@@ -95,6 +95,7 @@ class Application(Flask):
         self._entrance = languages.route(guarded, excluded=(*MONITORING, DOCTOR, SOCKETS.rstrip("/")))
         self.register_error_handler(HTTPException, responses.failed_page)
         self.register_error_handler(Refused, responses.refused_page)
+        self.teardown_request(_forget_routing_error)
         for blueprint in (views.blueprint, docs.blueprint, *features):
             self.register_blueprint(blueprint)
 
@@ -106,3 +107,10 @@ class Application(Flask):
         if isinstance(e, Refused):
             self.site.metrics.refused(e.code)
         return super().handle_user_exception(e)
+
+
+def _forget_routing_error(_error: BaseException | None) -> None:
+    """Break the cycles of a request, its error, and the traceback. Otherwise, a flood of wrong URLs fills memory."""
+    if request.routing_exception is not None:
+        request.routing_exception.__traceback__ = None
+        request.routing_exception = None
