@@ -75,17 +75,19 @@ export class Player {
     this.isWatched = false;
     /** Whether to play from the next frame that someone watches, however late it's drawn. */
     this.resumes = !app.reducedMotion.matches && !this.waits;
-    // A reader may be quicker than that, and their choice counts.
-    const cancelResuming = () => (this.resumes = false);
-    this.time.scrub.addEventListener("input", cancelResuming);
-    this.time.play.addEventListener("click", cancelResuming);
     remote.player = this;
     this.show(embedded, this.from_us);
+    // A reader may move the run before it starts on its own. Then their choice counts.
+    app.playhead.moved = () => {
+      this.resumes = false;
+      app.wake();
+    };
     onWatched((isWatched) => {
       this.isWatched = isWatched;
       if (!isWatched && app.playhead.isMoving) {
-        this.resumes = app.playhead.past?.until_us === undefined;
+        const isStep = app.playhead.past?.until_us !== undefined;
         app.playhead.seek(this.target_us);
+        this.resumes = !isStep;
       }
       app.wake();
     });
@@ -176,7 +178,6 @@ export class Player {
   step(direction) {
     const until_us = this.nextStop(direction);
     if (until_us === undefined) return;
-    this.resumes = false;
     // After a click on the stage, the caption would keep describing the selection.
     this.app.selection.clear();
     const { timeline, verdict } = this.embedded;
@@ -208,10 +209,7 @@ export class Player {
     const { playhead } = this.app;
     const { at_us } = view;
     this.remote.offerSteps();
-    if (this.resumes && this.isWatched) {
-      this.resumes = false;
-      playhead.play();
-    }
+    if (this.resumes && this.isWatched) playhead.play();
     const loops = this.options.loop && this.embedded === this.original;
     const hasJustEnded = at_us >= this.to_us && this.wasMoving && !playhead.isMoving;
     if (loops && hasJustEnded) playhead.play();

@@ -11,11 +11,15 @@ from werkzeug.test import create_environ, run_wsgi_app
 from webapp.app import create_app
 from webapp.settings import ServerSettings
 
+# A method, a path, and possibly a host.
 STATUSES = {
     "GET /sandbox": 200,
     "GET /nowhere": 404,
     "PUT /sandbox": 405,
     "GET /docs": 308,
+    "GET /sandbox evil.example": 400,
+    "GET /sandbox invalid..host": 400,
+    "GET /healthz invalid..host": 400,
     "GET /lessons/unknown": 404,
     "GET /static/old/unknown.js": 404,
     "GET /classes/unknown": 403,
@@ -38,8 +42,10 @@ def test_no_request_needs_a_full_collection(tmp_path: Path) -> None:
     try:
         with closing(site), flask.request_started.connected_to(let_request_age, app):
             for line in STATUSES:
-                method, path = line.split()
-                status = run_wsgi_app(app, create_environ(path, method=method), buffered=True)[1]
+                method, path, *host = line.split()
+                environ = create_environ(path, method=method) | {"HTTP_HOST": host[0] if host else "localhost"}
+                status = run_wsgi_app(app, environ, buffered=True)[1]
+                del environ
                 statuses[line] = int(status[:3])
                 gc.collect(1)
                 if requests.pop()() is not None:

@@ -40,8 +40,8 @@ CLOSE_AT_ONCE = 15
 
 # Bodies are read and written in pieces of this size, because the servers copy each piece several times.
 PIECE_BYTES = 16_384
-# Until its body is whole, a connection is evictable, and a flood can push it out during one pause. So a holder doesn't
-# pause in a body that fits into the reserve of their class, which also has to hold its copy.
+# Until its body is whole, a connection is evictable, and a flood can push it out during one pause. So the server only
+# pauses in a holder's body once that and its copy can't fit into the reserve of their class anymore.
 _UNPAUSED_BYTES = BODY.reserve // 2
 _REFUSAL_S = 0.001
 

@@ -9,7 +9,8 @@ from typing import Any, Generic, TypeVar, cast
 
 import msgspec
 from flask import Response, copy_current_request_context, render_template, request, url_for
-from werkzeug.exceptions import HTTPException
+from markupsafe import escape
+from werkzeug.exceptions import BadHost, HTTPException
 
 from engine.model.outcomes import Refused
 from webapp import __version__
@@ -144,6 +145,9 @@ def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
 
 
 def message_page(text: str, status: int) -> tuple[str, int]:
+    # With an invalid host, Flask can't build the page's links.
+    if isinstance(request.routing_exception, BadHost):
+        return escape(text), status
     return render_template("server/error.html", words=current_language().words, text=text, modules=()), status
 
 

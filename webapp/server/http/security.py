@@ -158,8 +158,9 @@ def is_lab(path: str) -> bool:
 
 def check_origin() -> None:
     """Raise Refused if the gate has refused the request, or if a page of another site requests a change."""
-    if (refused := request.environ.get(_REFUSED)) is not None:
-        raise refused
+    if _REFUSED in request.environ:
+        # If the request or a variable kept it, its traceback would close a cycle.
+        raise request.environ.pop(_REFUSED)
     is_open = request.method in SAFE_METHODS or request.endpoint in FOR_PLATFORMS
     if not is_open and is_cross_site(request.environ, _origin(site().settings.site)):
         raise Refused("cross_site")
