@@ -60,6 +60,7 @@ class Purpose(Struct, frozen=True, eq=False):
         leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
         has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
+        evictable_max: When it grows, it leaves evictable things at most this part of the share.
     """
 
     ceiling: float
@@ -68,9 +69,11 @@ class Purpose(Struct, frozen=True, eq=False):
     leaves_garbage: bool = True
     has_cycles: bool = True
     is_transfer: bool = False
+    evictable_max: float = 1.0
 
 
-ROOM = Purpose(0.74)
+# Python keeps the memory of an evicted room for other small objects, so the buffers of new sockets come on top of it.
+ROOM = Purpose(0.74, evictable_max=0.6)
 # These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a holder's allowance.
 # A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
 CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000, has_cycles=False)
@@ -192,8 +195,9 @@ class Memory:
     def _make_room(self, newcomer: "Reservation") -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account((newcomer.network, False))
-        share = self.share(newcomer.network)
-        while account.evictable > max(EVICTABLE_MIN * self.full_share, share - account.in_use):
+        unused = self.share(newcomer.network) - account.in_use
+        evictable_max = min(unused, newcomer.purpose.evictable_max * self.full_share)
+        while account.evictable > max(EVICTABLE_MIN * self.full_share, evictable_max):
             if not _evict_oldest(account, newcomer):
                 break
         while self._evictable > max(EVICTABLE_MIN * self._held_max, self._held_max - self._in_use):

@@ -63,6 +63,22 @@ def test_the_oldest_evictable_things_of_the_same_network_make_room() -> None:
     assert [reservation.size > 0 for reservation in (other, kept, oldest, newer)] == [True, True, False, True]
 
 
+def test_idle_rooms_leave_space_for_the_buffers_of_sockets() -> None:
+    memory = Memory(400)
+    idle = [Reservation(memory, ROOM, "here") for _ in range(1_000)]
+    for room in idle:
+        room.offer(100_000)
+    assert 30 * MB < sum(room.size for room in idle if not room.is_evicted) < 35 * MB
+
+
+def test_a_large_idle_class_stays_while_requests_come_and_go() -> None:
+    memory = Memory(400)
+    idle = Reservation(memory, CLASS, "here")
+    idle.offer(50 * MB)
+    evictable(memory, MB).release()
+    assert not idle.is_evicted
+
+
 def test_large_things_wait_until_evicted_ones_are_gone() -> None:
     memory = Memory(400)
     unread = [Reservation(memory, REQUEST, "here") for _ in range(200)]
