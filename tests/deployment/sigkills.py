@@ -20,6 +20,9 @@ from webapp.store.sql_store import SqlLogStore
 STUDENTS = 12
 WATCHERS = 12
 SETTLED_WITHIN_S = 120.0
+# Enough to keep writing until the kill. Without a limit, those who are back first would write until the last is back.
+# Each start would replay more for that, and so the wait would grow exponentially.
+COMMANDS_PER_KILL = 4
 
 
 class Plain:
@@ -67,6 +70,8 @@ def run(folder: Path, kills: int, seed: int) -> None:
         until_heard(visitors, 0.0)
         worst_s = 0.0
         for kill in range(1, kills + 1):
+            for visitor in visitors:
+                visitor.commands_left = COMMANDS_PER_KILL
             time.sleep(rng.uniform(0.1, 1.0))
             server.kill()
             check_file(folder)

@@ -1,6 +1,7 @@
 """Visitors who reconnect like the page does, and remember which commands were accepted."""
 
 import itertools
+import math
 import random
 import threading
 import time
@@ -45,6 +46,7 @@ class Visitor(threading.Thread):
         doubtful: Commands that got no answer.
         faults: Errors that no page should ever see. Tests check that there are none.
         heard: When frames arrived.
+        commands_left: How many more commands it may send. A last command doesn't count.
     """
 
     def __init__(
@@ -68,6 +70,7 @@ class Visitor(threading.Thread):
         self.lines = 0
         self._home = class_id or room
         self.acts = commands is not None
+        self.commands_left = math.inf
         self._commands = commands
         self._last: dict[str, Any] | None = None
         self._every_s = acts_every_s
@@ -133,9 +136,11 @@ class Visitor(threading.Thread):
         assert self._line is not None
         while not self._leave.is_set():
             self._line.listen(0.05)
-            if self.acts and self._commands is not None and time.monotonic() >= self._next_s:
+            last = self._last
+            is_due = time.monotonic() >= self._next_s and (last is not None or self.commands_left > 0)
+            if self.acts and self._commands is not None and is_due:
                 self._next_s = time.monotonic() + self._every_s
-                last = self._last
+                self.commands_left -= 1
                 is_done = self._act(last or next(self._commands))
                 self.acts = not (is_done and last)
 
