@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
 from webapp.server.locks import LocksByKey
@@ -364,6 +364,9 @@ class LongWork:
             work.reservation.resize(min(WORK_BYTES_MAX, int(BYTES_PER_S * work.spent_s)))
         if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
-            work.turn = self._slow.wait(work.turn.visitor)
+            sender = work.turn.visitor
+            if not work.can_stop:
+                sender = structs.replace(sender, has_left=lambda: False)
+            work.turn = self._slow.wait(sender)
             work.queue = self._slow
         work.resumed_s = self._clock()

@@ -35,6 +35,17 @@ def test_work_stops_at_its_time_limit_unless_a_room_is_loading(work: LongWork) -
     assert pieces_done(work, can_stop=False) == 100
 
 
+def test_a_room_keeps_loading_if_its_visitor_leaves_before_it_turns_out_to_be_slow(work: LongWork) -> None:
+    has_left = threading.Event()
+    visitor.set(Sender("hall", "join", has_left.is_set))
+    with work.turn(can_stop=False):
+        has_left.set()
+        for _ in range(3):
+            work.yield_control()
+    with pytest.raises(Refused, match="canceled"), work.turn(can_stop=False):
+        pytest.fail("Work that no one waits for must not begin.")
+
+
 def test_similar_requests_wait_until_the_first_one_turns_out_to_be_slow(work: LongWork) -> None:
     done: list[str] = []
 
