@@ -75,9 +75,10 @@ CHAPTER = {
     "title": "Quorums",
     "items": [
         {"kind": "sandbox", "name": "five-masters", "title": "Welcome", "notes": "Wait"},
-        {"kind": "question", "packed": pack(RoomRow("", ENGINE_VERSION, "five-masters", 1), []), "operation": WRITE},
         {"kind": "challenge", "custom": msgspec.to_builtins({"space": BREAK[0].space, "best": BREAK[0].best})},
         {"kind": "lesson", "name": "one-leader"},
+        # This takes longest, so it comes last. Then it's not checked again for each case that's refused before it.
+        {"kind": "question", "packed": pack(RoomRow("", ENGINE_VERSION, "five-masters", 1), []), "operation": WRITE},
     ],
 }
 
