@@ -14,12 +14,14 @@ from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.real_databases.stories import Action, DeliverHints, EvictCaches, Lose, Story, Wait, compare, result_of
 
 _QUORUMS = {"w": 2, "r": 2, "latency": "EVEN"}
+# The real nodes get the same timeouts, and all their data centers are on one computer.
+_TIMES = {"timeout_us": qs.SECOND, "speculate_after_us": 250 * qs.MS, "far_us": 0}
 # These come from each database's documentation. Don't tune them to make a story agree.
 SETTINGS: dict[str, dict[str, Any]] = {
     "garage": _QUORUMS | {"strategy": "coordinator", "versions": "ask", "read_repair": "async"},
     "swift": _QUORUMS | {"strategy": "client", "versions": "clock", "sloppy": True, "tombstone_gc": "timeout"},
-    # The real nodes get these times, too. Random latencies let each seed decide races differently.
-    "cassandra": named(CASSANDRA) | {"timeout_us": qs.SECOND, "speculate_after_us": 250 * qs.MS, "latency": "UNIFORM"},
+    # Random latencies let each seed decide races differently.
+    "cassandra": named(CASSANDRA) | _TIMES | {"latency": "UNIFORM"},
 }
 # Longer than any story, so hints wait for DeliverHints.
 HANDOFF_EVERY_US = 60 * qs.SECOND
