@@ -274,6 +274,8 @@ class Run(ObservedRun):
                 moves.append(move)
         if fault == "unmoved_data":
             moves.append(_leave_data)
+        if fault == "wrong_clock":
+            moves.append(_write_from_the_future)
         if fault in self.caveats:
             moves += [_outage, _late_write, _expiry]
         moves += [move for move in (_maintain, _skip_time, _outage, _late_write, _expiry) if self.rng.random() < share]
@@ -692,6 +694,20 @@ def _outage(run: Run) -> Steps:
     following = _compare_and_set if run.cas_share and run.settings.datatype == "register" else _write
     yield from (*_on(key, rng.choice((following, following, _read))(run)), 30 * MS, *map(commands.Restart, away))
     yield commands.Read(client, key, run.coordinator())
+
+
+def _write_from_the_future(run: Run) -> Steps:
+    """Let a write from a fast clock reach one node. That is down while a later write is read, and then returns."""
+    if run.ttl_share:
+        return  # A value could expire early, which is another caveat.
+    key = f"k{len(run.log)}"
+    reader, *_, writer = run.clients
+    node = run.rng.choice(run.sim.replicas_of(key))
+    via = None if run.settings.strategy == "client" else node
+    run.do(commands.Skew(writer, MINUTE), commands.Skew(node, MINUTE), commands.Write(writer, key, _value(run), via))
+    yield from (commands.Drop(name) for name in _until_stored(run, key) if run.messages[name].target != node)
+    yield from (5 * MS, commands.Crash(node), commands.Write(reader, key, _value(run)), 30 * MS)
+    yield from (commands.Read(reader, key), 30 * MS, commands.Restart(node), commands.Read(reader, key, via), 30 * MS)
 
 
 def _late_write(run: Run) -> Steps:
