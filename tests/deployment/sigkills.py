@@ -20,7 +20,7 @@ from webapp.store.sql_store import SqlLogStore
 STUDENTS = 12
 WATCHERS = 12
 SETTLED_WITHIN_S = 120.0
-# Enough to keep writing until the kill. Without a limit, those who are back first would write until the last is back.
+# Enough to keep writing until the kill. Without a limit, the first visitors would write until the last one is back.
 # Each start would replay more for that, and so the wait would grow exponentially.
 COMMANDS_PER_KILL = 4
 

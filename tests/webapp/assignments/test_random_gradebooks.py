@@ -501,3 +501,18 @@ def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
     faults = {"lost answer", "status 400", "status 409", "status 500", "status 503"}
     changes = {"two_columns", "no_column", "reset, same date", "reset, new date"}
     assert not (cells | faults | changes) - set(+course.reached)
+
+
+@pytest.mark.slow
+def test_a_grade_arrives_if_the_server_restarts_right_after_its_student_is_back() -> None:
+    """A manual tool has no member list."""
+    course = RandomCourse(Counter())
+    with course.exits:
+        course.begin(is_manual=True)
+        course.become_quiet()
+        course.leave_or_return(who=1)
+        course.hand_in(who=1, what=0)
+        course.become_quiet()
+        course.leave_or_return(who=1)
+        course.restart()
+        course.become_quiet()

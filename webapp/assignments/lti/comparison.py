@@ -19,6 +19,8 @@ from webapp.i18n.text_validation import mark_hidden
 
 NO_SCORE = Score(None, 0)
 
+# How platforms refuse a score for someone who isn't in the course.
+NOT_ENROLLED_STATUSES = (400, 404, 422)
 # These may go away without any change that we can see. Moodle answers 500 both for a fault and for a locked grade.
 _TRANSIENT_STATUSES = (401, 403, 409, 500)
 # After the last of these pauses, such a refusal is final, too.

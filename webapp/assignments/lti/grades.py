@@ -21,7 +21,7 @@ from msgspec import Struct, structs
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import GradebookReport
 from webapp.assignments.lti import comparison, roster, terms
-from webapp.assignments.lti.comparison import RETRY_PAUSES_MS, GradeCell, Reading
+from webapp.assignments.lti.comparison import NOT_ENROLLED_STATUSES, RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.assignments.lti.platforms import Platforms
 from webapp.assignments.lti.report import report_of
 from webapp.assignments.lti.services import CourseServices, Unavailable
@@ -64,6 +64,7 @@ class _Schedule:
         issuer: Its platform, once we've loaded it.
         cooldown_until_ms: No round starts earlier, whatever happens in the class.
         retry_after_ms: The platform has asked us to wait, so even a teacher can't start one earlier.
+        is_first_round: No round has begun since this process started.
         is_dormant: The class has been idle for so long that it gets no periodic readings.
         asked: Counts the requests for a new reading. ``answered`` catches up with it.
         follow_ups_ms: The times of further readings.
@@ -77,6 +78,7 @@ class _Schedule:
     cooldown_until_ms: float = 0
     retry_after_ms: float = 0
     backoff_ms: int = PAUSE_MIN_MS
+    is_first_round: bool = True
     is_dormant: bool = False
     asked: int = 0
     answered: int = 0
@@ -309,6 +311,9 @@ class _Round:
     def run(self) -> None:
         schedule = self._schedule
         period_ms = self._plan()
+        if schedule.is_first_round and not schedule.is_dormant:
+            schedule.retries |= self._possibly_lost_retries()
+        schedule.is_first_round = False
         schedule.follow_up(self._now_ms)
         asked = schedule.asked
         is_stale = self._read_ms is None or self._now_ms - self._read_ms >= PERIOD_MIN_MS
@@ -341,6 +346,17 @@ class _Round:
         idle_ms = self._now_ms - active_ms
         self._schedule.is_dormant = idle_ms > IDLE_MAX_MS
         return math.inf if self._schedule.is_dormant else max(PERIOD_MIN_MS, idle_ms * PERIOD_PER_IDLE_TIME)
+
+    def _possibly_lost_retries(self) -> set[CellKey]:
+        """Return the refused cells of students who may have come back just before a restart.
+
+        Without a member list, only their launch says so, and that isn't in the log.
+        """
+        return {
+            key
+            for key, last in self._state().grades.deliveries.items()
+            if last.refusal and last.refusal.status in NOT_ENROLLED_STATUSES and last.refusal.is_enrolled is None
+        }
 
     def _may_write(self, state: ClassState) -> bool:
         platform = state.platform

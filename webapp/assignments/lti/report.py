@@ -7,7 +7,7 @@ from typing import TypeAlias
 from webapp.assignments import results
 from webapp.assignments.answers import ColumnNote, ColumnReason, GradebookReport, GradeDifference, GradeReason
 from webapp.assignments.lti import comparison
-from webapp.assignments.lti.comparison import NO_SCORE, Column, GradeCell, Reading, for_display
+from webapp.assignments.lti.comparison import NO_SCORE, NOT_ENROLLED_STATUSES, Column, GradeCell, Reading, for_display
 from webapp.classroom.model.state import ClassState
 
 _ByChapter: TypeAlias = Mapping[str | None, list[Column]]
@@ -74,7 +74,7 @@ def _reason(cell: GradeCell) -> GradeReason | None:
             return "overridden" if cell.differs else None
         case 500:
             return "locked"
-        case 400 | 404 | 422 if cell.is_enrolled is False:
+        case status if status in NOT_ENROLLED_STATUSES and cell.is_enrolled is False:
             return "not_enrolled"
     return "refused"
 
