@@ -194,8 +194,10 @@ def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int
     scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(strategy=strategy))
     row = RoomRow("room", ENGINE_VERSION, text_of(scenario), 1, until_us)
     entries = entries_of([Scripted(0, Workload(5_000, keys=100))])
-    # The first one also fills caches.
+    # The first one also fills caches. And Python gives the first 30 instances of a class room for more attributes.
     replay(row, entries)
+    for _ in range(30):
+        replay(RoomRow("room", ENGINE_VERSION, text_of(scenario), 1), entries)
     tracemalloc.start()
     run = replay(row, entries)
     run.drain()
