@@ -697,7 +697,7 @@ def _outage(run: Run) -> Steps:
 
 
 def _write_from_the_future(run: Run) -> Steps:
-    """Let a write from a fast clock reach one node. That is down while a later write is read, and then returns."""
+    """Let a write from a fast clock reach one node. Crash it, write again, and read before and after its restart."""
     if run.ttl_share:
         return  # A value could expire early, which is another caveat.
     key = f"k{len(run.log)}"

@@ -60,7 +60,7 @@ class Purpose(Struct, frozen=True, eq=False):
         leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
         has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
-        evictable_max: When it grows, it leaves evictable things at most this part of the share.
+        evictable_max: How much of the share evictable things may keep when a reservation for this grows.
     """
 
     ceiling: float
