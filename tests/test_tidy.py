@@ -346,3 +346,10 @@ def test_the_announcer_is_the_only_live_region() -> None:
     paths = [path for folder, pattern in sources.items() for path in (ROOT / folder).rglob(pattern)]
     found = [(path.name, match[0]) for path in paths for match in live.finditer(path.read_text(encoding="utf-8"))]
     assert found == [("announcer.html", "aria-live")]
+
+
+def test_browser_tests_search_a_whole_page_with_shown_text() -> None:
+    """Otherwise, they also find the announcer's copy of a text, but only on a busy machine."""
+    on_whole_page = re.compile(r"\w\.get_by_text\(")
+    paths = (ROOT / "tests").rglob("test_*.py")
+    assert [path.name for path in paths if on_whole_page.search(path.read_text(encoding="utf-8"))] == []

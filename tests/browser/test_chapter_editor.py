@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.assignments import now_ms
 from tests.support.browser.lecture_hall import LectureHall, check_pages, dialog, open_assignments, open_grid, press
-from tests.support.browser.pages import PHONE, Open, live
+from tests.support.browser.pages import PHONE, Open, live, shown_text
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
@@ -170,7 +170,7 @@ def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     check_pages(subtests, "a question with a picture", hall.projector, hall.phone)
     hall.go_to("Small quorums")
     for screen in hall.pages:
-        expect(screen.get_by_text("Small quorums").filter(visible=True).first).to_be_visible()
+        expect(shown_text(screen, "Small quorums").filter(visible=True).first).to_be_visible()
     hall.press("Show the best solution", f"Next: {lesson}")
     for step in (hall.phone.locator(".step:visible"), hall.projector.locator("#projector-step")):
         expect(step).to_contain_text(hall.teacher.locator(".step:visible p").first.inner_text())
@@ -178,7 +178,7 @@ def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     known.do("assign", chapter="c1", due_ms=now_ms() + 3_600_000)
     page = open_assignments(open_page, known, known.join("Ada"))
     for place, shown in enumerate(
-        (page.get_by_alt_text("Noise"), page.get_by_text("Small quorums"), page.locator("g.node"))
+        (page.get_by_alt_text("Noise"), shown_text(page, "Small quorums"), page.locator("g.node"))
     ):
         page.locator(".assignment-items a").nth(place).click()
         expect(page.locator(".assignment-link")).to_be_visible()

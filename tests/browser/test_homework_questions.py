@@ -12,7 +12,7 @@ from engine.model.commands import Configure, Crash, Read, Restart, Write
 from engine.model.units import SECOND
 from tests.support.assignments import QUESTION, Assigned, now_ms
 from tests.support.browser.lecture_hall import check_pages, open_assignments, open_grid, press
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import PHONE, Open, shown_text
 from tests.support.classroom import new_class
 from tests.support.server import Server
 from webapp.rooms.replay import pack
@@ -57,7 +57,7 @@ def test_teacher_and_students_read_that_a_shown_answer_gives_no_point(server: Se
     page = open_assignments(open_page, week.known, week.known.join("Ada"), PHONE)
     page.click(".assignment-items a")
     expect(page.locator("#caption")).to_contain_text("Ben asks all 5 nodes")
-    expect(page.get_by_text("n = 5, w = 3, r = 1")).to_be_in_viewport(ratio=1)
+    expect(shown_text(page, "n = 5, w = 3, r = 1")).to_be_in_viewport(ratio=1)
 
     week.known.do("go_to_item", chapter="c1", place=0)
     vote = {"type": "vote", "number": 1, "choice": 0}
@@ -72,8 +72,8 @@ def test_teacher_and_students_read_that_a_shown_answer_gives_no_point(server: Se
     page.click(".assignment-link")
     expect(page.locator(".assignment-items")).to_contain_text(warning)
     page.click(".assignment-items a")
-    expect(page.get_by_text(warning)).to_be_in_viewport(ratio=1)
-    page.get_by_text("It depends").click()
+    expect(shown_text(page, warning)).to_be_in_viewport(ratio=1)
+    shown_text(page, "It depends").click()
     page.click("#go")
     expect(page.locator("#verdict")).to_contain_text(f"That’s right. {warning}")
     page.click("#go")

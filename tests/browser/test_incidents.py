@@ -5,7 +5,7 @@ from playwright.sync_api import Browser, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import DESKTOP, PHONE, Open, shown_text
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -34,5 +34,5 @@ def test_all_texts_can_be_read_without_scripts(server: Server, browser: Browser)
         page = context.new_page()
         page.goto(server.address + DELETED_ROW)
         for text in ("The repair spreads it", "A user described", "ScyllaDB can wait for a repair"):
-            expect(page.get_by_text(text)).to_be_visible()
+            expect(shown_text(page, text)).to_be_visible()
         expect(page.get_by_role("button", name="Next")).to_be_hidden()

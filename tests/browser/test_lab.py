@@ -15,7 +15,7 @@ from engine.lab.runtime.modules import MODULES
 from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lab import exercise_file, fragment
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, in_scheme, watch
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, in_scheme, shown_text, watch
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
@@ -247,7 +247,7 @@ def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_
     page.go_back()
     expect(page.get_by_role("heading", level=1)).to_have_text("A")
     press(page, "Hand in")
-    expect(page.get_by_text("You haven’t changed the code yet")).to_be_visible()
+    expect(shown_text(page, "You haven’t changed the code yet")).to_be_visible()
     editor(page).press("Enter")
     press(page, "Hand in")
     # There is no such class.
@@ -332,7 +332,7 @@ def test_a_phone_says_that_the_lab_is_not_ready(server: Server, open_page: Open)
     page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
     page.reload()
-    expect(page.get_by_text("The lab isn’t ready yet", exact=True)).to_be_in_viewport(ratio=0.99)
+    expect(shown_text(page, "The lab isn’t ready yet", exact=True)).to_be_in_viewport(ratio=0.99)
     page.click("#break")
     expect(page.locator("#no-run")).to_contain_text("The server sets it up")
     expect(page.locator("#no-run")).to_be_in_viewport()

@@ -5,7 +5,7 @@ from playwright.sync_api import Locator, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import ready
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import PHONE, Open, shown_text
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -46,7 +46,7 @@ def test_the_step_counter_opens_everything_else(open_page: Open, server: Server)
 
 def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
-    page.get_by_text("r: 3").click()
+    shown_text(page, "r: 3").click()
     last = page.get_by_role("button", name="Set r to 5")
     expect(last).to_be_in_viewport(ratio=1)
     last.click()

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import DESKTOP, PHONE, Open, shown_text
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
@@ -40,7 +40,7 @@ def test_buttons_show_the_whole_consistency_level_on_a_phone(server: Server, ope
         page.select_option(level, "LOCAL_QUORUM")
     page.click("[type=submit]")
     expect(page.locator("#summary")).to_contain_text("Writes use LOCAL_QUORUM, and reads use LOCAL_QUORUM")
-    page.get_by_text("Open in sandbox").click()
+    shown_text(page, "Open in sandbox").click()
     levels = page.locator(".stage-actions small")
     expect(levels.first).to_have_text("LOCAL_QUORUM")
     assert levels.evaluate_all("all => all.every((select) => select.scrollWidth <= select.clientWidth)")

@@ -19,7 +19,7 @@ from playwright.sync_api import Browser, FrameLocator, Page, expect
 import quorumscope as qs
 from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, Open, watch
+from tests.support.browser.pages import DESKTOP, Open, shown_text, watch
 from tests.support.server import Server
 from tests.support.shown_runs import stale_read
 
@@ -69,7 +69,7 @@ def check_one_plays_and_the_other_waits(page: Page) -> None:
     expect(first.locator(".operation.stale")).to_have_count(0)
     first.get_by_role("button", name="Play").click()
     expect(first.locator(".operation.stale")).to_have_count(1)
-    first.get_by_text("Space-time").click()
+    shown_text(first, "Space-time").click()
     expect(first.locator(".st-drawing [data-flight]").first).to_be_attached()
     second = player_at(page, 1)
     expect(second.get_by_role("slider")).to_have_value(waiting_us)
@@ -229,7 +229,7 @@ def test_runs_play_in_jupyterlab(page: Page, tmp_path: Path) -> None:
         expect(page.get_by_role("cell", name="write cart = plum")).to_be_visible()
         expect(page.locator(".jp-OutputArea iframe")).to_have_count(0)
 
-        expect(page.get_by_text("| Idle")).to_be_visible()
+        expect(shown_text(page, "| Idle")).to_be_visible()
         execute("notebook:run-all-cells")
         for place, value in enumerate(MARKUP):
             check_stays_text(player_at(page, place), value)

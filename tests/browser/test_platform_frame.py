@@ -9,7 +9,7 @@ from playwright.sync_api import Error, FrameLocator, Page, expect
 
 from tests.support.assignments import CHAPTER, Assigned
 from tests.support.browser.lecture_hall import open_grid, press, solve_slow_mail
-from tests.support.browser.pages import Open, mistakes
+from tests.support.browser.pages import Open, mistakes, shown_text
 from tests.support.lti import connect, launch, register
 from tests.support.moodle import Moodle
 from tests.support.server import CONSOLE, UNLIMITED, StartServer, until
@@ -58,7 +58,7 @@ def test_register_add_chapters_hand_in_and_copy_the_course(
     invitation = subprocess.check_output([CONSOLE, "lti", "invite"], env=server.environment, text=True)
     page.goto(moodle.registration_page(invitation.strip()))
     frame.locator("#lti-close").click()
-    expect(page.get_by_text("Pending")).to_be_visible()
+    expect(shown_text(page, "Pending")).to_be_visible()
     tool = moodle.activate()
 
     page.goto(moodle.deep_linking_page(moodle.teacher, moodle.course, tool))
@@ -90,7 +90,7 @@ def test_register_add_chapters_hand_in_and_copy_the_course(
     copied = moodle.activities_of(moodle.copy_course(moodle.course))[0]
     moodle.enroll(copied.course, moodle.fay)
     page.goto(moodle.activity_page(moodle.fay, copied))
-    expect(frame.get_by_text("hasn’t set up this course yet")).to_be_visible()
+    expect(shown_text(frame, "hasn’t set up this course yet")).to_be_visible()
     page.goto(moodle.activity_page(moodle.teacher, copied))
     press(frame, "Start a new term…")
     press(frame, "Start the term")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support import ROOT
-from tests.support.browser.pages import IS_QUIET, Open, faster
+from tests.support.browser.pages import IS_QUIET, Open, faster, shown_text
 from tests.support.browser.sandbox import toggle
 from tests.support.server import Server
 
@@ -39,7 +39,7 @@ def test_the_steps_work_and_show_each_idea_of_the_table(server: Server, open_pag
     labels = re.findall(r"[*“](.+?)[*”]", " ".join(places))
     assert len(labels) >= len(places) == 7
     for label in labels:
-        expect(page.get_by_text(re.compile(label)).filter(visible=True).first).to_be_in_viewport()
+        expect(shown_text(page, re.compile(label)).filter(visible=True).first).to_be_in_viewport()
 
     for number in range(4, 4 + TRIES_MAX):
         run("Read one", "B", number)

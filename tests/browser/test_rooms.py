@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal
+from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal, shown_text
 from tests.support.browser.sandbox import act, card, toggle, until_versions
 from tests.support.server import Server, StartServer
 
@@ -84,7 +84,7 @@ def test_a_part_that_cant_load_says_so_and_the_page_goes_on(server: Server, open
     page = open_page(server.sandbox)
     page.context.set_offline(True)
     page.keyboard.press("?")
-    expect(page.get_by_text("Couldn’t load this part of the page.").first).to_be_attached()
+    expect(shown_text(page, "Couldn’t load this part of the page.")).to_be_attached()
     page.keyboard.press("Escape")
     page.context.set_offline(False)
     toggle(page, "n3")

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import Open, shown_text
 from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
@@ -29,7 +29,7 @@ def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: st
 
 
 def has_note(page: Page) -> None:
-    expect(page.get_by_text("may end differently")).to_be_in_viewport()
+    expect(shown_text(page, "may end differently")).to_be_in_viewport()
     expect(page.locator("#stage")).to_contain_text("n5")
 
 
@@ -44,6 +44,8 @@ def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
     room = f"r/{TERM_SITE['room']}"
     original = fetch(server, f"{room}/log.jsonl").content
     page = open_page(server.address + room, ready=has_note)
+    expect(page.locator("#announcer")).to_contain_text("may end differently")
+    has_note(page)
     check_accessible(page)
     page.locator("[data-switch=n5]").click()
     expect(page).not_to_have_url(server.address + room)
@@ -62,6 +64,6 @@ def test_a_page_that_stays_open_during_an_upgrade_asks_for_a_reload(
     server.stop()
     later = NextVersion(tmp_path / "later").replace("webapp/__init__.py", __version__, "99.0.0")
     own_server(PORT=str(urlsplit(server.address).port), **later.settings)
-    expect(page.get_by_text("This site has been updated").first).to_be_visible()
+    expect(shown_text(page, "This site has been updated").first).to_be_visible()
     page.reload()
     expect(page.locator("[data-switch=n5]")).not_to_be_checked()

@@ -23,7 +23,18 @@ from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner, undo
 from tests.support.browser.on_call import OnCall, Tapper, Typist
-from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, laid_out, live, reveal, watch
+from tests.support.browser.pages import (
+    DESKTOP,
+    Open,
+    address_of,
+    drawn,
+    faster,
+    laid_out,
+    live,
+    reveal,
+    shown_text,
+    watch,
+)
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly
 from tests.support.browser.snapshots import (
@@ -264,7 +275,7 @@ def test_a_lesson_shows_the_progress_keeps_a_press_and_the_next_one_reuses_its_s
     stage = page.locator("#stages").bounding_box()
     page.locator("[data-next-move]").first.click()
     expect(page.locator("#lesson-do")).not_to_contain_text("Watch the cluster")
-    expect(page.get_by_text("Watch the cluster").filter(visible=True)).to_have_count(0)
+    expect(shown_text(page, "Watch the cluster").filter(visible=True)).to_have_count(0)
 
     host.held = ()
     expect(status).to_have_count(0, timeout=60_000)
@@ -337,7 +348,7 @@ def test_a_phone_shows_the_progress_and_why_it_has_stopped(
 ) -> None:
     page = open_page(f"{host.address}glossary/", {"width": size[0], "height": size[1]}, ready=loaded)
     host.held = ("9-pyodide.wasm",)
-    progress = page.get_by_text(re.compile(r"Loading Python… \d+%"))
+    progress = shown_text(page, re.compile(r"Loading Python… \d+%"))
     page.goto(f"{host.address}lab/one-node/")
     expect(progress).to_be_in_viewport(ratio=1)
     page.goto(f"{host.address}lessons/one-leader/")

@@ -93,7 +93,7 @@ def test_the_cluster_is_one_stop(server: Server, open_page: Open, path: str, sel
     cluster = page.locator(selector).first
     page.wait_for_selector(f"{selector} .stage-actions button:enabled" if path else ".figure-buttons button")
     assert presses(page, "Tab", cluster) < 20
-    expect(page.get_by_text("arrow keys move through the cluster").first).to_be_attached()
+    expect(page.locator("#toasts")).to_contain_text("arrow keys move through the cluster")
 
     items = cluster.locator(IN_CLUSTER)
     for key in ("ArrowRight", "ArrowDown"):

@@ -1,8 +1,9 @@
 """Open pages, watch them for errors, and wait for what they show."""
 
+import re
 from collections.abc import Callable
 
-from playwright.sync_api import ConsoleMessage, Locator, Page, expect
+from playwright.sync_api import ConsoleMessage, FrameLocator, Locator, Page, expect
 
 from tests.support import ROOT
 from tests.support.browser.strain import strain
@@ -74,6 +75,11 @@ def live(page: Page) -> None:
     # A new room is only created once the visitor acts.
     page.evaluate("quorumscope.connection.want()")
     page.wait_for_function("() => window.quorumscope.joined !== null")
+
+
+def shown_text(page: Page | FrameLocator, text: str | re.Pattern[str], *, exact: bool = False) -> Locator:
+    """Find a text on the whole page, but not in the announcer, which repeats it a moment later for screen readers."""
+    return page.get_by_text(text, exact=exact).and_(page.locator(":not(#announcer)"))
 
 
 def address_of(page: Page) -> str:
