@@ -261,6 +261,7 @@ class Simulation:
             "actors": len(self._cluster.nodes) + len(self._cluster.clients),
             "entities": self._journal.world.count,
             "events": self._schedule.count,
+            "handlers": sum(actor.handler_count for actor in self._cluster.actors.values()),
             "operations": self._cluster.operations,
             "streams": self._streams.count,
         }

@@ -327,6 +327,11 @@ class Actor(Generic[S]):
                     raise ProtocolError(f"two roles of {self.id} handle {event}")
                 self._handlers[event] = getattr(role, name)
 
+    @property
+    def handler_count(self) -> int:
+        """How many kinds of messages and timers it handles."""
+        return len(self._handlers)
+
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` adds."""
         return without(self, "out", "_handlers")

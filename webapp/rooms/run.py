@@ -75,10 +75,10 @@ Route = tuple[str, str, str, str | None]
 _log = logging.getLogger(__name__)
 
 # Measured, and rounded up. The checks remember each operation.
-_BYTES_PER_CLUSTER = 10_000
+_BYTES_PER_CLUSTER = 20_000
 _BYTES_PER_SCENARIO_CHARACTER = 10
 _BYTES_PER_COMMAND = 500
-_BYTES_PER = {"actors": 6_000, "entities": 1_300, "events": 300, "operations": 2_500, "streams": 1_100}
+_BYTES_PER = {"actors": 1_500, "entities": 1_300, "events": 300, "handlers": 150, "operations": 2_500, "streams": 1_100}
 
 
 def route(simulation: Simulation, command: object) -> Route | None:

@@ -189,7 +189,9 @@ def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -
 
 
 @pytest.mark.parametrize("strategy", ["client", *(pytest.param(name, marks=pytest.mark.slow) for name in STRATEGIES)])
-@pytest.mark.parametrize(("nodes", "until_us"), [(5, 0), (5, 10_000), pytest.param(30, 10_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(
+    ("nodes", "until_us"), [(5, 0), (30, 0), (5, 10_000), pytest.param(30, 10_000, marks=pytest.mark.slow)]
+)
 def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int, until_us: int) -> None:
     scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(strategy=strategy))
     row = RoomRow("room", ENGINE_VERSION, text_of(scenario), 1, until_us)
@@ -198,6 +200,8 @@ def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int
     replay(row, entries)
     for _ in range(30):
         replay(RoomRow("room", ENGINE_VERSION, text_of(scenario), 1), entries)
+    # This empties Python's free lists. Objects that came from there wouldn't be measured.
+    gc.collect()
     tracemalloc.start()
     run = replay(row, entries)
     run.drain()
