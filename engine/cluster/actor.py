@@ -280,6 +280,7 @@ class Actor(Generic[S]):
         self.canceled: dict[object, int] = {}
         self.storage: S
         self.roles: tuple[Role, ...] = ()
+        self._handlers: dict[object, Any] = {}
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -319,7 +320,7 @@ class Actor(Generic[S]):
             ProtocolError: Two roles handle the same one.
         """
         self.out = out
-        self._handlers: dict[object, Any] = {}
+        self._handlers = {}
         for role in self.roles:
             role.out = out
             for event, name in role.handlers.items():

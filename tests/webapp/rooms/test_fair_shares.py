@@ -8,13 +8,15 @@ import pytest
 from msgspec import json
 
 from engine import ENGINE_VERSION, Scenario, Scripted
-from engine.model.commands import Configure, Read, Workload, Write
+from engine.cluster import PROTOCOLS
+from engine.model.commands import AddClient, AddNode, Command, Configure, Read, Workload, Write
 from engine.model.outcomes import Refused
 from tests.support.clients import fold, lasting
 from tests.support.rooms import Site
 from webapp.rooms.commands import Pause, SetSpeed
 from webapp.rooms.registry import CHANGES_PER_TENANT
 from webapp.rooms.replay import replay
+from webapp.rooms.run import GuardedSimulation
 from webapp.rooms.scenarios import entries_of, text_of
 from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
@@ -209,3 +211,16 @@ def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int
     measured, _peak = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     assert 0.9 < run.memory_bytes / measured < 2
+
+
+@pytest.mark.parametrize(("command", "method"), [(AddNode(), "node_roles"), (AddClient(), "client_role")])
+def test_a_cluster_can_be_counted_after_its_protocol_failed_to_set_up_an_actor(
+    command: Command, method: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    simulation = GuardedSimulation(Scenario(name="t", title="", claim=""), 1)
+    handlers = simulation.counts()["handlers"]
+    monkeypatch.setattr(PROTOCOLS["client"], method, lambda *_: 1 / 0)
+    simulation.apply(command)
+    with pytest.raises(Refused, match="protocol_failed"):
+        simulation.raise_if_failed()
+    assert simulation.counts()["handlers"] == handlers
