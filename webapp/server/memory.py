@@ -36,6 +36,9 @@ NOT_YET_FREE = 0.12
 SHARE_IF_FULL = 0.25
 # How far the reserves of all groups can go above a ceiling.
 FOR_RESERVES = 0.18
+# What idle rooms may keep when another room grows. Python keeps the memory of an evicted room for other small objects,
+# so the buffers of new sockets come on top of it.
+IDLE_ROOMS_MAX = 0.6
 
 # Anything up to this size belongs to a connection, which has been checked already.
 TINY_BYTES = 16_000
@@ -60,7 +63,6 @@ class Purpose(Struct, frozen=True, eq=False):
         leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
         has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
-        evictable_max: How much of the share evictable things may keep when a reservation for this grows.
     """
 
     ceiling: float
@@ -69,11 +71,9 @@ class Purpose(Struct, frozen=True, eq=False):
     leaves_garbage: bool = True
     has_cycles: bool = True
     is_transfer: bool = False
-    evictable_max: float = 1.0
 
 
-# Python keeps the memory of an evicted room for other small objects, so the buffers of new sockets come on top of it.
-ROOM = Purpose(0.74, evictable_max=0.6)
+ROOM = Purpose(0.74)
 # These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a holder's allowance.
 # A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
 CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000, has_cycles=False)
@@ -96,6 +96,7 @@ class _MemoryAccount(Struct):
     held: int = 0
     in_use: int = 0
     evictable: int = 0
+    idle_rooms: int = 0
     oldest_first: "OrderedDict[Reservation, None]" = field(default_factory=OrderedDict)
 
 
@@ -179,6 +180,8 @@ class Memory:
         elif not reservation.is_evicted:
             account.evictable += change
             self._evictable += change
+            if reservation.purpose is ROOM:
+                account.idle_rooms += change
             if sign > 0:
                 account.oldest_first[reservation] = None
             else:
@@ -195,9 +198,11 @@ class Memory:
     def _make_room(self, newcomer: "Reservation") -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account((newcomer.network, False))
+        while newcomer.purpose is ROOM and account.idle_rooms > IDLE_ROOMS_MAX * self.full_share:
+            if not _evict_oldest(account, newcomer, only=ROOM):
+                break
         unused = self.share(newcomer.network) - account.in_use
-        evictable_max = min(unused, newcomer.purpose.evictable_max * self.full_share)
-        while account.evictable > max(EVICTABLE_MIN * self.full_share, evictable_max):
+        while account.evictable > max(EVICTABLE_MIN * self.full_share, unused):
             if not _evict_oldest(account, newcomer):
                 break
         while self._evictable > max(EVICTABLE_MIN * self._held_max, self._held_max - self._in_use):
@@ -235,10 +240,10 @@ class Memory:
         self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * took_s
 
 
-def _evict_oldest(account: _MemoryAccount, spared: "Reservation") -> bool:
+def _evict_oldest(account: _MemoryAccount, spared: "Reservation", only: Purpose | None = None) -> bool:
     """Evict one of a network's reservations. Return False if there's none."""
     for reservation in account.oldest_first:
-        if reservation is not spared:
+        if reservation is not spared and only in (None, reservation.purpose):
             reservation.evict()
             return True
     return False

@@ -71,6 +71,17 @@ def test_idle_rooms_leave_space_for_the_buffers_of_sockets() -> None:
     assert 30 * MB < sum(room.size for room in idle if not room.is_evicted) < 35 * MB
 
 
+def test_idle_rooms_push_out_nothing_else_while_the_share_has_space() -> None:
+    memory = Memory(400)
+    connection = evictable(memory, 20_000)
+    idle_class = Reservation(memory, CLASS, "here")
+    idle_class.offer(20 * MB)
+    for _ in range(1_000):
+        Reservation(memory, ROOM, "here").offer(100_000)
+    assert not connection.is_evicted
+    assert not idle_class.is_evicted
+
+
 def test_a_large_idle_class_stays_while_requests_come_and_go() -> None:
     memory = Memory(400)
     idle = Reservation(memory, CLASS, "here")
