@@ -92,7 +92,8 @@ class Ledger:
         return record.merged if record and not record.merged.is_removed else None
 
     def open_chapters(self, at_ms: int) -> set[str]:
-        return {chapter for chapter, given in self.assigned.items() if at_ms <= (given.due_ms or 0)}
+        """A deleted chapter keeps its deadline, for when it's restored."""
+        return {chapter for chapter, given in self.homework.items() if at_ms <= (given.due_ms or 0)}
 
     def attempts(self, student: Record, key: str) -> list[Work]:
         return [work for work in self.work.values() if work.key == key and work.author.merged is student]

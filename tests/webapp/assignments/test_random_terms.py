@@ -332,6 +332,23 @@ def test_random_terms_keep_access_and_points(new_term: Callable[[], RandomTerm])
 
 
 @pytest.mark.slow
+def test_work_stays_on_time_if_its_chapter_was_deleted_for_a_while(
+    new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest
+) -> None:
+    machine = new_term()
+    request.addfinalizer(machine.teardown)
+    term = machine.term
+    for chapter in ("replication", OWN):
+        term.assign(chapter, term.now_ms() + HOUR_MS)
+    term.set_deleted(is_deleted=True)
+    term.hand_in(term.join("Dev"), None, "lesson-sleeping-node")
+    term.set_deleted(is_deleted=False)
+    term.assign(OWN, term.now_ms() - HOUR_MS)
+    assert term.ledger.points(term.ledger.students[0], OWN) == 1
+    term.check_csv()
+
+
+@pytest.mark.slow
 def test_a_day_in_the_library(new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest) -> None:
     """A few random histories may miss these orders."""
     machine = new_term()
