@@ -13,7 +13,7 @@ from tests.support.lti import register
 from tests.support.moodle import Moodle
 from tests.support.moodle.model import EDIT_COLUMNS, GRADE_SYNC, READ_MEMBERS, SEND_SCORES, Activity, Column
 from tests.support.school import Hall, hall
-from webapp.assignments.lti import comparison, grades
+from webapp.assignments.lti import comparison, grades, terms
 from webapp.assignments.lti.comparison import GradeCell, Result
 from webapp.assignments.lti.grades import Reconciler
 from webapp.assignments.lti.platforms import Platforms
@@ -61,6 +61,23 @@ def test_a_score_is_sent_whenever_the_points_or_their_maximum_change() -> None:
     assert send(book) == {"ada": Score(1, 2, 7)}
     book.save(LESSON, COURSE_QUESTION, OWN_QUESTION)
     assert send(book) == {"ada": Score(1, 3, 7)}
+
+
+def test_students_are_only_missed_if_they_were_in_the_course_since_the_teachers_choice() -> None:
+    book = linked(LESSON)
+    without_them = comparison.Reading([], learners={})
+    with_them = comparison.Reading([], learners={"ada": "Ada", "ben": "Ben", "stranger": "Sam"})
+    question = [events.NewTermSuspected("students_gone")]
+    assert terms.suspect(book.state, without_them, book.now_ms) == question
+
+    book.record(events.PlatformConnected(events.PlatformCourse("issuer", "client", "tool", "course"), "Databases"))
+    assert terms.newly_listed(book.state, without_them) == []
+    assert terms.newly_listed(book.state, comparison.Reading([], learners=None)) == []
+    assert terms.suspect(book.state, without_them, book.now_ms) == []
+
+    book.record(*terms.newly_listed(book.state, with_them))
+    assert terms.newly_listed(book.state, with_them) == []
+    assert terms.suspect(book.state, without_them, book.now_ms) == question
 
 
 def test_the_deadline_brings_hidden_points_and_zeros_for_missing_work() -> None:

@@ -448,7 +448,7 @@ def test_random_courses_get_our_grades_or_a_reason() -> None:
     fewer = settings(
         max_examples=settings().max_examples // 10,
         stateful_step_count=25,
-        phases=[Phase.generate],
+        phases=[Phase.reuse, Phase.generate],
         report_multiple_bugs=False,
         suppress_health_check=list(HealthCheck),
     )

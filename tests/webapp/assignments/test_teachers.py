@@ -219,6 +219,35 @@ def test_after_a_reset_newcomers_wait_for_one_choice(faculty: Faculty, sign: str
         faculty.send_grades()
 
 
+def test_a_teacher_is_only_asked_once_about_suspended_students(faculty: Faculty) -> None:
+    """Moodle doesn't list them, but still accepts their scores."""
+    moodle = faculty.moodle
+    faculty.tool.scopes += (READ_MEMBERS,)
+    quorums, _ = faculty.teach_a_term()
+    for student in (moodle.dev, moodle.fay):
+        moodle.suspend(moodle.course, student)
+    assert "may have started a new term" in faculty.enter(quorums, moodle.eve)
+
+    faculty.open(quorums).go_on()
+    faculty.send_grades()
+    assert faculty.enter(quorums, moodle.eve) == f"{faculty.id} quorums"
+
+
+def test_an_emptied_course_is_noticed_even_if_no_one_has_joined_since_the_last_choice(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    faculty.tool.scopes += (READ_MEMBERS,)
+    quorums, own = faculty.teach_a_term()
+    moodle.reset_course(moodle.course, unenroll=False)
+    faculty.open(quorums).go_on()
+    faculty.send_grades()
+
+    moodle.reset_course(moodle.course)
+    restored = moodle.duplicate(quorums)
+    moodle.delete(quorums)
+    moodle.delete(own)
+    assert "may have started a new term" in faculty.enter(restored, moodle.eve)
+
+
 def test_a_dropout_or_a_corrected_date_is_no_new_term(faculty: Faculty) -> None:
     moodle = faculty.moodle
     faculty.tool.scopes += (READ_MEMBERS,)

@@ -383,9 +383,11 @@ class _Round:
         if self._reading.is_listed or self._reading.results:
             self._schedule.checked_ms = self._now_ms
         self._keep_reading()
+        # Even if the log is full, grades are still sent.
+        with suppress(Refused):
+            self._record(lambda state: terms.newly_listed(state, self._reading))
         for member in self._services.members:
             self._classes.time_slice()
-            # Even if the log is full, grades are still sent.
             with suppress(Refused):
                 self._record(partial(roster.follow_member, listed=member))
 

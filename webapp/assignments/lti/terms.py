@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from webapp.assignments.lti import comparison
 from webapp.assignments.lti.comparison import Reading
 from webapp.assignments.lti.launches import Launch
-from webapp.classroom.model.events import Event, NewTermSuspected
+from webapp.classroom.model.events import Event, MemberListed, NewTermSuspected
 from webapp.classroom.model.state import ClassState
 
 WEEK_MS = 7 * 86_400_000
@@ -57,24 +57,36 @@ def suspect(state: ClassState, reading: Reading, now_ms: int, for_newcomer: bool
     if state.platform.new_term_sign:
         return []
     people = state.people
-    students = {user for user, member_id in people.users.items() if not people.members[member_id].removed}
+    students = _student_users(state)
     lost, kept = comparison.lost_grades(state, reading)
     if for_newcomer and reading.learners is None and reading.results and overdue(state, now_ms):
         # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
         lost |= comparison.deleted_grades(state, reading)
     graded = students & {user for user, _ in lost | kept}
-    joined = {user for user in students if people.users_before_merges[user] in state.platform.newcomers}
+    # A grade doesn't show that its student was in the course. Moodle also accepts those of suspended students.
+    seen = {user for user in students if people.users_before_merges[user] in state.platform.seen_students}
     # Before the first deadline, a single student who leaves was probably the teacher's test.
     gone_min = 1 if overdue(state, now_ms) else 2
 
     def are_gone(users: set[str], remaining: Collection[str]) -> bool:
         return len(users.difference(remaining)) >= max(gone_min, GONE_SHARE * len(users))
 
-    if reading.learners is not None and are_gone(graded | joined, reading.learners):
+    if reading.learners is not None and are_gone(seen, reading.learners):
         return [NewTermSuspected("students_gone")]
     if are_gone(graded, {user for user, _ in kept}):
         return [NewTermSuspected("grades_gone")]
     return []
+
+
+def newly_listed(state: ClassState, reading: Reading) -> list[Event]:
+    """Return the events that note who is still in the course after the teacher's choice, so that they can be missed."""
+    listed = {state.people.users_before_merges[user] for user in _student_users(state) if reading.is_enrolled(user)}
+    return [MemberListed(member_id) for member_id in sorted(listed - state.platform.seen_students)]
+
+
+def _student_users(state: ClassState) -> set[str]:
+    people = state.people
+    return {user for user, member_id in people.users.items() if not people.members[member_id].removed}
 
 
 def weeks_to_move(state: ClassState, new_start_ms: int | None, now_ms: int) -> int:

@@ -420,6 +420,12 @@ class MemberLinked(_Event, frozen=True):
     user: str
 
 
+class MemberListed(_Event, frozen=True):
+    """The platform lists a student as a learner, for the first time since a teacher connected the class again."""
+
+    member: str
+
+
 class Score(Struct, frozen=True, gc=False):
     """What a platform should know about an assignment: its visible points, and when it was handed in, if at all."""
 
@@ -469,7 +475,8 @@ Event: TypeAlias = (
     | Assigned | AnswerShown | LateWorkCounted | HandedIn
     | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
     | ColumnFound | ColumnRead | ColumnCeded | ActivityFound
-    | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | StaffSeen | GradeSent | GradeRefused
+    | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | MemberListed | StaffSeen
+    | GradeSent | GradeRefused
 )  # fmt: skip
 
 _DECODER = msgspec.json.Decoder(Event)

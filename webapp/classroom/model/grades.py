@@ -19,7 +19,7 @@ OVERRIDDEN = 200
 _UNRELATED = (
     events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
     | events.ModeChanged | events.GroupJoined | events.MessageAnswered | events.ActivityAdvanced | events.MemberEdited
-    | events.StaffSeen | events.ColumnRead
+    | events.StaffSeen | events.MemberListed | events.ColumnRead
 )  # fmt: skip
 
 

@@ -23,8 +23,8 @@ class PlatformConnection:
         self.title = ""
         # How often a teacher has chosen this class for a course.
         self.choices = 0
-        # The students who have first come from the platform since then.
-        self.newcomers: set[str] = set()
+        # The students who have been in the course since then: they've joined from it, or it has listed them.
+        self.seen_students: set[str] = set()
         # When the course begins.
         self.start_ms: int | None = None
         # Why the course may be in a new term. The next choice answers that.
@@ -81,9 +81,9 @@ class PlatformConnection:
                 self.start_ms = start_ms
                 self.new_term_sign = None
                 self.choices += 1
-                self.newcomers = set()
-            case events.MemberLinked(member_id):
-                self.newcomers.add(member_id)
+                self.seen_students = set()
+            case events.MemberLinked(member_id) | events.MemberListed(member_id):
+                self.seen_students.add(member_id)
             case events.PlatformDisconnected():
                 self.course = None
                 self.new_term_sign = None
