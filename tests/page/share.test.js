@@ -191,4 +191,5 @@ test("the dialog says that the player leaves out a comparison", async () => {
   await until(() => page.app.other);
   await share(page);
   assert.equal(page.document.getElementById("share-first-only").hidden, false);
+  assert.equal(page.document.getElementById("share-files-first-only").hidden, false);
 });

@@ -39,6 +39,7 @@ export class Share {
     const { connection, playhead } = this.app;
     void checkNetwork();
     byId("share-first-only").hidden = !this.app.other;
+    byId("share-files-first-only").hidden = !this.app.other;
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();
