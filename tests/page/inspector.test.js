@@ -32,6 +32,46 @@ function act(page, code) {
   return page.press(`#inspector [data-action=${code}]:not([aria-disabled])`);
 }
 
+/** @param {string} client @param {string} value */
+const write = (client, value) => ({ type: "write", client, key: "x", value });
+
+/** Return the cells of a node's records. @param {import("../support/page/page.js").Page} page @param {string} node */
+async function recordsOf(page, node) {
+  await select(page, "node", node);
+  return page.texts("#inspector tbody tr > *");
+}
+
+test("a node shows its version vectors, and doesn't order them by a writer's counter", async () => {
+  const run = await runAt(80, [
+    [0, { type: "configure", versions: "vector" }],
+    [1, write("A", "apple")],
+    [10, write("A", "plum")],
+    [20, { type: "read", client: "B", key: "x" }],
+    [30, { type: "crash", node: "n5" }],
+    [31, write("B", "pear")],
+    [50, { type: "crash", node: "n4" }],
+    [51, write("A", "fig")],
+  ]);
+  const page = await openPage(run);
+  assert.deepEqual(await recordsOf(page, "n5"), ["x", "plum", "A:2", "behind"]);
+  assert.deepEqual(await recordsOf(page, "n4"), ["x", "pear", "A:2 B:1", "differs"]);
+  assert.deepEqual(await recordsOf(page, "n1"), ["x", "pear / fig", "A:2 B:1 / A:3 B:0", "newest"]);
+});
+
+test("a new leader isn't behind the write that only the old one has", async () => {
+  const run = await runAt(60, [
+    [0, { type: "configure", strategy: "leader", w: 1 }],
+    [1, write("A", "apple")],
+    [20, { type: "link", source: "n1", target: "n2", cut: true }],
+    [21, write("A", "plum")],
+    [40, { type: "crash", node: "n1" }],
+    [41, { type: "promote", node: "n2" }],
+  ]);
+  const page = await openPage(run);
+  assert.deepEqual(await recordsOf(page, "n2"), ["x", "apple", "v1", "newest"]);
+  assert.deepEqual(await recordsOf(page, "n1"), ["x", "plum", "v2", "differs"]);
+});
+
 test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   const page = await openPage(await runAt(10, [], { scenario: "hinted-handoff" }));
   await select(page, "node", "n1");

@@ -8,7 +8,7 @@
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { isLeading, leaderOf } from "./coordinators.js";
-import { homeOf, writesIn } from "./scene.js";
+import { compare, homeOf, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
 import { valuesOf } from "./values.js";
@@ -26,18 +26,7 @@ const NOTES_MAX = 500;
 export function nodeCards(shown, toValue, toBallot) {
   const { nodes, hints, records, key, cluster } = shown.scene;
   const leader = leaderOf(shown.scene);
-  const siblingStanding = hasSiblings(cluster) ? siblingStandings(shown) : null;
-
-  /** @param {SceneNode} node @returns {NodeCard["standing"]} */
-  const standingOf = (node) => {
-    const { record } = node;
-    if (!record) return standingWithoutRecord(shown, node);
-    // The leader's log decides, whatever numbers an earlier leader has used.
-    if (leader && record.write === leader.record?.write) return "newest";
-    if (leader) return lagBehind(shown, leader, record) > 0 ? "behind" : "differs";
-    const standing = siblingStanding?.(record) ?? (node.behind ? "behind" : "newest");
-    return standing !== "behind" && wasDeleted(record, shown) ? "was_deleted" : standing;
-  };
+  const standingOf = recordStandings(shown, key);
 
   return nodes.map((node) => {
     const { id, state, record, replica } = node;
@@ -47,12 +36,12 @@ export function nodeCards(shown, toValue, toBallot) {
       state,
       values: record ? storedValues(record, cluster, toValue) : [],
       counter: record?.version.counter ?? 0,
-      standing: standingOf(node),
+      standing: record ? standingOf(record) : standingWithoutRecord(shown, node),
       isLeader: isLeading(shown.scene, state),
       isWiped: replica !== false && !records.some((other) => other.node === id) && isStillWiped(shown, id),
       isHome: replica === true,
       rack: hasRacks ? Number(state.rack) + 1 : 0,
-      lag: leader ? lagBehind(shown, leader, record) : 0,
+      lag: leader ? lagBehind(shown, leader, key, record) : 0,
       paxos: toBallot ? acceptorOf(shown, id, toValue, toBallot) : undefined,
       hints: hints
         .filter(({ holder }) => holder === id)
@@ -61,6 +50,30 @@ export function nodeCards(shown, toValue, toBallot) {
       otherKeys: records.filter((other) => other.node === id && other.key !== key).length,
     };
   });
+}
+
+/**
+ * Return how a record of a key compares with those of the other nodes.
+ * @param {Shown} shown @param {string} key @returns {(record: RecordState) => NodeCard["standing"]}
+ */
+export function recordStandings(shown, key) {
+  const records = shown.scene.records.filter((record) => record.key === key);
+  const leader = leaderOf(shown.scene);
+  const leadersWrite = records.find(({ node }) => node === leader?.id)?.write;
+  const standingOf = hasSiblings(shown.scene.cluster) ? siblingStandings(shown, records) : orderedStandings(records);
+  return (record) => {
+    // The leader's log decides, whatever numbers an earlier leader has used.
+    if (record.write === leadersWrite) return "newest";
+    if (leader) return lagBehind(shown, leader, key, record) > 0 ? "behind" : "differs";
+    const standing = standingOf(record);
+    return standing !== "behind" && wasDeleted(record, shown) ? "was_deleted" : standing;
+  };
+}
+
+/** @param {RecordState[]} records @returns {(record: RecordState) => NodeCard["standing"]} */
+function orderedStandings(records) {
+  const [highest] = records.toSorted((a, b) => compare(b.version, a.version));
+  return ({ version }) => (compare(version, highest.version) < 0 ? "behind" : "newest");
 }
 
 /** Return true if a node has lost its disk, and hasn't stored the key since. @param {Shown} shown @param {string} node */
@@ -81,10 +94,9 @@ function standingWithoutRecord(shown, { id, replica, behind }) {
 /**
  * Return how a record compares with those of other nodes if versions are vectors, whose numbers have no order. A write
  * is only known to be old once some node has replaced it.
- * @param {Shown} shown @returns {(record: RecordState) => NodeCard["standing"]}
+ * @param {Shown} shown @param {RecordState[]} records @returns {(record: RecordState) => NodeCard["standing"]}
  */
-function siblingStandings(shown) {
-  const records = shown.scene.nodes.flatMap(({ record }) => record ?? []);
+function siblingStandings(shown, records) {
   const oldWrites = new Set(records.flatMap((record) => writesReplacedBy(shown, record)));
   const currentWrites = records.flatMap(writesIn).filter((write) => !oldWrites.has(write));
   return (record) => {
@@ -106,9 +118,9 @@ function writesReplacedBy({ timeline, scene }, record) {
 
 /**
  * Return how many writes a record is behind the leader. Versions can have gaps, so count those that it has stored.
- * @param {Shown} shown @param {SceneNode} leader @param {RecordState | null} record
+ * @param {Shown} shown @param {SceneNode} leader @param {string} key @param {RecordState | null} record
  */
-function lagBehind({ timeline, scene: { key, at_us } }, leader, record) {
+function lagBehind({ timeline, scene: { at_us } }, leader, key, record) {
   const counter = record?.version.counter ?? 0;
   const leaderHistory = timeline.versions("record", `${leader.id}/${key}`);
   const latest = countUntil(leaderHistory, at_us, (version) => version.at_us) - 1;

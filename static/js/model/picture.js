@@ -113,6 +113,7 @@ function describeMoment(shown) {
     trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),
     gossip,
     sides,
+    hasCutLinks: scene.links.some(({ cut }) => cut),
     isRushing: isRushing(shown),
     hidesThreshold,
     hidesRule: hidesThreshold || shown.hidesRule === true,
@@ -211,7 +212,7 @@ function styleValues({ scene, timeline }, selected) {
  * Return a cell for each writer, also with a 0, so that all vectors line up. With many writers, leave out the zeros.
  * @param {import("../wire.js").Vector} vector @param {string[]} writers those of the values on the nodes
  */
-function cellsOf(vector, writers) {
+export function cellsOf(vector, writers) {
   const own = Object.keys(vector.highest);
   const all = [...new Set([...writers, ...own])];
   return (all.length > ALIGNED_MAX ? own : all).sort(inOrder).map((writer) => `${writer}:${countIn(vector, writer)}`);

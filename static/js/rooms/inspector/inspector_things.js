@@ -21,14 +21,15 @@
  */
 import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
-import { hasLeaderQuorum, highestName, uses } from "../../lib/protocols.js";
+import { hasLeaderQuorum, hasSiblings, highestName, protocolOf, uses } from "../../lib/protocols.js";
 import { announced, facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { clientName, dataText, milliseconds, t } from "../../lib/words.js";
 import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
+import { recordStandings } from "../../model/node_cards.js";
+import { cellsOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
-import { wasDeleted } from "../../model/tombstones.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
 import { Lookup } from "./lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
@@ -329,13 +330,16 @@ const heads = (...names) => names.map((name) => t(`inspector.${name}`));
 function recordTable(records, view) {
   const { cluster } = view.scene;
   const rows = records.map((record) => {
-    const { key, value, version, siblings, parts } = record;
+    const { key, value, version, siblings, parts, vectors } = record;
     if (parts) return [dataText(key), dataText(value), partsText(parts)];
     const values = siblings.length ? siblings : [{ value, version }];
+    const versions = vectors
+      ? vectors.kept.map(({ vector }) => cellsOf(vector, Object.keys(vectors.merged.highest)).join(" "))
+      : values.map((sibling) => versionLabel(sibling.version, cluster) || writerLabel(sibling.version));
     return [
       dataText(key),
       values.map((sibling) => dataText(sibling.value)).join(" / "),
-      values.map((sibling) => versionLabel(sibling.version, cluster) || writerLabel(sibling.version)).join(" / "),
+      versions.join(" / "),
       freshnessText(record, view),
     ];
   });
@@ -344,16 +348,20 @@ function recordTable(records, view) {
 }
 
 /**
- * Say how many higher versions of a record's key the cluster stores, if any.
+ * Say the same as the node's card. If the highest version wins, also say how many higher ones the cluster stores.
  *  @param {RecordState} record  @param {View} view
  */
 function freshnessText(record, view) {
+  const { cluster } = view.scene;
+  const standing = recordStandings(view, record.key)(record);
+  if (standing === "newest") return t(`node.${highestName(cluster)}`);
+  if (standing !== "behind" || hasSiblings(cluster) || protocolOf(cluster).has_leader) return t(`node.${standing}`);
+
   const newer = view.scene.records.filter(
     ({ key, version }) => key === record.key && compare(version, record.version) > 0,
   );
   const newerWrites = new Set(newer.map(({ write }) => write));
-  if (newerWrites.size) return t("inspector.newer_exist", {}, newerWrites.size);
-  return t(wasDeleted(record, view) ? "node.was_deleted" : `node.${highestName(view.scene.cluster)}`);
+  return t("inspector.newer_exist", {}, newerWrites.size);
 }
 
 /** @param {View["scene"]["hints"]} hints @param {View["scene"]} scene */
