@@ -80,13 +80,15 @@ test("the caption doesn't suggest Gossip while nodes catch up automatically", as
   }
 });
 
-test("with cut links, a crash doesn't promise that the other nodes are enough", async () => {
-  const { says } = await openRun(5, [
-    [0, { type: "link", source: "A", target: "n1", cut: true }],
-    [0, { type: "link", source: "A", target: "n2", cut: true }],
-    [1, crash("n5")],
-  ]);
-  await says(1, "n5 is down", /4 nodes are up\.$/);
+test("if links lose messages, a crash doesn't promise that the other nodes are enough", async () => {
+  for (const fault of [{ cut: true }, { loss: 1 }, { loss: 0.5 }]) {
+    const { says } = await openRun(5, [
+      [0, { type: "link", source: "A", target: "n1", ...fault }],
+      [0, { type: "link", source: "A", target: "n2", ...fault }],
+      [1, crash("n5")],
+    ]);
+    await says(1, "n5 is down", /4 nodes are up\.$/);
+  }
 });
 
 test("a write says who is down, and a node that restarts says what it missed", async () => {

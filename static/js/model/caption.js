@@ -876,13 +876,13 @@ function partitionCaption({ sides, datacenters }) {
 }
 
 /** Say how many nodes are up, and whether that's enough for a write. @param {Picture} picture */
-function howManyAreUp({ nodes, cluster, sides, hasCutLinks, hidesThreshold }) {
+function howManyAreUp({ nodes, cluster, hasLossyLinks, hidesThreshold }) {
   const running = nodes.filter(isRunning);
   const count = running.length;
   if (hidesThreshold) return t("caption.up", {}, count);
   if (uses(cluster, "w") && count < cluster.thresholds.write) return t("caption.up.too_few", {}, count);
 
-  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && !sides.length && !hasCutLinks;
+  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && !hasLossyLinks;
   if (anyNodesWillDo) return t("caption.up.enough", {}, count);
 
   const lacksLeader = protocolOf(cluster).has_leader && !running.some(({ state }) => leads(state));

@@ -113,7 +113,7 @@ function describeMoment(shown) {
     trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),
     gossip,
     sides,
-    hasCutLinks: scene.links.some(({ cut }) => cut),
+    hasLossyLinks: scene.links.some(({ cut, loss }) => cut || loss > 0),
     isRushing: isRushing(shown),
     hidesThreshold,
     hidesRule: hidesThreshold || shown.hidesRule === true,

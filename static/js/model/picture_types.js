@@ -51,7 +51,7 @@
  * @property {Trail[]} trails
  * @property {Gossip} gossip
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
- * @property {boolean} hasCutLinks
+ * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
