@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 from typing import Any
+from uuid import UUID, uuid4
 
 
 @dataclass(eq=False)
@@ -15,6 +16,12 @@ class Record:
     is_removed: bool = False
     is_erased: bool = False
     was_link_replaced: bool = False
+    # Stands for the current link, whose token we may not have seen yet.
+    link_id: UUID = field(default_factory=uuid4)
+
+    def replace_link(self) -> None:
+        self.was_link_replaced = True
+        self.link_id = uuid4()
 
     @property
     def merged(self) -> "Record":

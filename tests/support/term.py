@@ -6,6 +6,7 @@ import secrets
 from collections.abc import Callable, Iterable
 from functools import cache
 from typing import Any, TypeAlias
+from uuid import UUID
 
 import msgspec
 
@@ -70,7 +71,7 @@ class Term:
     Attributes:
         course: The chapters that the site has now.
         loses_answers: Whether the first answer to each change gets lost, so that its sender tries again.
-        issued: Every token that a student ever had, even before a restore.
+        issued: Every token that a student ever had, even before a restore, with its ``link_id``.
     """
 
     def __init__(self, send: Send, now_ms: Callable[[], int], course: Iterable[CourseChapter]) -> None:
@@ -79,7 +80,7 @@ class Term:
         self.course = list(course)
         self.engine_version = ENGINE_VERSION
         self.loses_answers = False
-        self.issued: list[str] = []
+        self.issued: dict[str, UUID] = {}
         created = json.loads(send("POST", "/classes", {"title": "Quorums"}, None).content)
         self.id, self.code = created["class_id"], created["code"]
         self.ledger = Ledger(created["token"], versions=[OWN_ITEMS])
@@ -132,8 +133,14 @@ class Term:
     def _issue(self, token: str, record: Record) -> str:
         assert token not in self.ledger.tokens
         self.ledger.tokens[token] = record
-        self.issued.append(token)
+        self.issued[token] = record.link_id
         return token
+
+    def restore_ledger(self, backup: Ledger) -> None:
+        """Go back to a backup. Its links work again, also if we first saw their tokens after it."""
+        self.ledger = backup
+        records = {record.link_id: record for record in backup.records}
+        backup.tokens |= {token: records[link_id] for token, link_id in self.issued.items() if link_id in records}
 
     def answer_claim(self, record: Record, token: str | None = None, *, is_same: bool) -> None:
         assert record.claim is not None
@@ -162,7 +169,8 @@ class Term:
     def replace_link_of(self, record: Record) -> str:
         self.do("replace_member_link", member=record.id)
         for device in self.ledger.records:
-            device.was_link_replaced |= device.merged is record
+            if device.merged is record:
+                device.replace_link()
         self.ledger.tokens = {token: known for token, known in self.ledger.tokens.items() if known.merged is not record}
         token = self.ask("GET", f"members/{record.id}/results")["token"]
         assert token not in self.issued
@@ -185,7 +193,7 @@ class Term:
         ledger.teacher = self.ask("GET")["next_token"]
         self.do("replace_link", next_token=ledger.teacher, students=True)
         for record in ledger.records:
-            record.was_link_replaced = True
+            record.replace_link()
         ledger.tokens = {}
         leaked = set(self.issued)
         assert leaked.isdisjoint([self.link_of(record) for record in ledger.students])

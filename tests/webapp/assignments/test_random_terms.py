@@ -285,7 +285,8 @@ class RandomTerm(RuleBasedStateMachine):
 
     @rule()
     def restore(self) -> None:
-        lines, self.term.ledger = deepcopy(self.backup)
+        lines, ledger = deepcopy(self.backup)
+        self.term.restore_ledger(ledger)
         self.school.folder = Path(tempfile.mkdtemp(dir=self.folder))
         create_database(self.school.folder)
         with closing(open_file(self.school.folder / "rooms.sqlite3")) as database:
@@ -346,6 +347,28 @@ def test_work_stays_on_time_if_its_chapter_was_deleted_for_a_while(
     term.assign(OWN, term.now_ms() - HOUR_MS)
     assert term.ledger.points(term.ledger.students[0], OWN) == 1
     term.check_csv()
+
+
+@pytest.mark.slow
+def test_a_restore_brings_back_a_link_that_no_one_had_seen_at_the_backup(
+    new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest
+) -> None:
+    machine = new_term()
+    request.addfinalizer(machine.teardown)
+    term = machine.term
+    term.join("Cam", "phone")
+    term.join("Cam", "laptop")
+    phone, laptop = term.ledger.students
+    term.merge(laptop, phone)
+    term.replace_link_of(phone)
+    machine.back_up()
+    term.bring_back(laptop)
+    seen_later = term.link_of(laptop)
+    made_later = term.replace_link_of(laptop)
+    machine.restore()
+    assert machine.school.classes.access(seen_later).member == phone.id
+    assert term.ledger.opened_by(made_later) is None
+    machine.each_token_opens_its_own_record_or_none()
 
 
 @pytest.mark.slow
