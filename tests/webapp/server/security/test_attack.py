@@ -19,12 +19,17 @@ SAMPLE = (
 )
 
 
+@pytest.fixture(scope="module")
+def target(tmp_path_factory: pytest.TempPathFactory) -> Target:
+    return Target(tmp_path_factory.mktemp("target"))
+
+
 @pytest.mark.deploy
-def test_a_sample_of_the_attacks_does_no_harm(tmp_path: Path) -> None:
-    target = Target(tmp_path)
-    for name in SAMPLE:
-        outcome = target.run(name)
-        assert not outcome.problem, (name, outcome)
+@pytest.mark.serial
+@pytest.mark.parametrize("name", SAMPLE)
+def test_a_sample_of_the_attacks_does_no_harm(target: Target, name: str) -> None:
+    outcome = target.run(name)
+    assert not outcome.problem, outcome
 
 
 @pytest.mark.long
