@@ -147,6 +147,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   await page.shows("#verdict", "Not linearizable");
   assert.ok(page.one("#verdict").classList.contains("new"));
   await page.announces(/client Ada had already replaced it with pear/);
+  await page.shows("#verdict-means", "Linearizable means that");
   assert.equal(page.all("#verdict-why [data-witness]").length, 3);
   page.one("[data-witness=op2]").click();
   await page.shows("#inspector-summary", "op2");
@@ -159,6 +160,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   page.all("#log .line")[0].click();
   await page.shows("#verdict", "Consistent so far");
   await page.shows("#verdict-why .soft", /./);
+  assert.equal(page.all("#verdict-means").length, 0);
 
   // A violation in another room is announced, too. It stays marked when the page has dropped its history.
   page.app.leave();

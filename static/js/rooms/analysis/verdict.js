@@ -70,6 +70,7 @@ export class VerdictChip {
     render(
       html`
       <h2 id="verdict-title">${title}</h2>
+      ${word === "violated" ? html`<p id="verdict-means">${t("verdict.means")}</p>` : nothing}
       <p>${sentence}</p>
       <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : t("verdict.then")}</p>
       ${
