@@ -73,7 +73,7 @@ def summary(values: list[float], style: str) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--baseline", type=Path, help="the quorumscope command of another installation")
-    parser.add_argument("--pairs", type=int, default=15, help="how often to measure each installation")
+    parser.add_argument("--pairs", type=int, default=16, help="how often to measure each installation")
     parser.add_argument("--short", action="store_true", help="only check that the benchmark works")
     args = parser.parse_args()
     commands = {"this version": CONSOLE} | ({"baseline": args.baseline} if args.baseline else {})
