@@ -71,6 +71,8 @@ class Database:
         self.is_sqlite = self.url.drivername == "sqlite"
         self.engine = _sqlite(self.url, read_only) if self.is_sqlite else _postgresql(self.url, long_timeouts)
         self._closed = False
+        self._file = Path(self.url.database).absolute() if self.is_sqlite and self.url.database else None
+        self._opened_inode: int | None = None
 
     @contextmanager
     def connect(self) -> Iterator[Connection]:
@@ -83,6 +85,7 @@ class Database:
             raise StoreFailed("the database has been closed")
         try:
             with self.engine.connect() as connection:
+                self._check_file()
                 yield connection
         except DBAPIError as error:
             raise _failure(error) from error
@@ -90,6 +93,16 @@ class Database:
             raise StoreFailed(type(error).__name__) from error
         except (sqlite3.Error, OSError) as error:
             raise StoreFailed(str(error)) from error
+
+    def _check_file(self) -> None:
+        """Raise StoreFailed if the open file has lost its name. SQLite would go on, but a restart would lose that."""
+        inode = None
+        if self._file:
+            with suppress(OSError):
+                inode = self._file.stat().st_ino
+        self._opened_inode = self._opened_inode or inode
+        if inode != self._opened_inode:
+            raise StoreFailed("the database's file was moved, replaced, or deleted. Restart the server")
 
     @contextmanager
     def transaction(self, begin: str | None = None) -> Iterator[Connection]:

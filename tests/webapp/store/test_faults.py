@@ -1,4 +1,4 @@
-"""With a full or read-only disk, or a kill during an upgrade, nothing is lost, and the error is clear."""
+"""With a full or read-only disk, a moved file, or a kill during an upgrade, nothing is lost, and the error is clear."""
 
 import gzip
 import json
@@ -100,6 +100,27 @@ def wait_until_ready(server: Server, *faults: str) -> None:
     while (found := ready(server)) != (503 if faults else 200, list(faults)):
         assert time.monotonic() < deadline, found
         time.sleep(0.05)
+
+
+@needs_linux
+@pytest.mark.parametrize("is_replaced", [False, True])
+def test_a_server_accepts_nothing_while_its_file_is_gone(tmp_path: Path, is_replaced: bool) -> None:
+    """This happens if someone restores a backup, and forgets to stop the server."""
+    data, aside = tmp_path / "data", tmp_path / "aside"
+    with Server(data) as server, Raw(server) as line:
+        line.ask("open", {"seed": 7})
+        before = line.ask("command", GOSSIP)["seq"]
+        data.rename(aside)
+        if is_replaced:
+            shutil.copytree(aside, data)
+        assert line.ask("command", GOSSIP)["error"]["code"] == "not_stored"
+        wait_until_ready(server, "store_failed")
+
+        shutil.rmtree(data, ignore_errors=True)
+        aside.rename(data)
+        wait_until_ready(server)
+        assert line.ask("command", GOSSIP)["seq"] == before + 1
+    assert "was moved, replaced, or deleted" in server.errors
 
 
 @pytest.mark.deploy
