@@ -25,6 +25,15 @@ from tools.programs import needs_linux, needs_root, program
 pytestmark = [pytest.mark.browser, pytest.mark.deploy, needs_linux, needs_root]
 
 
+def program_of(browser: Browser) -> str:
+    """Return the program that's running. Playwright's ``executable_path`` names one that may not be installed."""
+    session = browser.new_browser_cdp_session()
+    processes = session.send("SystemInfo.getProcessInfo")["processInfo"]
+    session.detach()
+    [pid] = [process["id"] for process in processes if process["type"] == "browser"]
+    return str(Path(f"/proc/{pid}/exe").readlink())
+
+
 class Device:
     """A network namespace. A command that begins with ``inside`` runs in it."""
 
@@ -44,10 +53,8 @@ class Device:
     @contextmanager
     def page(self, browser: Browser, viewport: dict) -> Iterator[Page]:
         """Start a browser like ``browser`` on this device."""
-        probe, executable = chromium.launch(browser.browser_type)
-        probe.close()
         script = self._folder / self.name
-        command = shlex.join([*self.inside, executable or browser.browser_type.executable_path])
+        command = shlex.join([*self.inside, program_of(browser)])
         script.write_text(f'#!/bin/sh\nexec {command} --no-proxy-server "$@"\n')
         script.chmod(0o700)
         with browser.browser_type.launch(**chromium.options(str(script))) as own_browser:
