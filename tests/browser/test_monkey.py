@@ -83,6 +83,17 @@ def test_a_few_random_presses_cause_no_fault(browser: Browser, contexts: list[Br
     assert len(monkey.used) >= 10
 
 
+def test_the_monkey_accepts_a_fix_in_a_databases_own_words(
+    browser: Browser, contexts: list[BrowserContext], server: Server
+) -> None:
+    monkey = Monkey(browser, contexts, server, seed=0)
+    page = monkey.visit("learner", "sandbox", SANDBOX_PATHS, DESKTOP)
+    live(page)
+    fixes = "n_val = 3, read_repair = 'BLOCKING', replication_factor = 3, tombstone_gc = {'mode': 'repair'}"
+    page.evaluate(shows(fixes))
+    monkey.run(1)
+
+
 def shows(text: str) -> str:
     return f"document.body.append({text!r})"
 
@@ -95,6 +106,7 @@ PLANTED_FAULTS = {
     "placeholder": (shows("{count} nodes"), "raw text"),
     "text code": (shows("caption.foo"), "raw text"),
     "identifier": (shows("not_in_a_room"), "raw text"),
+    "setting": (shows("Turn on read_repair"), "raw text"),
     "undefined": (shows("Ada reads undefined"), "raw text"),
     "NaN": (shows("NaN ms"), "raw text"),
     "null": (shows("x = null"), "raw text"),

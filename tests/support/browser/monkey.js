@@ -13,11 +13,14 @@
     cacao cereza ciruela durazno higo huevos leche manzana mora pera uva`.split(/\s+/);
   /** A set with one of them looks like a code, too. So do an option of Cassandra, and the console's table. */
   const INTENDED = new RegExp(`\\{(${VALUES.join("|")})\\}|gc_grace_seconds|shop\\.orders`, "g");
+  /** A fix for a real database sets an option by its own name (webapp/rooms/remedies.py). */
+  const DATABASE_FIX = /\b(n_val|read_repair|replication_factor|tombstone_gc) = /g;
   /** A console's replies have Cassandra's identifiers, also when they're announced. */
   const WITH_CODE = "code, pre, textarea, body:has(.console) #announcer";
   const SPOKEN = ["aria-label", "aria-valuetext", "title", "placeholder"];
 
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
+  const withoutIntendedCode = (text) => text.replace(ADDRESS, "").replace(INTENDED, "").replace(DATABASE_FIX, "");
   const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
   // Drawing takes most of the time. So the page draws when the monkey looks, and otherwise seldom.
@@ -40,7 +43,7 @@
   function rawTexts() {
     const found = [];
     const check = (text, element) => {
-      const looksLikeCode = CODE.test(text) && CODE.test(text.replace(ADDRESS, "").replace(INTENDED, ""));
+      const looksLikeCode = CODE.test(text) && CODE.test(withoutIntendedCode(text));
       const hasCode = looksLikeCode && !element.closest(WITH_CODE);
       if ((hasCode || MISSING.test(text)) && isShown(element))
         found.push(`"${text.trim().slice(0, 200)}" in ${nameOf(element)}`);
