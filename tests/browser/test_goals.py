@@ -8,7 +8,7 @@ from playwright.sync_api import Browser, BrowserContext, expect
 
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted, undo
-from tests.support.browser.pages import PHONE
+from tests.support.browser.pages import PHONE, mistakes
 from tests.support.server import Server
 from tests.support.simulated_learner import HINTS_MAX, RANDOM_MOVES_MAX
 from webapp.lessons.lesson import built_in
@@ -92,6 +92,34 @@ def follow_hints(learner: Learner) -> None:
                 menu.click()
             page.locator("[data-next-move]:not(summary):visible").first.click()
     raise AssertionError(f"the hints never reach the goal of {learner.step.id}")
+
+
+@pytest.mark.slow
+def test_a_menu_survives_a_look_at_a_past_that_is_still_loading(learn: Callable[[str], Learner]) -> None:
+    learner = learn("how-many-may-fail")
+    page = learner.page
+    while learner.step.id != "third":
+        learner.check_place()
+        if learner.step.kind == "predict":
+            learner.choose(learner.step.choices[0])
+        elif learner.step.kind == "goal":
+            follow_hints(learner)
+        elif learner.step.tasks:
+            learner.do()
+        learner.next_step()
+    menu = learner.section.locator("summary", has_text="r: ")
+    menu.click()
+    learner.section.get_by_role("button", name="Set r to 4").click()
+    expect(menu).to_have_text("r: 4")
+
+    # The history never arrives.
+    page.route("**/history*", lambda _: None)
+    page.reload()
+    expect(menu).to_have_text("r: 4")
+    page.evaluate("quorumscope.playhead.seek(0)")
+    painted(page)
+    expect(menu).to_have_text("r: 4")
+    assert not mistakes
 
 
 @lessons("deletes")

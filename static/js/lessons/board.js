@@ -84,7 +84,7 @@ export class Board {
         ?data-next-move=${isHinted(command)} @click=${send}>${labelOf([command])}</button>`;
     };
     if (commands.length === 1) return commands.map(option);
-    const settings = app.run.timeline.at("cluster", "cluster", at_us) ?? {};
+    const settings = app.run.timeline.at("cluster", "cluster", at_us);
     return html`<details class="pop"><summary class="button tinted wraps" ?inert=${isDone} aria-disabled=${isDone}
       ?data-next-move=${commands.some(isHinted)}>${name ?? menuName(commands, settings)}</summary>
       <div class="card small floating pop-body">${commands.map(option)}</div></details>`;
@@ -104,14 +104,15 @@ function slots(step, { used, queued, isDone }) {
 
 /**
  * Return a name for a choice of similar commands: their setting with its value, or else their label without what differs.
- * @param {LessonCommand[]} commands @param {Record<string, any>} settings
+ * @param {LessonCommand[]} commands
+ * @param {Record<string, any> | null} settings null: that moment hasn't loaded yet
  */
 function menuName(commands, settings) {
   const [first, ...others] = commands;
   const differs = (/** @type {string} */ field) => others.some((other) => other[field] !== first[field]);
   const fields = Object.keys(first).filter(differs);
   if (first.type === "configure") {
-    const values = fields.map((name) => valueText({ name }, settings[name]));
+    const values = fields.map((name) => (settings ? valueText({ name }, settings[name]) : "…"));
     return t("puzzle.setting", { name: listed(fields.map(nameOf)), value: listed(values) });
   }
   const blanks = Object.fromEntries(fields.map((field) => [field, "…"]));
