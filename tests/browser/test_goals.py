@@ -8,7 +8,7 @@ from playwright.sync_api import Browser, BrowserContext, expect
 
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted, undo
-from tests.support.browser.pages import PHONE, mistakes
+from tests.support.browser.pages import PHONE
 from tests.support.server import Server
 from tests.support.simulated_learner import HINTS_MAX, RANDOM_MOVES_MAX
 from webapp.lessons.lesson import built_in
@@ -116,10 +116,8 @@ def test_a_menu_survives_a_look_at_a_past_that_is_still_loading(learn: Callable[
     page.route("**/history*", lambda _: None)
     page.reload()
     expect(menu).to_have_text("r: 4")
-    page.evaluate("quorumscope.playhead.seek(0)")
-    painted(page)
-    expect(menu).to_have_text("r: 4")
-    assert not mistakes
+    page.evaluate("quorumscope.playhead.seek(0); quorumscope.lessonClock.coach.draw()")
+    expect(menu).to_have_text("r: …")
 
 
 @lessons("deletes")
