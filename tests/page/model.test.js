@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { typeOf } from "../../static/js/model/operations.js";
 import { Playhead } from "../../static/js/model/playhead.js";
 import { counted, requestOf } from "../../static/js/model/quorums.js";
-import { sceneAt } from "../../static/js/model/scene.js";
+import { progress, sceneAt } from "../../static/js/model/scene.js";
 import { talliesOf } from "../../static/js/model/statistics.js";
 import { Timeline } from "../../static/js/model/timeline.js";
 import { changesOf, timelineOf } from "../support/page/runs.js";
@@ -220,4 +220,10 @@ test("the marked replicas are the engine's, also after nodes join or leave, or n
     }
   }
   assert(markedMoments > 1000);
+});
+
+test("a message that's due at the moment when it's sent has arrived", () => {
+  const message = { fate: "in_flight", sent_us: 100, due_us: 100 };
+  assert.equal(progress(message, 100, 100), 1);
+  assert.equal(progress(message, 99, 99), 0);
 });

@@ -254,7 +254,9 @@ export function islands(cut, actors) {
  */
 export function progress(message, at_us, since_us) {
   const when_us = message.fate === "held" ? since_us : at_us;
-  return Math.max(0, Math.min(1, (when_us - message.sent_us) / (message.due_us - message.sent_us)));
+  // With "Deliver next", a message may be due at the moment when it's sent.
+  if (when_us >= message.due_us) return 1;
+  return Math.max(0, (when_us - message.sent_us) / (message.due_us - message.sent_us));
 }
 
 /**
