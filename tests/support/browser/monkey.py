@@ -142,10 +142,14 @@ class Monkey:
                 self._press(self._random.choice(self._visitors))
             self._set_online(visitor, True)
             self._log.append(f"{visitor.role}: online")
-        elif kind == "reload":
-            page.reload(wait_until="commit")
         else:
-            page.go_back(wait_until="commit")
+            navigate = page.reload if kind == "reload" else page.go_back
+            try:
+                navigate(wait_until="commit")
+            except Error as error:
+                # The last press may open another page in the meantime. That page is checked instead.
+                if "net::ERR_ABORTED" not in str(error):
+                    raise
         self._check()
         self._check_commands()
 
