@@ -25,8 +25,7 @@ if TYPE_CHECKING:
 # While tests are imported, there's no garbage.
 gc.disable()
 
-# `make test` uses the same examples each time, so it never fails for a reason that was there before. `make test-long`
-# looks for new ones.
+# `make test` uses the same examples each time, so it never fails for a reason that was there before.
 settings.register_profile("sample", max_examples=30, stateful_step_count=40, deadline=None, derandomize=True)
 settings.register_profile("long", max_examples=3_000, stateful_step_count=40, deadline=None)
 settings.load_profile("sample")
@@ -34,7 +33,7 @@ settings.load_profile("sample")
 # Each worker has its own browser and servers, so a laptop with many cores would run out of memory.
 WORKERS_MAX = 8
 # The default in pyproject.toml.
-QUICK_TESTS = "not (slow or long or deploy)"
+QUICK_TESTS = "not (slow or release)"
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -42,7 +41,7 @@ def pytest_configure(config: pytest.Config) -> None:
     has_chosen_markers = "-m" in config.invocation_params.args or config.option.markexpr != QUICK_TESTS
     names_files = all(argument.partition("::")[0].endswith(".py") for argument in config.args)
     if (names_files or config.option.keyword) and not has_chosen_markers:
-        config.option.markexpr = "not (long or deploy)"
+        config.option.markexpr = "not release"
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
@@ -58,11 +57,13 @@ def pytest_itemcollected(item: pytest.Function) -> None:
     Also mark the tests that get PostgreSQL, directly or as one of two databases, and those with a browser.
     """
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
-    if "postgres" in item.fixturenames or "postgresql" in (parameters.get("empty"), parameters.get("place")):
-        item.add_marker("deploy")
+    places = (parameters.get("empty"), parameters.get("place"))
+    if "postgres" in item.fixturenames or "postgresql" in places:
+        item.add_marker(pytest.mark.release("postgresql"))
     if {"server", "abroad", "below_path", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
         item.add_marker("server")
-    if item.get_closest_marker("browser") and not item.get_closest_marker("smoke"):
+    browser = item.get_closest_marker("browser")
+    if browser and not browser.kwargs.get("quick"):
         item.add_marker("slow")
 
 

@@ -132,7 +132,7 @@ def test_every_kind_of_fault_has_a_phrase() -> None:
     assert set(_FAULT_PHRASES) == set(get_args(FaultKind))
 
 
-@pytest.mark.long
+@pytest.mark.release("engine")
 def test_a_violation_after_more_work_than_a_room_allows_is_still_shown() -> None:
     sim = qs.Simulation(nodes=3, w=2, r=2, latency="EVEN")
     sim.apply(qs.Workload(rate=1000, read_share=0, keys=20))

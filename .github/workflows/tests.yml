@@ -30,7 +30,7 @@ jobs:
       # Once a week, find out whether the locks can be upgraded.
       - if: github.event_name == 'schedule'
         run: make lock PYTHON=python ARGS=--upgrade
-      - run: make test PYTHON=python ARGS="-m 'not (long or deploy)'"
+      - run: make test PYTHON=python ARGS="-m 'not release'"
 
   # What the README tells a teacher to do, in the system's own shell.
   laptop:

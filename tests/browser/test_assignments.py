@@ -135,7 +135,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_wrong_answer_in_an_assignment_leads_to_its_lesson_and_a_new_question(
     server: Server, open_page: Open
 ) -> None:

@@ -39,7 +39,7 @@ def be_in(page: Page, expected: str) -> None:
     assert room(page) == expected
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_back_and_forward_switch_between_branches(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     written(page)

@@ -11,7 +11,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_branches_and_comparisons_fit_and_are_accessible(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox, PHONE)
     written(page)

@@ -38,7 +38,7 @@ def test_the_list_and_a_removed_challenge_lead_to_the_course(
     open_page(f"{server.address}challenges{old}", ready=lambda page: expect(page).to_have_url(expected))
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize(("viewport", "scheme"), [(DESKTOP, "light"), (PHONE, "dark")], ids=["desktop", "phone"])
 def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
     page = open_page(f"{server.address}challenges/slow_mail", viewport, scheme, has_heading)

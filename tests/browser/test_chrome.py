@@ -16,7 +16,7 @@ LESSON = "lessons/read-by-majority"
 
 
 @pytest.mark.parametrize(
-    "viewport", [PHONE, *(pytest.param(size, marks=pytest.mark.long) for size in (DESKTOP, SMALL))]
+    "viewport", [PHONE, *(pytest.param(size, marks=pytest.mark.release("pages")) for size in (DESKTOP, SMALL))]
 )
 def test_a_toast_does_not_cover_the_stage_or_the_links_and_selections_are_visible(
     server: Server, open_page: Open, viewport: dict

@@ -27,7 +27,7 @@ PROGRESS = json.dumps({"version": 1, "lessons": {"five-masters": BEGUN}})
         ("course/consistency", PHONE, "dark"),
         ("glossary", PHONE, "dark"),
         *(
-            pytest.param(path, viewport, scheme, marks=pytest.mark.long)
+            pytest.param(path, viewport, scheme, marks=pytest.mark.release("pages"))
             for path, viewport, scheme in [
                 ("course", DESKTOP, "dark"),
                 ("course", PHONE, "light"),
@@ -88,7 +88,7 @@ def course() -> Iterator[str]:
         thread.join()
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_teacher_embeds_a_lesson_in_another_site(server: Server, open_page: Open, course: str) -> None:
     CoursePage.snippet = f'<iframe src="{server.address}embed/lessons/five-masters" width="100%" height="720"></iframe>'
     page = open_page(course, ready=lambda _: None)

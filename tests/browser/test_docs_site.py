@@ -10,7 +10,7 @@ from tests.support.browser.docs import search_and_play
 from tests.support.browser.pages import Open, laid_out
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.deploy]
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
 def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> None:

@@ -50,7 +50,7 @@ def test_it_loads_and_plays_only_on_screen_and_follows_the_page(server: Server, 
     expect(player.locator("#caption")).to_contain_text("“sped” is unknown")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize("form", ["script", "iframe"])
 def test_the_code_of_an_example_works_in_another_page(server: Server, open_page: Open, form: str) -> None:
     page = open_page(f"{server.address}examples", ready=listen)
@@ -60,7 +60,7 @@ def test_the_code_of_an_example_works_in_another_page(server: Server, open_page:
     expect(page.frame_locator("iframe").locator("#task-text")).to_have_text("Crash nodes until a write fails.")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize(
     ("path", "place", "viewport", "scheme"),
     [("examples", 8, PHONE, "dark"), ("examples", 5, DESKTOP, "light")],

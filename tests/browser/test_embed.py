@@ -24,7 +24,7 @@ UNTIL_DRAWN_IN_VIEW = """async (element) => {
 
 @pytest.mark.parametrize(
     ("viewport", "scheme", "view"),
-    [VARIANTS[0], *(pytest.param(*variant, marks=pytest.mark.long) for variant in VARIANTS[1:])],
+    [VARIANTS[0], *(pytest.param(*variant, marks=pytest.mark.release("pages")) for variant in VARIANTS[1:])],
 )
 def test_it_fits_is_accessible_and_respects_reduced_motion(
     server: Server, open_page: Open, viewport: dict, scheme: str, view: str

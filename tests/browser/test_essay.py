@@ -39,7 +39,7 @@ def is_loaded(page: Page) -> None:
     [
         pytest.param(PHONE, "[data-move]", id="phone"),
         # Ben asks n2 last, so this takes longest.
-        pytest.param(DESKTOP, "[data-switch=n2]", id="desktop", marks=pytest.mark.long),
+        pytest.param(DESKTOP, "[data-switch=n2]", id="desktop", marks=pytest.mark.release("pages")),
     ],
 )
 def test_the_first_surprise_takes_two_clicks_and_under_a_minute(
@@ -88,12 +88,12 @@ def check_walk(seen: list[dict[str, Any]]) -> None:
         assert shown_clip["nodes"] == expected, shown_clip
 
 
-@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE])
+@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.release("pages")), PHONE])
 def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open, viewport: dict) -> None:
     check_walk(open_page(server.address, viewport, ready=is_loaded).evaluate(f"({WALK})()"))
 
 
-@pytest.mark.long
+@pytest.mark.release("firefox")
 @SCREENS
 def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, viewport: dict) -> None:
     with firefox(tmp_path) as tab:
@@ -102,7 +102,7 @@ def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, view
         assert tab.errors == []
 
 
-@pytest.mark.long
+@pytest.mark.release("webkit")
 def test_clicks_reach_every_clip_in_webkit(server: Server, webkit: WebKit) -> None:
     webkit.open(server.address, NARROW)
     webkit.wait_for("#promise.loaded")

@@ -18,7 +18,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 SCREENS = pytest.mark.parametrize(
-    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE], ids=["desktop", "phone"]
+    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.release("pages")), PHONE], ids=["desktop", "phone"]
 )
 
 # With this seed, the first read from one node asks n5. With the other, it's a later one.
@@ -90,7 +90,7 @@ def play_with_pointer(evaluate: Callable[[str], Any], click: Callable[[float, fl
     Story(evaluate, press).play()
 
 
-@pytest.mark.smoke
+@pytest.mark.browser(quick=True)
 @SCREENS
 def test_the_story_with_a_pointer(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/five-nodes?seed={SEED_SOON}", viewport)
@@ -134,7 +134,7 @@ def test_the_offer_to_start_over_works_with_the_keyboard(server: Server, open_pa
     expect(page.locator("#strategy [value=leader]")).to_be_checked()
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @SCREENS
 def test_the_story_with_the_keyboard(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/five-nodes?seed={SEED_SOON}", viewport)
@@ -148,7 +148,7 @@ def test_the_story_with_the_keyboard(server: Server, open_page: Open, viewport: 
     Story(page.evaluate, press).play()
 
 
-@pytest.mark.long
+@pytest.mark.release("firefox")
 @SCREENS
 def test_the_story_in_firefox(server: Server, tmp_path: Path, viewport: dict) -> None:
     with firefox(tmp_path) as tab:

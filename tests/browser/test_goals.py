@@ -30,7 +30,10 @@ IS_AT_REST = (
 
 
 def lessons(sample: str) -> pytest.MarkDecorator:
-    params = [pytest.param(slug, marks=pytest.mark.slow if slug == sample else pytest.mark.long) for slug in WITH_GOALS]
+    params = [
+        pytest.param(slug, marks=pytest.mark.slow if slug == sample else pytest.mark.release("goals"))
+        for slug in WITH_GOALS
+    ]
     return pytest.mark.parametrize("slug", params)
 
 

@@ -103,7 +103,9 @@ def test_each_message_is_on_its_own_line(page: Page, scene: str, seeds: int, lim
         assert counts["hidden"] == counts["pathless"] == counts["versionless"] == 0
 
 
-@pytest.mark.parametrize("seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(6, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(6, marks=pytest.mark.release("pages"))]
+)
 def test_nothing_overlaps(page: Page, seeds: int) -> None:
     runs = {f"{scene}, seed {seed}": run_of(scene, seed, 5) for scene in SCENES for seed in range(1, seeds + 1)}
     check_geometry(page, runs, SCREENS)

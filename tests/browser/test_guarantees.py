@@ -12,7 +12,7 @@ pytestmark = pytest.mark.browser
 
 
 @pytest.mark.parametrize(
-    ("width", "scheme"), [SIZES[0], *(pytest.param(*size, marks=pytest.mark.long) for size in SIZES[1:])]
+    ("width", "scheme"), [SIZES[0], *(pytest.param(*size, marks=pytest.mark.release("pages")) for size in SIZES[1:])]
 )
 def test_one_click_leads_to_a_stale_read(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page(link(server, until_ms=0, scenario=SMALLEST_QUORUMS), {"width": width, "height": 800}, scheme)
@@ -31,7 +31,7 @@ def test_one_click_leads_to_a_stale_read(server: Server, open_page: Open, width:
     expect(show_me).to_be_focused()
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_search_shows_its_progress_and_can_be_canceled(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     page.evaluate("quorumscope.actions.configure({ n: 4, w: 4, r: 4, sloppy: true })")

@@ -80,7 +80,7 @@ def test_a_browser_that_does_not_start_is_named(tmp_path: Path, monkeypatch: pyt
     assert not (tmp_path / "run.png").exists()
 
 
-@pytest.mark.long
+@pytest.mark.release("notebooks")
 def test_a_notebook_says_once_why_it_has_no_still(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("BROWSER_PATH", "netscape")
     monkeypatch.setenv("IPYTHONDIR", str(tmp_path))
@@ -90,7 +90,7 @@ def test_a_notebook_says_once_why_it_has_no_still(tmp_path: Path, monkeypatch: p
     assert sum("text/markdown" in output.get("data", ()) for output in cell.outputs) == 2
 
 
-@pytest.mark.long
+@pytest.mark.release("notebooks")
 @pytest.mark.parametrize("has_extra", [True, False])
 def test_the_example_keeps_its_pictures_and_verdicts_in_powerpoint_and_pdf(
     has_extra: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -11,13 +11,15 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.parametrize("viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["phone", "desktop"])
+@pytest.mark.parametrize(
+    "viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.release("pages"))], ids=["phone", "desktop"]
+)
 def test_a_deleted_value_returns(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(server.address + DELETED_ROW, viewport, ready=lambda _: None)
     watch_a_deleted_value_return(page, is_patient=viewport is DESKTOP)
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize(("viewport", "scheme"), [(PHONE, "dark"), (DESKTOP, "light")], ids=["phone", "desktop"])
 def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
     page = open_page(server.address + DELETED_ROW, viewport, scheme, ready=lambda _: None)

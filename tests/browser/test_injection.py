@@ -201,7 +201,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
     expect(teacher.get_by_label("Student ID")).to_have_value(IMAGE)
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_in_an_address(server: Server, page: Page) -> None:
     """Anything in a link, before and after the #."""
     week = new_class(server)

@@ -127,10 +127,8 @@ def test_the_context_menu_and_the_card_with_the_mouse(server: Server, open_page:
     expect(page.locator("#inspector .why-not")).to_be_empty()
 
 
-@pytest.mark.long
-@pytest.mark.parametrize(
-    ("width", "scheme"), [SIZES[1], *(pytest.param(*size, marks=pytest.mark.long) for size in (SIZES[0], SIZES[2]))]
-)
+@pytest.mark.release("pages")
+@pytest.mark.parametrize(("width", "scheme"), SIZES)
 def test_the_cards_and_the_menu_fit_and_are_accessible(
     server: Server, open_page: Open, width: int, scheme: str
 ) -> None:

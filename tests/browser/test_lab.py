@@ -1,4 +1,4 @@
-"""The lab's page. The tests that start Python are for deployments."""
+"""The lab's page. The tests that start Python run before a release."""
 
 import os
 import re
@@ -60,7 +60,7 @@ def shared_link(page: Page) -> str:
     return page.locator("#share-link").input_value()
 
 
-@pytest.mark.smoke
+@pytest.mark.browser(quick=True)
 def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     expect(page.get_by_role("heading", level=1)).to_have_text(FIRST.title)
@@ -81,7 +81,7 @@ def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_pag
     expect(editor(page)).to_have_text("mine = 1")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_nothing_loses_the_code(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     type_code(page, "first = 1")
@@ -118,7 +118,7 @@ def test_nothing_loses_the_code(server: Server, open_page: Open, tmp_path: Path)
     expect(editor(page)).to_have_text("first = 1")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_bad_link_shows_nothing_of_itself(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     contents = (
@@ -134,7 +134,7 @@ def test_a_bad_link_shows_nothing_of_itself(server: Server, open_page: Open) -> 
         expect(editor(page)).to_contain_text("What you return is the reply")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_failure_explains_itself(server: Server, open_page: Open) -> None:
     exercise = exercises()["restarts"]
     report = report_on(exercise.start, exercise.name)
@@ -166,7 +166,7 @@ def test_a_failure_explains_itself(server: Server, open_page: Open) -> None:
     expect(editor(page)).to_contain_text("class Put")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_another_exercise_keeps_python_and_has_its_own_address(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     type_code(page, FIRST.solution)
@@ -187,7 +187,7 @@ def test_another_exercise_keeps_python_and_has_its_own_address(server: Server, o
     expect(page.locator(".extra:has([data-kind=lab])")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     file = tmp_path / "mine.py"
@@ -231,7 +231,7 @@ def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Op
     expect(editor(student)).to_have_text("# My draft")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_page: Open) -> None:
     mine, other = (fragment({"exercise": exercise_file(name, start=f"#{name}\n{FIRST.solution}")}) for name in "AB")
     page = open_page(f"{server.address}lab?assignment=class/chapter/key{mine}", ready=has_editor)
@@ -255,7 +255,7 @@ def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_
     assert ["#A" in proof for proof in sent] == [True]
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     type_code(page, "x = 1\ndef (")
@@ -299,7 +299,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
     expect(editor(page)).to_contain_text("# All mine")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_the_standard_library_works_in_a_browser(server: Server, open_page: Open) -> None:
     habits = f"""\
 import asyncio, secrets, time, uuid, {", ".join(MODULES)}
@@ -327,7 +327,7 @@ def test_each_task_is_in_sight_to_its_end(server: Server, open_page: Open, width
         expect(page.locator("#text")).to_be_in_viewport(ratio=0.99)
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_phone_says_that_the_lab_is_not_ready(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
@@ -338,7 +338,7 @@ def test_a_phone_says_that_the_lab_is_not_ready(server: Server, open_page: Open)
     expect(page.locator("#no-run")).to_be_in_viewport()
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
     type_code(page, "def broken(:")
@@ -346,7 +346,7 @@ def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -
     expect(page.locator("#notices").get_by_text("Line 1")).to_be_in_viewport(ratio=0.99)
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     press(page, "Break it")
@@ -371,7 +371,7 @@ def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page:
     check_accessible(phone)
 
 
-@pytest.mark.long
+@pytest.mark.release("lab")
 def test_a_phone_shows_the_blamed_node_of_a_wide_chart(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/one-node", {"width": 360, "height": 640}, ready=has_editor)
     raft = ROOT / "examples" / "raft.py"
@@ -393,7 +393,7 @@ def go_to_first_step(page: Page) -> None:
     expect(page.locator(".player-bar .play")).to_have_text("Play")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     type_code(page, SECOND.solution.replace("(Node):\n", "(Node):\n    def start(self):\n        print(self.name)\n"))
@@ -433,7 +433,7 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     expect(page.get_by_role("switch", name="n3")).to_be_checked()
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: Open) -> None:
     source = FIRST.solution.replace('await self.ask("n1", Put(key, value))', "1 / 0")
     recording = msgspec.to_builtins(report_on(source, FIRST.name).recording)
@@ -456,7 +456,7 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
     expect(page.locator("g[data-client=A]")).to_have_attribute("data-outcome", "pending")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_leaving_asks_first_if_the_code_is_not_saved(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full') } }")
@@ -470,7 +470,7 @@ def test_leaving_asks_first_if_the_code_is_not_saved(server: Server, open_page: 
     expect(editor(page)).to_have_text("mine = 1")
 
 
-@pytest.mark.deploy
+@pytest.mark.release("lab")
 def test_the_shell_opens_a_failing_run(open_page: Open, tmp_path: Path) -> None:
     (tmp_path / "mine.py").write_text(SECOND.file_with(SECOND.start))
     command = [sys.executable, "-m", "quorumscope", "lab", "check", str(tmp_path / "mine.py"), "--open"]

@@ -20,7 +20,7 @@ from tests.support.browser.snapshots import (
 from tests.support.browser.webkit import WebKit
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.deploy, pytest.mark.usefixtures("built_lab")]
+pytestmark = [pytest.mark.browser, pytest.mark.release("lab"), pytest.mark.usefixtures("built_lab")]
 
 # It leaves a trace in Python's memory, and reports whether there was one, and a number from the real generator.
 LEAVE_TRACE = """import typing
@@ -45,7 +45,7 @@ def page(browser: Browser, server: Server) -> Iterator[Page]:
         yield page
 
 
-@pytest.mark.serial
+@pytest.mark.release("real-time")
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server, page: Page, part: str) -> None:
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
@@ -57,7 +57,7 @@ def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server
     Victim(page.evaluate).suffer_everything(server.address, part)
 
 
-@pytest.mark.long
+@pytest.mark.release("firefox")
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_nothing_gets_out_in_firefox(server: Server, tmp_path: Path, part: str) -> None:
     with firefox(tmp_path) as tab:
@@ -65,7 +65,7 @@ def test_nothing_gets_out_in_firefox(server: Server, tmp_path: Path, part: str) 
         Victim(tab.evaluate).suffer_everything(server.address, part)
 
 
-@pytest.mark.long
+@pytest.mark.release("lab")
 def test_a_silent_worker_is_replaced(page: Page) -> None:
     victim = Victim(page.evaluate)
     victim.follow(LOOP_IN_BUILTIN)
@@ -126,6 +126,7 @@ def test_the_lab_starts_if_the_snapshot_cannot_be_stored_or_is_blocked(browser: 
         visit(page)
 
 
+@pytest.mark.release("webkit")
 def test_the_lab_does_not_block_the_snapshots_in_webkit(server: Server, webkit: WebKit) -> None:
     webkit.open(f"{server.address}lab/one-node", DESKTOP)
     victim = Victim(webkit.evaluate)

@@ -104,8 +104,8 @@ STATES: dict[str, Act] = {
 }
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE], ids=["desktop", "phone"])
+@pytest.mark.release("long-words")
+@pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])
 def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(in_language(runs.link(abroad, *RUN, until_ms=UNTIL_MS)), viewport)
     for name, act in STATES.items():
@@ -122,10 +122,15 @@ def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open, viewpo
 LONG_WORDS = "sloppy-quorums"
 
 
-@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE], ids=["desktop", "phone"])
+@pytest.mark.parametrize(
+    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.release("long-words")), PHONE], ids=["desktop", "phone"]
+)
 @pytest.mark.parametrize(
     "slug",
-    [pytest.param(lesson.slug, marks=() if lesson.slug == LONG_WORDS else pytest.mark.long) for lesson in built_in()],
+    [
+        pytest.param(lesson.slug, marks=() if lesson.slug == LONG_WORDS else pytest.mark.release("long-words"))
+        for lesson in built_in()
+    ],
 )
 def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, viewport: dict) -> None:
     page = open_page(in_language(f"{abroad.address}lessons/{slug}"), viewport, ready=ready)
@@ -142,7 +147,7 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
             page.dispatch_event("#lesson-next", "click")
 
 
-@pytest.mark.long
+@pytest.mark.release("long-words")
 @pytest.mark.parametrize("path", ["", "course", "glossary"])
 def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
     page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
@@ -156,7 +161,7 @@ def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str)
         assert_fits(page, allowed=".brand")
 
 
-@pytest.mark.long
+@pytest.mark.release("long-words")
 def test_the_menus_of_a_frame_fit(abroad: Server, open_page: Open) -> None:
     page = open_page(in_language(f"{abroad.address}lessons/sleeping-node"), ready=ready)
     page.click(".frame-opener")

@@ -1,6 +1,6 @@
 """Every page with a cluster fits the windows that people have, at rest and with messages in flight.
 
-tests/support/browser/layout.py has the rules. Without ``-m long``, one page of each kind is measured, in two windows.
+tests/support/browser/layout.py has the rules. CI measures one page of each kind, in two windows.
 """
 
 from collections.abc import Iterable, Iterator
@@ -49,9 +49,9 @@ JOB_WITHIN_MS = 90_000
 
 
 def each(names: Iterable[str], *, sample: str | None) -> pytest.MarkDecorator:
-    """Run a test for each name in each language. Only the sample isn't marked ``long``."""
+    """Run a test for each name in each language. Only the sample isn't marked ``release``."""
     cases = [
-        pytest.param(name, (tag, sizes), marks=[pytest.mark.long, *NEEDS.get(tag, ())], id=f"{name}-{tag}")
+        pytest.param(name, (tag, sizes), marks=[pytest.mark.release("layout"), *NEEDS.get(tag, ())], id=f"{name}-{tag}")
         for name in names
         for tag, sizes in THOROUGH.items()
     ]
@@ -204,7 +204,7 @@ def test_a_presented_lesson_keeps_its_time_control_below_the_stage(browser: Brow
     assert stage["y"] + stage["height"] <= controls["y"] + 1
 
 
-@pytest.mark.long
+@pytest.mark.release("layout")
 def test_long_texts_of_a_sites_lesson_stay_in_their_places(browser: Browser, tmp_path: Path) -> None:
     (lessons := tmp_path / "lessons").mkdir()
     filler = "Think about it. " * 30

@@ -23,9 +23,9 @@ SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 
 
 def lessons(*sample: str) -> pytest.MarkDecorator:
-    """All lessons on all screens. Only the sample, a slug and a screen, isn't marked ``long``."""
+    """All lessons on all screens. Only the sample, a slug and a screen, isn't marked ``release``."""
     cases = [(lesson.slug, screen) for lesson in built_in() for screen in SCREENS]
-    params = [pytest.param(*case, marks=() if case == sample else pytest.mark.long) for case in cases]
+    params = [pytest.param(*case, marks=() if case == sample else pytest.mark.release("lessons")) for case in cases]
     return pytest.mark.parametrize(("slug", "screen"), params)
 
 
@@ -38,7 +38,7 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
     return learn
 
 
-@pytest.mark.smoke
+@pytest.mark.browser(quick=True)
 @lessons("two-writers", "desktop")
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)

@@ -142,7 +142,7 @@ def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Ope
         expect(page.locator(".chart-point")).to_have_count(page.locator(".chart-bar").count() if word == "ok" else 0)
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     steps = [step for value in range(300) for step in (f"put('k', '{value}')", f"get('k') -> '{value}'")]
     large = picture(*steps[:400], "get('k') -> '7'", *steps[400:])
@@ -163,7 +163,7 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     expect(other.locator("#toasts")).to_contain_text("incomplete or damaged")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_an_uploaded_log_may_have_another_encoding_outside_of_operations(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}linearizability", ready=expect_verdict)
     log = b'INFO jepsen.util - 0 :invoke :write "a"\nINFO jepsen.util - 0 :ok :write "a"\nDatei ung\xfcltig\n'

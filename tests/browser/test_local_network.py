@@ -22,7 +22,7 @@ from tests.support.server import COMMAND, Server
 from tools import chromium
 from tools.programs import needs_linux, needs_root, program
 
-pytestmark = [pytest.mark.browser, pytest.mark.deploy, needs_linux, needs_root]
+pytestmark = [pytest.mark.browser, pytest.mark.release("root"), needs_linux, needs_root]
 
 
 def program_of(browser: Browser) -> str:

@@ -17,7 +17,7 @@ from tests.support.server import Server, until
 
 __all__ = ["platform"]
 
-pytestmark = pytest.mark.deploy
+pytestmark = pytest.mark.release("open-edx")
 
 REGISTRATION = """
 private_key = "lti.pem"

@@ -1,6 +1,6 @@
 """Random presses cause no script error, no server error, no raw code on the screen, and no page that's stuck.
 
-To run one case and see what it pressed: ``pytest tests/browser/test_monkey.py -m long -k lesson-7- -rP``
+To run one case and see what it pressed: ``pytest tests/browser/test_monkey.py -m release -k lesson-7- -rP``
 """
 
 import sqlite3
@@ -65,7 +65,7 @@ def server(own_server: StartServer) -> Server:
     return own_server(**UNLIMITED)
 
 
-@pytest.mark.long
+@pytest.mark.release("monkey")
 @pytest.mark.parametrize(("scene", "seed"), CASES)
 def test_random_presses_cause_no_fault(
     browser: Browser, contexts: list[BrowserContext], server: Server, scene: Scene, seed: int
@@ -118,7 +118,7 @@ PLANTED_FAULTS = {
 }
 
 
-@pytest.mark.long
+@pytest.mark.release("monkey")
 @pytest.mark.parametrize(("fault", "report"), PLANTED_FAULTS.values(), ids=PLANTED_FAULTS)
 def test_the_monkey_finds_a_planted_fault(
     browser: Browser, contexts: list[BrowserContext], server: Server, fault: str, report: str
@@ -132,7 +132,7 @@ def test_the_monkey_finds_a_planted_fault(
         monkey.run(2)
 
 
-@pytest.mark.long
+@pytest.mark.release("monkey")
 def test_the_monkey_finds_a_server_error(browser: Browser, contexts: list[BrowserContext], server: Server) -> None:
     monkey = Monkey(browser, contexts, server, seed=0)
     with closing(sqlite3.connect(server.data_dir / "rooms.sqlite3")) as database:

@@ -7,7 +7,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open, shown_text
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.long]
+pytestmark = [pytest.mark.browser, pytest.mark.release("pages")]
 
 
 def answered(page: Page) -> None:

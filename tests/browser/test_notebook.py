@@ -211,7 +211,7 @@ def jupyterlab(folder: Path) -> Iterator[str]:
             process.terminate()
 
 
-@pytest.mark.long
+@pytest.mark.release("notebooks")
 @pytest.mark.usefixtures("_own_jupyter")
 def test_runs_play_in_jupyterlab(page: Page, tmp_path: Path) -> None:
     def execute(command: str, **arguments: str) -> None:

@@ -9,7 +9,7 @@ import pytest
 from tests.support.browser.orca import Orca, orca
 from tests.support.server import Server
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.release("orca")
 
 
 @pytest.fixture

@@ -43,7 +43,9 @@ def test_messages_are_where_the_data_says(server: Server, open_page: Open) -> No
     assert max(sample["gone"] for sample in samples) > 0.3
 
 
-@pytest.mark.parametrize("viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["phone", "desktop"])
+@pytest.mark.parametrize(
+    "viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.release("pages"))], ids=["phone", "desktop"]
+)
 def test_it_fits_and_is_accessible(server: Server, open_page: Open, subtests: pytest.Subtests, viewport: dict) -> None:
     page = open_page(server.sandbox, viewport)
     faster(page)

@@ -26,8 +26,8 @@ def open_card(page: Page, card: str) -> None:
 # Clients
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("viewport", [SMALL, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["small", "desktop"])
+@pytest.mark.release("pages")
+@pytest.mark.parametrize("viewport", [SMALL, DESKTOP], ids=["small", "desktop"])
 def test_the_panel_is_usable_with_many_clients_and_nodes(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(server.sandbox, viewport)
     page.evaluate(
@@ -105,7 +105,7 @@ def test_a_row_expands_into_view_and_the_stage_stays(server: Server, open_page: 
     assert page.locator("#stage").bounding_box() == before
 
 
-@pytest.mark.parametrize("theme", ["system", pytest.param("contrast", marks=pytest.mark.long)])
+@pytest.mark.parametrize("theme", ["system", pytest.param("contrast", marks=pytest.mark.release("pages"))])
 def test_the_panel_and_its_dialogs_are_accessible(
     server: Server, open_page: Open, subtests: pytest.Subtests, theme: str
 ) -> None:
@@ -138,7 +138,9 @@ def test_the_panel_and_its_dialogs_are_accessible(
     check("#tables")
 
 
-@pytest.mark.parametrize("viewport", [SMALL, pytest.param(PHONE, marks=pytest.mark.long)], ids=["small", "phone"])
+@pytest.mark.parametrize(
+    "viewport", [SMALL, pytest.param(PHONE, marks=pytest.mark.release("pages"))], ids=["small", "phone"]
+)
 def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/new-old-inversion", viewport)
     expect(reveal(page, "#scenario")).to_contain_text("First the new value, then the old")

@@ -202,7 +202,7 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
     "challenge": "tablet",
 }
 
-# `make test` compares each kind of page once. `make test-long` compares everything.
+# CI compares each kind of page once. `make test-release` compares everything.
 SAMPLE = {
     "space-and-time",
     "why",
@@ -227,7 +227,10 @@ def site(request: pytest.FixtureRequest, server: Server, state: str) -> Server:
 @needs_linux
 @pytest.mark.parametrize(
     ("state", "screen"),
-    [pytest.param(*pair, marks=() if pair[0] in SAMPLE else pytest.mark.long) for pair in APPROVED.items()],
+    [
+        pytest.param(*pair, marks=() if pair[0] in SAMPLE else pytest.mark.release("pictures"))
+        for pair in APPROVED.items()
+    ],
 )
 def test_the_page_looks_like_the_approved_screenshot(
     site: Server, open_page: Open, tmp_path: Path, subtests: pytest.Subtests, state: str, screen: str
@@ -246,7 +249,7 @@ def test_the_page_looks_like_the_approved_screenshot(
         check_page(page, subtests, state, screen)
 
 
-@pytest.mark.long
+@pytest.mark.release("pictures")
 @pytest.mark.parametrize(
     ("state", "screen"), [(state, screen) for state in ALL for screen in SCREENS if screen != APPROVED[state]]
 )
@@ -270,7 +273,7 @@ def check_page(page: Page, subtests: pytest.Subtests, state: str, screen: str) -
             check_accessible(page)
 
 
-@pytest.mark.long
+@pytest.mark.release("pictures")
 def test_the_animation_in_the_readme_shows_what_its_description_says(
     server: Server, open_page: Open, tmp_path: Path
 ) -> None:

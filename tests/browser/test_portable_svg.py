@@ -86,7 +86,11 @@ def check_views(page: Page, convert: Callable[[Path], None], folder: Path) -> No
 
 
 @pytest.mark.parametrize(
-    "convert", [pytest.param(librsvg, marks=pytest.mark.deploy), pytest.param(libreoffice, marks=pytest.mark.long)]
+    "convert",
+    [
+        pytest.param(librsvg, marks=pytest.mark.release("libreoffice")),
+        pytest.param(libreoffice, marks=pytest.mark.release("libreoffice")),
+    ],
 )
 def test_both_views_look_as_in_the_page(
     server: Server, open_page: Open, tmp_path: Path, convert: Callable[[Path], None]
@@ -96,7 +100,7 @@ def test_both_views_look_as_in_the_page(
     check_views(page, convert, tmp_path)
 
 
-@pytest.mark.long
+@pytest.mark.release("libreoffice")
 @pytest.mark.parametrize("name", ["leader-dies", "partition", "rumor", "siblings", "three-datacenters"])
 def test_other_kinds_of_clusters_look_as_in_the_page(
     server: Server, open_page: Open, tmp_path: Path, name: str

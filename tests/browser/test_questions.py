@@ -34,7 +34,7 @@ def expect_question(page: Page) -> None:
 
 @pytest.mark.parametrize(
     ("viewport", "scheme"),
-    [pytest.param(DESKTOP, "light", marks=pytest.mark.long), (PHONE, "dark")],
+    [pytest.param(DESKTOP, "light", marks=pytest.mark.release("pages")), (PHONE, "dark")],
     ids=["desktop", "phone"],
 )
 def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
@@ -71,7 +71,10 @@ def test_crowded_events_are_numbered_and_keep_their_own_lines(server: Server, op
     ("language", "seeds"),
     [
         pytest.param("", [0], marks=pytest.mark.slow),
-        *(pytest.param(language, range(1, 6), marks=pytest.mark.long) for language in ("", "es/", "zh-Hans/")),
+        *(
+            pytest.param(language, range(1, 6), marks=pytest.mark.release("pages"))
+            for language in ("", "es/", "zh-Hans/")
+        ),
     ],
 )
 def test_a_small_phone_shows_every_fact_that_the_answer_needs(

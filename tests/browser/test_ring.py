@@ -21,7 +21,7 @@ MISPLACED = """svg => {
 }"""
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize(("width", "scheme"), SIZES)
 def test_a_crowded_ring_is_readable_and_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     commands = [*42 * [(0, AddNode())], (0, Configure(n=12)), (1, Crash("n2"))]

@@ -44,7 +44,7 @@ def pause(page: Page) -> None:
     expect(page.locator("#link")).to_have_text("Paused")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_room_survives_sigkill(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     page = open_page(server.sandbox)

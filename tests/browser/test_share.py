@@ -54,7 +54,7 @@ def inspect_picture(page: Page, picture: bytes, kind: str) -> dict:
     return page.evaluate(INSPECT_PICTURE, [base64.b64encode(picture).decode(), f"image/{kind}"])
 
 
-@pytest.mark.parametrize("scheme", ["light", pytest.param("dark", marks=pytest.mark.long)])
+@pytest.mark.parametrize("scheme", ["light", pytest.param("dark", marks=pytest.mark.release("pages"))])
 def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme: str) -> None:
     page = a_run(server, open_page, scheme)
     open_dialog(page)
@@ -110,7 +110,7 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = a_run(server, open_page)
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
@@ -130,7 +130,7 @@ def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, op
 
 
 @pytest.mark.parametrize(
-    ("viewport", "scheme"), [(PHONE, "dark"), pytest.param(DESKTOP, "light", marks=pytest.mark.long)]
+    ("viewport", "scheme"), [(PHONE, "dark"), pytest.param(DESKTOP, "light", marks=pytest.mark.release("pages"))]
 )
 def test_the_dialog_is_accessible_and_fits(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
     page = open_page(server.sandbox, viewport, scheme)

@@ -17,7 +17,7 @@ from tests.support.server import Server
 from tests.support.shown_runs import stale_read
 from tools import programs
 
-pytestmark = [pytest.mark.browser, pytest.mark.long]
+pytestmark = [pytest.mark.browser, pytest.mark.release("notebooks")]
 
 # The clock at the start, after the write, and after the read.
 STOPS = ("0.00 ms", "5.00 ms", "9.00 ms")

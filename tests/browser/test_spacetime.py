@@ -168,7 +168,7 @@ def test_no_arrow_runs_through_a_word_that_has_room_elsewhere(server: Server, op
     assert page.locator(".st-stored, .st-word").evaluate_all(crossed) == []
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_a_long_run_is_followed_until_the_user_scrolls(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     show(page, "spacetime")

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.browser
 LINKS = [line for file in samples("links.txt") for line in lines(file)]
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 @pytest.mark.parametrize("line", LINKS, ids=lambda line: line[:24])
 def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: str) -> None:
     link, text = line.split(" ", 1)

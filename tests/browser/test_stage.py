@@ -110,7 +110,7 @@ def run_of(node_count: int, client_count: int, kind: str = "client", datacenters
 
 
 @pytest.mark.parametrize(
-    "kind", [pytest.param(kind, marks=() if kind == "client" else pytest.mark.long) for kind in SETTINGS]
+    "kind", [pytest.param(kind, marks=() if kind == "client" else pytest.mark.release("pages")) for kind in SETTINGS]
 )
 def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open, kind: str) -> None:
     runs = {f"{n} nodes, {c} clients": run_of(n, c, kind) for n in range(1, 10) for c in (1, 2, 3)}
@@ -176,7 +176,7 @@ def random_run(seed: int) -> dict[str, Any]:
     return {"changes": msgspec.to_builtins(changes), "moments": moments}
 
 
-@pytest.mark.parametrize("count", [15, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [15, pytest.param(200, marks=pytest.mark.release("pages"))])
 def test_messages_between_five_nodes_have_labels(server: Server, open_page: Open, count: int) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"seed {seed}": random_run(seed) for seed in range(count)}
@@ -231,7 +231,7 @@ def test_a_phone_shows_ordinary_names_in_full_and_tells_values_apart(server: Ser
     assert page.locator("#stage :is(text, small)").evaluate_all(too_small) == []
 
 
-@pytest.mark.long
+@pytest.mark.release("pages")
 def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1, scenario="three-datacenters"))
     expect(page.locator("#stage .datacenter")).to_have_count(3)

@@ -10,10 +10,8 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.long
-@pytest.mark.parametrize(
-    ("width", "scheme"), [SIZES[1], *(pytest.param(*size, marks=pytest.mark.long) for size in (SIZES[0], SIZES[2]))]
-)
+@pytest.mark.release("pages")
+@pytest.mark.parametrize(("width", "scheme"), SIZES)
 def test_it_fits_is_accessible_and_can_be_stopped(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page(server.sandbox, {"width": width, "height": 800}, scheme)
     reveal(page, "#lab")

@@ -1,4 +1,4 @@
-"""A site without a server, below a path and with a strict policy. ``make test-long`` runs more tests against it."""
+"""A site without a server, below a path and with a strict policy. The job ``static-pages`` runs more tests on it."""
 
 import json
 import os
@@ -57,7 +57,7 @@ from webapp.static_site import build, read_files
 from webapp.static_site.build import POLICY
 from webapp.store.log_store import RoomRow
 
-pytestmark = [pytest.mark.browser, pytest.mark.deploy]
+pytestmark = [pytest.mark.browser, pytest.mark.release("static-site")]
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
 # Then each page starts its own Python, as in Safari.
@@ -136,14 +136,14 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     return [json.loads(line) for line in text.splitlines()]
 
 
-@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.long)])
+@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.release("static-site"))])
 def test_the_tickets_need_no_server(
     host: StaticHost, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
 ) -> None:
     learner(browser, contexts).finish(f"{host.address}course/on-call/")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     answers = {"seed": "0", "1": "right", "2": "right", "3": "right"}
@@ -181,7 +181,7 @@ def _links(page: Path) -> list[str]:
     return re.findall(r'<\w[^<>]* (?:href|src)="(?!https:|http://127\.0\.0\.1:)([^"?#]+)', page.read_text())
 
 
-@pytest.mark.parametrize("snapshot", [True, pytest.param(False, marks=pytest.mark.long)])
+@pytest.mark.parametrize("snapshot", [True, pytest.param(False, marks=pytest.mark.release("static-site"))])
 def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
     host: StaticHost, open_page: Open, snapshot: bool
 ) -> None:
@@ -214,7 +214,7 @@ def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
     assert snapshot_marks(page) == [snapshot], "one that fails is replaced"
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_damaged_snapshot_is_replaced_and_python_starts_without_it(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     page.context.add_init_script(NO_SHARED_WORKER)
@@ -229,7 +229,7 @@ def test_a_damaged_snapshot_is_replaced_and_python_starts_without_it(host: Stati
     assert snapshot_marks(page) == [False]
 
 
-@pytest.mark.long
+@pytest.mark.release("webkit")
 def test_webkit_starts_a_lesson_from_the_snapshot(host: StaticHost, webkit: WebKit) -> None:
     webkit.open(f"{host.address}glossary/", DESKTOP)
     webkit.wait("window.quorumscopeEngine?.prepareSnapshot().then(() => true)")
@@ -240,7 +240,7 @@ def test_webkit_starts_a_lesson_from_the_snapshot(host: StaticHost, webkit: WebK
     assert snapshot_marks(webkit) == [True]
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_snapshot_of_another_version_is_replaced(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     page.evaluate("quorumscopeEngine.prepareSnapshot()")
@@ -249,7 +249,7 @@ def test_a_snapshot_of_another_version_is_replaced(host: StaticHost, open_page: 
     assert snapshot_marks(open_tab(page, host.sandbox)) == [False]
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_python_starts_if_the_snapshot_is_blocked_or_cannot_be_stored(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     page.context.add_init_script(NO_SHARED_WORKER)
@@ -318,7 +318,7 @@ def test_python_loads_at_the_end_of_the_essay_and_in_the_course_unless_the_reade
             page.wait_for_function("() => quorumscopeEngine.percent > 0")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_lesson_continues_the_download_that_the_course_began(folder: Path, open_page: Open) -> None:
     with StaticHost(folder, bits_per_s=9_000_000) as host:
         page = open_page(f"{host.address}glossary/", ready=loaded)
@@ -331,7 +331,7 @@ def test_a_lesson_continues_the_download_that_the_course_began(folder: Path, ope
     assert [downloads.count(f"{part}-pyodide.wasm") for part in range(6)] == [1] * 6
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 @pytest.mark.parametrize("path", ["sandbox/", "course/replication/questions/", "challenges/amnesia/", "lab/one-node/"])
 def test_each_page_that_needs_python_shows_the_progress(host: StaticHost, open_page: Open, path: str) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
@@ -341,7 +341,7 @@ def test_each_page_that_needs_python_shows_the_progress(host: StaticHost, open_p
     expect(page.locator(".loading-status, #result").get_by_text("Loading Python…")).to_be_in_viewport()
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 @pytest.mark.parametrize("size", [(390, 664), (375, 553)])
 def test_a_phone_shows_the_progress_and_why_it_has_stopped(
     host: StaticHost, open_page: Open, size: tuple[int, int]
@@ -362,7 +362,7 @@ def test_a_phone_shows_the_progress_and_why_it_has_stopped(
     assert caption.evaluate("caption => caption.scrollHeight <= caption.clientHeight")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_the_lab_only_blames_the_connection_for_a_download(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     page.clock.install()
@@ -472,7 +472,7 @@ def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: 
     expect(page).to_have_url(re.compile(f"^{host.address}docs/guides/class/#"))
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: StaticHost, open_page: Open) -> None:
     first = open_page(host.sandbox)
     write(first, "apple", "op1")
@@ -513,7 +513,7 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
         expect(card(open_tab(other, link.get_attribute("href")), "op23")).to_contain_text(value)
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, open_page: Open) -> None:
     site = shutil.copytree(folder, tmp_path / "site")
     old, python = (f"{name}/{next((site / name).iterdir()).name}/" for name in ("static", "python"))
@@ -546,7 +546,7 @@ def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, 
         tab.wait_for_function("async () => (await caches.keys()).filter((name) => name.includes('/')).length === 1")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 @pytest.mark.parametrize("file", ["3-pyodide.wasm", "msgspec.wasm", "0-start.bin", "pyodide.asm.js"])
 def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, open_page: Open, file: str) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
@@ -564,14 +564,14 @@ def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, o
     live(page)
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_it_works_in_a_frame_on_another_site(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
     course = tmp_path / "course.html"
     course.write_text(f'<iframe src="{host.sandbox}" width="1200" height="750"></iframe>')
     write(open_page(course.as_uri(), ready=lambda _: None).frame_locator("iframe"), "apple", "op1")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_share_saves_the_player_in_the_readers_language(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
     page = open_page(f"{host.address}es/sandbox/")
     open_dialog(page)
@@ -587,7 +587,7 @@ def test_the_worker_knows_the_hash_ring(host: StaticHost, open_page: Open) -> No
     expect(page.locator("#ring .replica")).to_have_count(3, timeout=60_000)
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_it_warns_and_continues_without_a_database(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     # This version can't open the database of a later one.
@@ -597,6 +597,7 @@ def test_it_warns_and_continues_without_a_database(host: StaticHost, open_page: 
     write(page, "apple", "op1")
 
 
+@pytest.mark.release("webkit")
 def test_a_page_in_webkits_cache_leaves_the_database_free_and_works_after_back(
     host: StaticHost, webkit: WebKit
 ) -> None:
@@ -634,7 +635,7 @@ def test_a_page_says_that_another_tab_has_the_lock_and_saves_once_it_is_free(hos
     expect(card(page, "op1")).to_contain_text("apple")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}scenario/partition/?seed=5")
     room = page.evaluate("quorumscope.joined.room")
@@ -676,7 +677,7 @@ def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder:
         live(page)
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.sandbox)
     job = f"quorumscopeEngine.fetch('search', {json.dumps({'method': 'POST', 'body': json.dumps(LONG_SEARCH)})})"
@@ -697,7 +698,7 @@ def test_five_clusters_in_another_sites_page_use_one_engine(host: StaticHost, op
     assert len(page.workers) == 1
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticHost, open_page: Open) -> None:
     lender = f'<iframe src="{host.address}embed#scenario=overlap" sandbox="allow-scripts allow-same-origin"></iframe>'
     task = '<quorum-scope scenario="overlap" controls="crash open" task="Go." goal="node status=down"></quorum-scope>'
@@ -714,7 +715,7 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
     page.wait_for_function("window.quorumscope?.view?.scene.nodes[0].state.status === 'down'")
 
 
-@pytest.mark.long
+@pytest.mark.release("static-site")
 def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
     # This one has moved.
     page = open_page(
@@ -723,7 +724,7 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
     watch_a_deleted_value_return(page, is_patient=False)
 
 
-@pytest.mark.serial
+@pytest.mark.release("real-time")
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser, part: str) -> None:
     # This page isn't watched, because the browser reports everything that it blocks.
@@ -770,7 +771,7 @@ def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: O
     expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
 
 
-@pytest.mark.long
+@pytest.mark.release("firefox")
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, part: str) -> None:
     with StaticHost(folder, missing=("service-worker.js",), policy=None) as host, firefox(tmp_path) as tab:

@@ -52,7 +52,9 @@ def presses(page: Page, key: str, places: Locator) -> int:
         pytest.param(
             lesson.slug,
             screen,
-            marks=pytest.mark.slow if (lesson.slug, screen) == ("two-writers", "phone") else pytest.mark.long,
+            marks=pytest.mark.slow
+            if (lesson.slug, screen) == ("two-writers", "phone")
+            else pytest.mark.release("keyboard"),
         )
         for lesson in built_in()
         for screen in SCREENS

@@ -67,7 +67,7 @@ def is_shortened(text: str, code: str) -> bool:
     )
 
 
-@pytest.mark.long
+@pytest.mark.release("translations")
 @needs_chinese_font
 @LANGUAGES
 @SCREENS
@@ -84,7 +84,7 @@ def test_the_essay(server: Server, open_page: Open, code: str, viewport: dict) -
     check_screen(page, code, "essay-end")
 
 
-@pytest.mark.long
+@pytest.mark.release("translations")
 @needs_chinese_font
 @LANGUAGES
 @SCREENS
@@ -105,7 +105,7 @@ def test_a_lesson(
             learner.next_step()
 
 
-@pytest.mark.long
+@pytest.mark.release("translations")
 @needs_chinese_font
 @LANGUAGES
 @SCREENS

@@ -15,7 +15,7 @@ from tests.support.static_host import StaticHost
 from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import built_in
 
-pytestmark = pytest.mark.deploy
+pytestmark = pytest.mark.release("webkit")
 
 READS_MAX = 30
 BENS_CARD = "((card) => [card.dataset.outcome, card.textContent])(document.querySelector('g.client[data-client=B]'))"

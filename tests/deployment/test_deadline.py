@@ -19,8 +19,8 @@ RETRY_S = 2
 ANSWER_WITHIN_S = 2
 
 
-@pytest.mark.deploy
-@pytest.mark.parametrize("within_s", [15, pytest.param(60, marks=pytest.mark.long)])
+@pytest.mark.release("workers")
+@pytest.mark.parametrize("within_s", [15, 60])
 def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) -> None:
     proofs = {LESSON: log_proof(*puzzle()), ATTACK: BEST_ATTACK}
     with Server(tmp_path) as server:

@@ -38,7 +38,7 @@ def set_version(folder: Path, version: str) -> None:
     file.write_text(file.read_text().replace(webapp.__version__, version))
 
 
-@pytest.mark.deploy
+@pytest.mark.release("install")
 def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
     """This is one story, because a new installation for each part would take minutes."""
     folder = copy_project(tmp_path / "año 分布式" / "quorumscope-main (1)")
@@ -84,7 +84,7 @@ def test_a_first_run_recovers_from_each_mishap(tmp_path: Path) -> None:
         assert "PORT" in failure(folder, PORT=str(taken.getsockname()[1]))
 
 
-@pytest.mark.deploy
+@pytest.mark.release("install")
 def test_a_half_deleted_environment_is_created_again(tmp_path: Path) -> None:
     folder = copy_project(tmp_path)
     venv.create(folder / ".venv", symlinks=True)
@@ -94,7 +94,7 @@ def test_a_half_deleted_environment_is_created_again(tmp_path: Path) -> None:
     assert (folder / ".venv/pyvenv.cfg").is_file()
 
 
-@pytest.mark.long
+@pytest.mark.release("install")
 def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: Path) -> None:
     folder = copy_project(tmp_path / "año 分布式" / "quorumscope-main (1)")
     uv = (Path(sys.executable).with_name("uv"), "run", "--python", sys.executable, "run.py")
@@ -124,7 +124,7 @@ def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: P
         assert run.finish() == 0, run.lines
 
 
-@pytest.mark.long
+@pytest.mark.release("install")
 def test_uvx_runs_the_code_in_the_folder(tmp_path: Path) -> None:
     folder = copy_project(tmp_path)
     uvx = (Path(sys.executable).with_name("uvx"), "--system-certs", "--python", sys.executable)

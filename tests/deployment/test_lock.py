@@ -27,14 +27,14 @@ NEED_A_COMPILER = {
     # gevent, whose wheel needs a newer macOS
     *product(["site", "test"], [INTEL_MAC, ARM_MAC], ["3.11"]),
 }
-SAMPLE = set(product(["build-site"], [WINDOWS, INTEL_MAC], PYTHONS[-1:]))
 CASES = [
-    pytest.param(*case, marks=pytest.mark.deploy if case in SAMPLE else pytest.mark.long)
+    case
     for case in product(["build-site", "site", "test"], [WINDOWS, WINDOWS_ON_ARM, INTEL_MAC, ARM_MAC], PYTHONS)
     if case not in NEED_A_COMPILER
 ]
 
 
+@pytest.mark.release("install")
 @pytest.mark.parametrize(("lock", "system", "python"), CASES)
 def test_every_locked_package_has_a_wheel(lock: str, system: str, python: str, tmp_path: Path) -> None:
     command = [Path(sys.executable).with_name("uv"), "--system-certs", "pip", "install", "--dry-run"]

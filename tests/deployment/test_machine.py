@@ -16,7 +16,7 @@ from tests.support.deployment.recipes import RECIPES, put
 from tests.support.services import START_WITHIN_S, STOP_WITHIN_S
 from tools.programs import GROUPS, needs_root, program
 
-pytestmark = [pytest.mark.long, pytest.mark.deploy, needs_root]
+pytestmark = [pytest.mark.release("systemd"), needs_root]
 
 DOMAIN = "quorum.school.org"
 AUTHORITY = "/var/authority/pki/authorities/local/root.crt"

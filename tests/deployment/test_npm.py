@@ -109,7 +109,7 @@ def test_an_error_names_the_registry_without_its_password(mirror: Mirror, monkey
         download()
 
 
-@pytest.mark.deploy
+@pytest.mark.release("install")
 @pytest.mark.parametrize("names", ["linux arm64 musl", "win32 x64 glibc", "darwin arm64 glibc"])
 def test_we_choose_the_same_packages_as_npm(names: str, tmp_path: Path) -> None:
     system = dict(zip(("os", "cpu", "libc"), names.split(), strict=True))

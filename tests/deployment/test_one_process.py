@@ -16,7 +16,7 @@ from tests.support.deployment.visitors import Visitor
 from tests.support.http_client import fetch
 from tests.support.services import Caddy
 
-pytestmark = pytest.mark.deploy
+pytestmark = pytest.mark.release("proxies")
 
 
 @pytest.fixture(scope="module", params=["caddy", "nginx"])

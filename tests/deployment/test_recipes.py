@@ -29,7 +29,7 @@ def test_the_server_accepts_the_settings() -> None:
     assert from_environment(image).data_dir == settings.data_dir
 
 
-@pytest.mark.deploy
+@pytest.mark.release("systemd")
 def test_calculations_work_under_the_system_call_filter(tmp_path: Path) -> None:
     # It lists the system calls for tests.support.deployment.confined.
     program("systemd-analyze")
@@ -50,7 +50,7 @@ def test_calculations_work_under_the_system_call_filter(tmp_path: Path) -> None:
         assert server.complaints == ""
 
 
-@pytest.mark.deploy
+@pytest.mark.release("systemd")
 @pytest.mark.parametrize("unit", ["quorumscope.service", "quorumscope@a.service"])
 def test_systemd_accepts_the_unit_and_rates_it_as_secure(unit: str, tmp_path: Path) -> None:
     text = (RECIPES / "quorumscope.service").read_text()

@@ -19,7 +19,7 @@ from tests.support.server import until
 from webapp.store.sql_store import SqlOwnership
 from webapp.store.tables import classes
 
-pytestmark = pytest.mark.deploy
+pytestmark = pytest.mark.slow
 
 # The page's last frame, unless the page was reloaded.
 SEEN = "window.stays && `${quorumscope.connection.epoch} ${quorumscope.connection.number}`"
@@ -112,8 +112,8 @@ def test_the_wrong_worker_refuses_a_projector(site: TwoWorkers) -> None:
     ("site", "faults"),
     [
         ("with_redis", 2),
-        pytest.param("with_redis", 6, marks=pytest.mark.long),
-        pytest.param("without_redis", 5, marks=pytest.mark.long),
+        pytest.param("with_redis", 6, marks=pytest.mark.release("workers")),
+        pytest.param("without_redis", 5, marks=pytest.mark.release("workers")),
     ],
     indirect=["site"],
 )
@@ -152,7 +152,9 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
     assert drill.end() > 9 * faults
 
 
-@pytest.mark.parametrize("site", ["without_redis", pytest.param("with_redis", marks=pytest.mark.long)], indirect=True)
+@pytest.mark.parametrize(
+    "site", ["without_redis", pytest.param("with_redis", marks=pytest.mark.release("workers"))], indirect=True
+)
 def test_hand_ins_and_the_projector_work_from_the_moment_their_worker_is_killed(site: TwoWorkers) -> None:
     created = site.ask("POST", "classes", {"title": "Quorums"})
     path, teacher = f"classes/{created['class_id']}", f"Bearer {created['token']}"

@@ -52,7 +52,9 @@ def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> s
     return done.stdout
 
 
-@pytest.fixture(scope="module", params=["fetched before", pytest.param("to fetch", marks=pytest.mark.long)])
+@pytest.fixture(
+    scope="module", params=["fetched before", pytest.param("to fetch", marks=pytest.mark.release("install"))]
+)
 def checkout(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy this checkout, with its browser libraries, or so that the build has to fetch them."""
     checkout = copy_project(tmp_path_factory.mktemp("checkout"))
@@ -122,13 +124,13 @@ def test_the_same_source_gives_the_same_wheel(checkout: Path, wheel: Path, tmp_p
     assert build(checkout, tmp_path).read_bytes() == wheel.read_bytes()
 
 
-@pytest.mark.long
+@pytest.mark.release("install")
 @pytest.mark.parametrize("checkout", ["fetched before"], indirect=True)
 def test_the_wheel_passes_the_smoke_test(installed: Path, tmp_path: Path) -> None:
     run(installed / "python", "-P", SMOKE, cwd=tmp_path)
 
 
-@pytest.mark.long
+@pytest.mark.release("wine")
 @pytest.mark.parametrize("checkout", ["fetched before"], indirect=True)
 def test_the_wheel_passes_the_smoke_test_under_wine(wheel: Path, tmp_path: Path) -> None:
     with closing(Wine(tmp_path)) as wine:

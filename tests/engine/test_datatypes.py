@@ -172,7 +172,7 @@ def random_run(seed: int, **settings: Any) -> Run:
     raise AssertionError(seed)
 
 
-RUNS = [8, pytest.param(600, marks=pytest.mark.long)]
+RUNS = [8, pytest.param(600, marks=pytest.mark.release("engine"))]
 
 
 @pytest.mark.slow
@@ -198,7 +198,7 @@ def test_a_set_converges_to_the_adds_that_no_remove_has_seen(runs: int) -> None:
         assert all(has_right_items(key, run.stored(name)) for name, key in observe(run.changes).items()), seed
 
 
-@pytest.mark.parametrize("runs", [3, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [3, pytest.param(200, marks=pytest.mark.release("engine"))])
 @pytest.mark.parametrize(("datatype", "merge"), [("counter", "crdt"), ("set", "crdt"), ("set", "timestamps")])
 def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge: str, runs: int) -> None:
     for seed in range(runs):
@@ -225,7 +225,7 @@ def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [8, pytest.param(400, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [8, pytest.param(400, marks=pytest.mark.release("engine"))])
 def test_the_live_verdict_and_the_exports_agree(runs: int) -> None:
     for seed in range(runs):
         merge = ("crdt", "timestamps", "siblings", "lww")[seed // 2 % 4]
@@ -263,7 +263,7 @@ def has_order(history: list[Operation], is_set: bool) -> bool:
     return False
 
 
-@pytest.mark.parametrize("histories", [400, pytest.param(20_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("histories", [400, pytest.param(20_000, marks=pytest.mark.release("engine"))])
 def test_no_verdict_is_wrong(histories: int) -> None:
     rng, words = random.Random(1), Counter()
     sets = (

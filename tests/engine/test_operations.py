@@ -106,7 +106,7 @@ def random_run(strategy: str, seed: int) -> list[Change]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [25, pytest.param(1_500, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [25, pytest.param(1_500, marks=pytest.mark.release("engine"))])
 def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: int) -> None:
     """They also agree with the search, which works differently, and with the exports after reading them back."""
     words: Counter[str] = Counter()

@@ -154,7 +154,7 @@ def compare_live_and_offline(run: ObservedRun) -> set[tuple[str, bool]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.release("engine"))])
 def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
     results = set()
     for seed in range(runs):

@@ -66,7 +66,7 @@ def test_page(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     run(request, scripts, r"--test-skip-pattern=/\(long\)$/")
 
 
-@pytest.mark.long
+@pytest.mark.release("captions")
 @SCRIPTS
 def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     """Run the tests whose names end in "(long)"."""
@@ -80,7 +80,7 @@ def test_protocols_from_files(tmp_path: Path) -> None:
         run_with(server, [PROTOCOLS])
 
 
-@pytest.mark.long
+@pytest.mark.release("captions")
 def test_site_lesson(tmp_path: Path) -> None:
     (lessons := tmp_path / "lessons").mkdir()
     (lessons / "22-mine.html").write_text(PROSE)
@@ -96,7 +96,7 @@ def test_site_lesson(tmp_path: Path) -> None:
         pytest.param("once_wrong", marks=pytest.mark.slow),
         # A tie with a value on a folded card, and a write whose replicas are being replaced.
         pytest.param("148 1,187 1", marks=pytest.mark.slow),
-        *(pytest.param(f"{first} 25", marks=pytest.mark.long) for first in range(0, 1_000, 25)),
+        *(pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 1_000, 25)),
     ],
 )
 def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
@@ -108,7 +108,7 @@ def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
     "seeds",
     [
         pytest.param("0 40", marks=pytest.mark.slow),
-        *(pytest.param(f"{first} 500", marks=pytest.mark.long) for first in range(0, 5_000, 500)),
+        *(pytest.param(f"{first} 500", marks=pytest.mark.release("captions")) for first in range(0, 5_000, 500)),
     ],
 )
 def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: str) -> None:
@@ -116,7 +116,8 @@ def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: str) -> N
 
 
 @pytest.mark.parametrize(
-    "seeds", ["9 5", *(pytest.param(f"{first} 25", marks=pytest.mark.long) for first in range(0, 200, 25))]
+    "seeds",
+    ["9 5", *(pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 200, 25))],
 )
 def test_the_picture_of_gossip_agrees_with_the_run(seeds: str) -> None:
     """Check random runs of five rounds each: the first seed, and how many."""

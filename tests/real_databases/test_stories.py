@@ -25,7 +25,7 @@ APPEARS_WITHIN_S, HOLDS_FOR_S = 10, 0.2
 ATTEMPTS = 3
 
 
-@pytest.mark.long
+@pytest.mark.release("garage-swift")
 @programs.needs_linux
 @each_story
 def test_the_real_database(database: str, story: Story, tmp_path_factory: pytest.TempPathFactory) -> None:

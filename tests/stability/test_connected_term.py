@@ -30,7 +30,7 @@ from tests.support.stability import CONNECTED_SITE, CONNECTED_TERM, UPGRADES, up
 
 __all__ = ["platform"]
 
-pytestmark = [pytest.mark.server, pytest.mark.deploy]
+pytestmark = [pytest.mark.server, pytest.mark.release("open-edx")]
 
 STUDENTS = CONNECTED_SITE["students"]
 COURSE = CONNECTED_SITE["platform"]

@@ -9,7 +9,7 @@ from webapp.rooms.walkthrough import Walkthrough
 
 
 def seeds(short: int, long: int) -> list[Any]:
-    return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
+    return [*range(short), *(pytest.param(seed, marks=pytest.mark.release("card")) for seed in range(short, long))]
 
 
 def sentences_of(run: Walkthrough) -> list[str]:

@@ -1,4 +1,4 @@
-"""PostgreSQL, Redis, Caddy, and nginx for the tests that are marked ``deploy``."""
+"""PostgreSQL, Redis, Caddy, and nginx for the tests."""
 
 import os
 import pwd

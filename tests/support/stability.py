@@ -26,7 +26,12 @@ TERM_SITE = json.loads((TERM / "site.json").read_bytes())
 CONNECTED_TERM = VERSION_3 / "term"
 CONNECTED_SITE = json.loads((CONNECTED_TERM / "site.json").read_bytes())
 
-UPGRADES = ["database", "backup", "new engine", pytest.param("backup on PostgreSQL", marks=pytest.mark.deploy)]
+UPGRADES = [
+    "database",
+    "backup",
+    "new engine",
+    pytest.param("backup on PostgreSQL", marks=pytest.mark.release("postgresql")),
+]
 
 # Otherwise, a server would delete the samples once they're old enough.
 KEEP_ALL = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0", "QUORUMSCOPE_KEEP_CLASSES": "0"}

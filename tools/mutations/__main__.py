@@ -22,7 +22,7 @@ SOURCES = ("engine/**/*.py", "quorumscope/**/*.py", "webapp/**/*.py", "static/js
 # The lab reads the exercises as text, and Windows can't run this tool.
 NEVER_IMPORTED = (ROOT / "webapp/content/exercises", ROOT / "webapp/system/windows.py")
 # What a browser computes doesn't have the mutation.
-MARKERS = "not (slow or long or deploy or browser)"
+MARKERS = "not (slow or release or browser)"
 LAST_SURVIVORS = CACHE / "survivors.json"
 EXISTING_PATH = click.Path(exists=True, resolve_path=True, path_type=Path)
 

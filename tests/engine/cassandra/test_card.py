@@ -137,7 +137,7 @@ def test_a_level_that_can_never_be_met_promises_nothing(settings: ClusterState) 
         ([3, 1], [3, 1], "ONE"),
         ([3, 2], [3, 2], "LOCAL_QUORUM"),
         *(
-            pytest.param([3, 3], [3, 4], level, marks=pytest.mark.long)
+            pytest.param([3, 3], [3, 4], level, marks=pytest.mark.release("cassandra-model"))
             for level in ("TWO", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM")
         ),
     ],

@@ -102,7 +102,7 @@ def test_unavailable_is_not_definite_if_the_write_was_sent_again() -> None:
     assert not OUTCOMES[ring.last_operation().code].definite
 
 
-@pytest.mark.parametrize("seeds", [2, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("seeds", [2, pytest.param(200, marks=pytest.mark.release("cassandra-model"))])
 def test_a_fork_of_a_random_run_continues_like_the_original(seeds: int) -> None:
     rules = [rule for rule in RULES if has_levels(rule)]
     for seed in range(seeds):

@@ -201,7 +201,10 @@ def is_right(changes: list[Change]) -> bool:
     return word == "ok" and not stored & denied and linearizable(map(settled, from_changes(changes))).word == "ok"
 
 
-THOUSANDS = [pytest.param(range(first, first + 1_000), marks=pytest.mark.long) for first in range(0, 10_000, 1_000)]
+THOUSANDS = [
+    pytest.param(range(first, first + 1_000), marks=pytest.mark.release("cassandra-model"))
+    for first in range(0, 10_000, 1_000)
+]
 
 
 @pytest.mark.slow

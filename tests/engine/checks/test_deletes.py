@@ -53,7 +53,7 @@ def nearly_linearizable(rng: random.Random) -> list[Operation]:
     return rng.sample(history, len(history))
 
 
-@pytest.mark.parametrize("count", [1_000, pytest.param(100_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [1_000, pytest.param(100_000, marks=pytest.mark.release("engine"))])
 def test_the_fast_check_agrees_with_the_search_and_with_brute_force(count: int) -> None:
     codes = set()
     for rng in map(random.Random, range(count)):

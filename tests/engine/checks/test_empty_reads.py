@@ -138,7 +138,7 @@ def random_story(seed: int, **settings: Any) -> Story:
     return story
 
 
-@pytest.mark.parametrize("runs", [40, pytest.param(3_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [40, pytest.param(3_000, marks=pytest.mark.release("engine"))])
 def test_the_verdict_agrees_with_brute_force(runs: int) -> None:
     words = set()
     for seed in range(runs):

@@ -60,7 +60,9 @@ def test_took_ms_is_known_at_the_end() -> None:
     ) == {"op1": [None, 2.0]}
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 50))])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.release("engine")) for seed in range(1, 50))]
+)
 def test_stale_agrees_with_counting_the_higher_versions(seed: int) -> None:
     settings = Configure(
         versions="counter", w=1, r=1, read_repair="async" if seed % 2 else "off", gossip_every_us=9_000 * (seed % 3)

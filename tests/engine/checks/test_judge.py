@@ -168,7 +168,7 @@ def test_the_card_and_check_give_the_right_verdict(guarantee: Any, name: str) ->
     assert (row and row.operation) == (verdict.witness[0] if verdict.word == "violated" else None)
 
 
-@pytest.mark.parametrize("runs", [12, pytest.param(5_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [12, pytest.param(5_000, marks=pytest.mark.release("engine"))])
 def test_every_way_to_ask_agrees_in_random_runs(runs: int) -> None:
     assert [problem for seed in range(runs) for problem in compare(seed)[1]] == []
 

@@ -122,7 +122,7 @@ def live_code(history: list[Operation]) -> str:
     return monitor.verdict.code
 
 
-@pytest.mark.parametrize("runs", [12, pytest.param(500, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [12, pytest.param(500, marks=pytest.mark.release("engine"))])
 def test_the_live_search_keeps_up_with_a_long_run(runs: int) -> None:
     results = set()
     for rng in map(Random, range(runs)):

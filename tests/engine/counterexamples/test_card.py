@@ -89,7 +89,7 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [25, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [25, pytest.param(1_000, marks=pytest.mark.release("counterexamples"))])
 def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
     sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
     clusters = [cluster(5, **sloppy), cluster(strategy="cassandra", versions="clock", tombstone_gc="repair")]
@@ -132,7 +132,7 @@ def test_the_search_breaks_no_check_mark(seed: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.long)])
+@pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.release("counterexamples"))])
 def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     waived = [
         (structs.replace(rule, faults=KEPT_DISKS), seed, need)  # The card says that it assumes this.
@@ -183,7 +183,9 @@ VARIANTS = (
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "variant", [{}, *(pytest.param(variant, marks=pytest.mark.long) for variant in VARIANTS)], ids=str
+    "variant",
+    [{}, *(pytest.param(variant, marks=pytest.mark.release("counterexamples")) for variant in VARIANTS)],
+    ids=str,
 )
 def test_the_search_finds_no_run_with_fewer_faults_than_the_known_violation(variant: dict[str, Any]) -> None:
     for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):

@@ -70,7 +70,8 @@ def judge_objects(space: SearchSpace, scenario: Scenario) -> bool:
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in HARD else pytest.mark.long) for name in UNSAFE]
+    "name",
+    [pytest.param(name, marks=() if name in HARD else pytest.mark.release("counterexamples")) for name in UNSAFE],
 )
 def test_a_few_runs_find_a_counterexample_that_check_and_the_judge_confirm(name: str) -> None:
     space = UNSAFE[name]
@@ -84,7 +85,10 @@ def test_a_few_runs_find_a_counterexample_that_check_and_the_judge_confirm(name:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "rule",
-    [pytest.param(rule, marks=() if place % 9 == 0 else pytest.mark.long) for place, rule in enumerate(RULES)],
+    [
+        pytest.param(rule, marks=() if place % 9 == 0 else pytest.mark.release("counterexamples"))
+        for place, rule in enumerate(RULES)
+    ],
     ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}",
 )
 def test_with_safe_settings_no_plan_works_and_the_judge_accepts_every_run(rule: Rule) -> None:

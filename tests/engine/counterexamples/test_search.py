@@ -38,7 +38,10 @@ QUICK = (
 
 
 def sampled(names: dict[str, object]) -> list[object]:
-    return [pytest.param(name, marks=() if name.endswith(QUICK) else pytest.mark.long) for name in names]
+    return [
+        pytest.param(name, marks=() if name.endswith(QUICK) else pytest.mark.release("counterexamples"))
+        for name in names
+    ]
 
 
 @pytest.mark.slow
@@ -56,12 +59,17 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("depth", [1, pytest.param(2, marks=pytest.mark.long)])
+@pytest.mark.parametrize("depth", [1, pytest.param(2, marks=pytest.mark.release("counterexamples"))])
 @pytest.mark.parametrize(
     "rule",
     # With levels, one rule that needs nearly everything is the sample.
     [
-        pytest.param(rule, marks=pytest.mark.long if has_levels(rule) and rule.guarantee != "linearizability" else ())
+        pytest.param(
+            rule,
+            marks=pytest.mark.release("counterexamples")
+            if has_levels(rule) and rule.guarantee != "linearizability"
+            else (),
+        )
         for rule in RULES
     ],
     ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}",
@@ -116,7 +124,9 @@ SHORTCUTS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(SHORTCUTS))
-@pytest.mark.parametrize("guarantee", ["linearizability", pytest.param("no_lost_writes", marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "guarantee", ["linearizability", pytest.param("no_lost_writes", marks=pytest.mark.release("counterexamples"))]
+)
 def test_skipping_known_states_loses_no_outcome(name: str, guarantee: str) -> None:
     operations = parse_operations("A writes a, B writes b, A reads")
     space = SearchSpace(settings=Configure(**SHORTCUTS[name]), operations=operations, guarantee=guarantee)
@@ -155,7 +165,7 @@ def test_a_delayed_link_needs_fewer_faults_than_losing_every_retry() -> None:
     assert linearizable(from_changes(replay.stream(*log_of(found.scenario, found.seed)))) == found.verdict
 
 
-@pytest.mark.long
+@pytest.mark.release("counterexamples")
 def test_the_search_gets_beyond_four_faults() -> None:
     operations = parse_operations("A writes a, B reads, B reads")
     seven = SearchSpace(nodes=7, settings=Configure(versions="counter"), operations=operations, faults=("loss",))
@@ -230,7 +240,7 @@ def test_some_delivery_order_makes_a_read_stale_unless_quorums_overlap() -> None
     assert (safe.violation, safe.stuck) == (None, 0)
 
 
-@pytest.mark.long
+@pytest.mark.release("counterexamples")
 def test_some_delivery_order_causes_an_inversion_unless_reads_write_back() -> None:
     operations = parse_operations("A writes a, B reads, B reads")
     assert explore(2, Configure(versions="counter", w=2, r=1), operations).violation == "new_old_inversion"

@@ -74,7 +74,8 @@ def test_the_guide_has_the_example() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "missing", ["votes", "late messages", *(pytest.param(name, marks=pytest.mark.long) for name in ("figure 8", ""))]
+    "missing",
+    ["votes", "late messages", *(pytest.param(name, marks=pytest.mark.release("engine")) for name in ("figure 8", ""))],
 )
 def test_the_example_needs_each_rule_of_raft(missing: str) -> None:
     source = read_exercise(RAFT).start

@@ -164,7 +164,10 @@ def test_a_failure_shows_only_the_messages_that_matter() -> None:
 WRONG = [
     *(pytest.param(name, exercise.start, id=name) for name, exercise in exercises().items()),
     pytest.param("restarts", PRIMARY_BACKUP, id="timeout"),
-    *(pytest.param(name, solution(name, old, new), marks=pytest.mark.long, id=new) for name, old, new in MUTATIONS),
+    *(
+        pytest.param(name, solution(name, old, new), marks=pytest.mark.release("engine"), id=new)
+        for name, old, new in MUTATIONS
+    ),
 ]
 
 

@@ -64,7 +64,11 @@ SMALL = (
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SOURCES)
 @pytest.mark.parametrize(
-    "check", [pytest.param(check, id=check.name, marks=pytest.mark.long if check.nodes > 2 else ()) for check in SMALL]
+    "check",
+    [
+        pytest.param(check, id=check.name, marks=pytest.mark.release("engine") if check.nodes > 2 else ())
+        for check in SMALL
+    ],
 )
 def test_the_reductions_lose_no_history(name: str, check: Check) -> None:
     found = _histories(SOURCES[name], check, drops_late_requests=True)

@@ -198,7 +198,7 @@ def test_ordinary_python_passes(name: str) -> None:
     assert outcomes(ORDINARY[name], f"{small}, {long}") == ["ok", "ok"]
 
 
-@pytest.mark.long
+@pytest.mark.release("engine")
 @pytest.mark.parametrize("name", ORDINARY)
 def test_ordinary_python_passes_a_whole_exercise(name: str) -> None:
     assert (report := report_on(ORDINARY[name], "restarts")), str(report)

@@ -44,7 +44,7 @@ def test_a_cell_of_table_4_of_the_paper(profile: str, cell: str, trials: int) ->
     check_against_the_paper(profile, cell, staleness(profile, n=3, r=r, w=w, trials=trials))
 
 
-@pytest.mark.long
+@pytest.mark.release("engine")
 @pytest.mark.parametrize("profile", PAPER["table4"])
 def test_all_of_table_4_of_the_paper(profile: str) -> None:
     found = {f"R={cell.r},W={cell.w}": cell for cell in cells(profile, n=3, trials=1_000_000)}
@@ -80,7 +80,7 @@ def measured(profile: str, r: int, w: int, at_ms: float, trials: int) -> float:
     return seen / trials
 
 
-@pytest.mark.parametrize("trials", [100, pytest.param(4_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("trials", [100, pytest.param(4_000, marks=pytest.mark.release("engine"))])
 @pytest.mark.parametrize(
     ("profile", "r", "w", "at_ms"),
     [
@@ -88,7 +88,7 @@ def measured(profile: str, r: int, w: int, at_ms: float, trials: int) -> float:
         ("LNKD-SSD", 1, 1, 0.5),
         ("YMMR", 2, 1, 1),
         *(
-            pytest.param(*case, marks=pytest.mark.long)
+            pytest.param(*case, marks=pytest.mark.release("engine"))
             for case in (
                 ("LNKD-DISK", 1, 1, 0),
                 ("LNKD-DISK", 1, 2, 1),
@@ -136,7 +136,7 @@ def test_latencies_follow_closed_forms() -> None:
     assert found.consistent_at["1"] == pytest.approx(expected, abs=found.margin["1"])
 
 
-@pytest.mark.long
+@pytest.mark.release("engine")
 def test_the_slowest_writes_follow_the_closed_form() -> None:
     # The minimum of three latencies is exponential with mean 1/3.
     assert staleness(ONLY_W_VARIES, n=3, r=1, w=1).write_ms == pytest.approx(math.log(1000) / 3, rel=0.02)

@@ -9,7 +9,7 @@ from engine.checks.copies import CopyTracker
 from tests.engine.properties.card import compare
 
 
-@pytest.mark.parametrize("runs", [40, pytest.param(5_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [40, pytest.param(5_000, marks=pytest.mark.release("random-runs"))])
 def test_no_broken_row_shows_a_check_mark(runs: int) -> None:
     counts = Counter[str]()
     for seed in range(runs):

@@ -29,13 +29,13 @@ from tests.support.random_runs import CLUSTER_COMMANDS, Run
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.release("random-runs"))])
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
 def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None:
     assert find(rule, range(runs)) is None
 
 
-@pytest.mark.long
+@pytest.mark.release("random-runs")
 @pytest.mark.parametrize("rule", list(filter(has_levels, RULES)), ids=name_of)
 def test_a_guarantee_of_levels_holds_in_another_thousand_runs(rule: Rule) -> None:
     assert find(rule, range(1_000, 2_000)) is None
@@ -73,7 +73,7 @@ def test_no_script_is_left_over() -> None:
     assert {name: set(scripts) for name, scripts in VIOLATIONS.items()} == expected
 
 
-@pytest.mark.long
+@pytest.mark.release("random-runs")
 @pytest.mark.parametrize(("rule", "change"), GAPS)
 def test_the_random_runs_are_nasty_enough_to_find_each_violation(rule: Rule, change: str) -> None:
     assert find(rule, range(TRIES), change) is not None

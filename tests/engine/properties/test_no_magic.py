@@ -18,7 +18,7 @@ from tests.support.engine import Story, story_of
 
 STRATEGIES = ("client", "coordinator", "leader", "cassandra")
 RUNS = pytest.mark.parametrize(
-    "runs", [pytest.param(80, marks=pytest.mark.slow), pytest.param(2_000, marks=pytest.mark.long)]
+    "runs", [pytest.param(80, marks=pytest.mark.slow), pytest.param(2_000, marks=pytest.mark.release("random-runs"))]
 )
 
 

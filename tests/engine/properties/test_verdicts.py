@@ -208,7 +208,7 @@ def renamed(change: Change) -> Change:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [60, pytest.param(3_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [60, pytest.param(3_000, marks=pytest.mark.release("random-runs"))])
 def test_refused_writes_and_names_change_no_verdict(runs: int) -> None:
     for seed in range(runs):
         if (run := small_run(seed)).settings.strategy == "chain":

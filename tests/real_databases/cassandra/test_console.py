@@ -70,7 +70,7 @@ def real_replies(terminal: Terminal, texts: list[str], *, hurries_hints: bool = 
     return replies
 
 
-@pytest.mark.long
+@pytest.mark.release("cassandra")
 @programs.needs_linux
 class TestOnARealCluster:
     @pytest.mark.parametrize("name", SOLUTIONS)

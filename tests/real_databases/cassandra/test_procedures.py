@@ -15,7 +15,7 @@ from tests.real_databases.cassandra.nodes import Node, Ring
 from tests.real_databases.cluster import eventually
 from tests.support.procedures import PrintedProcedure, PrintedStep
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.release("cassandra")
 
 PLACES = ("dc1/a", "dc1/a", "dc1/b", "dc1/c", "dc2/a", "dc2/b", "dc2/c")
 # A read can repair a row, which would hide a missing step. So some rows aren't read until the end.

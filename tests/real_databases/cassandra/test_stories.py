@@ -29,7 +29,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cassandra]:
         yield cluster
 
 
-@pytest.mark.long
+@pytest.mark.release("cassandra")
 @programs.needs_linux
 @each_story
 def test_the_real_database(story: Story, cluster: Cassandra) -> None:

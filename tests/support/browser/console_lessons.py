@@ -14,8 +14,8 @@ each_way = pytest.mark.parametrize(
     [
         ("say-it-in-cassandra", Finger),
         ("down-for-six-hours", Keys),
-        pytest.param("say-it-in-cassandra", Keys, marks=pytest.mark.long),
-        pytest.param("down-for-six-hours", Finger, marks=pytest.mark.long),
+        pytest.param("say-it-in-cassandra", Keys, marks=pytest.mark.release("lessons")),
+        pytest.param("down-for-six-hours", Finger, marks=pytest.mark.release("lessons")),
     ],
 )
 

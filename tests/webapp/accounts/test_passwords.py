@@ -64,7 +64,7 @@ def test_invalid_input_is_explained_in_the_form_and_creates_no_account(
     assert person.name is None
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_password_can_be_long_and_use_any_script(site: Flask) -> None:
     person = Person(site)
     long = "пароль из многих слов é " * 8
@@ -107,7 +107,7 @@ def test_an_unknown_name_costs_as_much_as_a_wrong_password(site: Flask) -> None:
     assert passwords.check(PASSWORD, "no hash") == (False, None)
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_an_outdated_hash_is_replaced_at_the_next_sign_in(site: Flask) -> None:
     Person(site).sign_up("Edsger")
     weak = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1).hash(PASSWORD)

@@ -53,7 +53,11 @@ def choice(text: str) -> dict[str, str]:
 
 
 @pytest.mark.parametrize(
-    "slug", [pytest.param(lesson.slug, marks=pytest.mark.long if lesson.place > 22 else ()) for lesson in built_in()]
+    "slug",
+    [
+        pytest.param(lesson.slug, marks=pytest.mark.release("course") if lesson.place > 22 else ())
+        for lesson in built_in()
+    ],
 )
 def test_each_puzzle_is_solved_by_its_solution_but_not_by_waiting_or_watching(slug: str) -> None:
     rules, (start, steps) = puzzle_of(built_in().get(slug)), puzzle(slug)

@@ -21,7 +21,7 @@ from webapp.cli.doctor import check_platforms
 
 __all__ = ["platform"]
 
-pytestmark = pytest.mark.deploy
+pytestmark = pytest.mark.release("open-edx")
 
 REGISTRATION = """
 private_key = "lti.pem"

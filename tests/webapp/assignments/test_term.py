@@ -184,7 +184,7 @@ class Story:
         assert copy.ask("GET", "results")["students"] == []
 
 
-@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.deploy)])
+@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.release("postgresql"))])
 def story(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Story]:
     with ExitStack() as stack:
         postgres = stack.enter_context(Postgres(tmp_path / "postgres")) if request.param == "postgresql" else None

@@ -66,7 +66,7 @@ each_build = pytest.mark.parametrize("challenge", BUILD, ids=lambda challenge: c
 def sample_of(challenges: tuple, count: int) -> pytest.MarkDecorator:
     """Test the first few challenges always, and the others with the long tests."""
     cases = [
-        pytest.param(challenge, id=challenge.slug, marks=[pytest.mark.long] * (i >= count))
+        pytest.param(challenge, id=challenge.slug, marks=[pytest.mark.release("course")] * (i >= count))
         for i, challenge in enumerate(challenges)
     ]
     return pytest.mark.parametrize("challenge", cases)

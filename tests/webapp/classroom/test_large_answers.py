@@ -129,7 +129,7 @@ def test_an_archive_can_have_any_number_of_files(count: int) -> None:
         assert [(name, archive.read(name).decode()) for name in archive.namelist()] == files
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_no_request_builds_much_at_a_time(tmp_path: Path) -> None:
     large = FilledClass(tmp_path, chapters=30, students=200)
     with closing(large.site):

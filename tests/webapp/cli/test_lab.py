@@ -125,7 +125,7 @@ def test_every_process_gets_the_same_report(tmp_path: Path) -> None:
     assert first == second and b"overwrote" in first
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_file_that_takes_too_much_does_not_stop_the_others(tmp_path: Path) -> None:
     (tmp_path / "loops.py").write_text("sum(range(10**15))")
     (tmp_path / "grows.py").write_text("text = 'x' * 10**10")

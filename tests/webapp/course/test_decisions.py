@@ -116,7 +116,7 @@ def claim_of(code: str) -> Callable[[Seen], bool]:
     return CLAIMS[code.removeprefix("question.").replace(".why.", ".")]
 
 
-@pytest.mark.parametrize("seeds", [VARIANTS, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("seeds", [VARIANTS, pytest.param(200, marks=pytest.mark.release("course"))])
 @each_kind
 def test_each_choice_does_what_its_explanation_says(kind: str, seeds: int) -> None:
     (chapter,) = (chapter for chapter in OUTLINE.chapters if kind in chapter.questions)
@@ -139,7 +139,7 @@ def test_each_choice_does_what_its_explanation_says(kind: str, seeds: int) -> No
                 assert not re.search(r"\{|question\.", sentence(said.code, said.facts)), said
 
 
-@pytest.mark.long
+@pytest.mark.release("course")
 @each_kind
 def test_no_luck_changes_what_a_choice_does(kind: str) -> None:
     for question in decisions(kind, VARIANTS):

@@ -113,7 +113,7 @@ def as_stated(question: Question, seed: int) -> RoomStart:
     return replace(start, scenario=replace(start.scenario, settings=stated), seed=seed)
 
 
-@pytest.mark.parametrize("seeds", [4, pytest.param(1000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("seeds", [4, pytest.param(1000, marks=pytest.mark.release("course"))])
 @each_kind
 def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
     monkeypatch: pytest.MonkeyPatch, kind: str, seeds: int
@@ -139,7 +139,9 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
                 assert observed(question, replayed(as_stated(question, seed))) == right, seed
 
 
-@pytest.mark.parametrize("seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(20, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(20, marks=pytest.mark.release("course"))]
+)
 @pytest.mark.parametrize("kind", sorted(PREDICTIONS.keys() - {"gossip_rounds"}))
 def test_no_luck_changes_the_right_choice(kind: str, seeds: int) -> None:
     for seed in range(seeds):
@@ -195,7 +197,7 @@ def test_a_seed_keeps_its_question(kind: str, drawn: list[Prediction]) -> None:
     assert_recorded(__file__, kind, {"first": questions[0], "all": " ".join(map(checksum, questions))})
 
 
-@pytest.mark.long
+@pytest.mark.release("course")
 def test_every_explanation_and_event_is_used() -> None:
     used = {said.code for kind in PREDICTIONS for seed in range(200) for said in sentences_of(draw(kind, seed))}
     # Only a live class asks about the next operation.

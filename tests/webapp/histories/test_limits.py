@@ -44,7 +44,7 @@ def peak_bytes(act: Callable[[], object]) -> int:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", [40_000, pytest.param(1_000_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("size", [40_000, pytest.param(1_000_000, marks=pytest.mark.release("server"))])
 @pytest.mark.parametrize("name", READING)
 def test_reading_takes_linear_time(name: str, size: int) -> None:
     def seconds(size: int) -> float:
@@ -74,7 +74,7 @@ def test_too_much_memory_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [1500, pytest.param(100_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [1500, pytest.param(100_000, marks=pytest.mark.release("server"))])
 def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
     rng = random.Random(count)
     texts = [text_of(name, lines) for name, lines in histories()]

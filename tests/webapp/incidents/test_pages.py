@@ -37,7 +37,11 @@ def test_a_page_has_its_steps_its_fix_and_every_source(server: Server) -> None:
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=pytest.mark.long) if place % 5 else name for place, name in enumerate(INCIDENTS)]
+    "name",
+    [
+        pytest.param(name, marks=pytest.mark.release("course")) if place % 5 else name
+        for place, name in enumerate(INCIDENTS)
+    ],
 )
 def test_a_page_has_the_tested_runs_and_its_last_step_has_the_last_outcome(server: Server, name: str) -> None:
     boot = json.loads(lxml.html.fromstring(fetch(server, f"/incidents/{name}").text).get_element_by_id("boot").text)

@@ -42,7 +42,10 @@ def test_every_goal_has_its_map(lesson: Lesson) -> None:
 
 @pytest.mark.parametrize(
     "lesson",
-    [pytest.param(lesson, id=lesson.slug, marks=SAMPLE_MARKS.get(lesson.slug, pytest.mark.long)) for lesson in LESSONS],
+    [
+        pytest.param(lesson, id=lesson.slug, marks=SAMPLE_MARKS.get(lesson.slug, pytest.mark.release("course")))
+        for lesson in LESSONS
+    ],
 )
 def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: Lesson) -> None:
     report = check(lesson)
@@ -51,7 +54,7 @@ def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: L
 
 @each
 @pytest.mark.parametrize(
-    "learners", [pytest.param(3, marks=pytest.mark.slow), pytest.param(200, marks=pytest.mark.long)]
+    "learners", [pytest.param(3, marks=pytest.mark.slow), pytest.param(200, marks=pytest.mark.release("course"))]
 )
 def test_learners_who_wander_and_then_follow_the_hints_finish_with_true_texts(lesson: Lesson, learners: int) -> None:
     goals = sum(step.is_goal for step in lesson.experiment.steps)

@@ -186,12 +186,12 @@ def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> Non
         pytest.param(
             {"17-odd.html": PROSE.replace('id="write"', 'id="wrote"'), "17-odd.yaml": EXPERIMENT},
             "17-odd.yaml:",
-            marks=pytest.mark.long,
+            marks=pytest.mark.release("course"),
         ),
         pytest.param(
             {"17-odd.html": PROSE, "17-odd.yaml": EXPERIMENT.replace("crash, node: n1", "crash, node: n9")},
             "17-odd.yaml:",
-            marks=pytest.mark.long,
+            marks=pytest.mark.release("course"),
         ),
     ],
 )

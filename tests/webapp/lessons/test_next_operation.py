@@ -146,7 +146,7 @@ SETUPS = {
 }
 
 
-@pytest.mark.parametrize("seeds", [2, pytest.param(50, marks=pytest.mark.long)])
+@pytest.mark.parametrize("seeds", [2, pytest.param(50, marks=pytest.mark.release("course"))])
 @pytest.mark.parametrize("name", SETUPS)
 def test_no_seed_decides_the_answer(name: str, seeds: int) -> None:
     setup = SETUPS[name]

@@ -41,7 +41,7 @@ def levels(write: str, read: str, **more: Any) -> dict[str, Any]:
 
 
 def long(*values: object) -> object:
-    return pytest.param(*values, marks=pytest.mark.long)
+    return pytest.param(*values, marks=pytest.mark.release("server"))
 
 
 @pytest.mark.slow
@@ -70,7 +70,7 @@ def test_failures(cql: str | None, choices: dict[str, Any], expected: str) -> No
     assert survived(qs.assess(cql, **choices)) == expected
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 @pytest.mark.parametrize(
     ("cql", "nodes", "zones", "level"),
     [
@@ -255,7 +255,7 @@ def test_choices_that_do_not_fit_are_refused(cql: Any, choices: dict[str, Any], 
     assert (caught.value.code, caught.value.field) == (code, field)
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 @pytest.mark.parametrize("preset", PRESETS)
 def test_every_preset_has_its_guarantees_and_says_what_it_simplifies(preset: str) -> None:
     result = CliRunner().invoke(main, ["find", "--preset", preset, "--max-runs", "20", "--json"])

@@ -226,7 +226,7 @@ def test_a_mistake_is_refused_at_its_place(marked: str, code: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [2_000, pytest.param(50_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [2_000, pytest.param(50_000, marks=pytest.mark.release("server"))])
 def test_damaged_statements_are_read_or_refused(count: int) -> None:
     draw, read = random.Random(count), 0
     pieces = [*"'\"{}[],:;=$/*-\n\0\ud800İ٣ 0", "$$", "''", "/*", " AND ", " IF ", "'class'", "'replication_factor'"]
@@ -248,7 +248,7 @@ def test_damaged_statements_are_read_or_refused(count: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.release("server")
 @pytest.mark.parametrize(
     "piece",
     ["a@", "'", "''x", "/*", "$", "a", ". ", "CREATE KEYSPACE a ", "x /* ", "'DROP TABLE a'", SIMPLE + ALTER + "};"],

@@ -95,7 +95,7 @@ def fitting_racks(copies: int, nodes: int | None, zones: int | None, nodes_max: 
 
 
 @pytest.mark.parametrize(
-    "count", [5, pytest.param(150, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.long)]
+    "count", [5, pytest.param(150, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.release("server"))]
 )
 def test_without_a_status_an_answer_only_depends_if_the_layouts_disagree(count: int) -> None:
     words = Counter[str]()
@@ -118,7 +118,7 @@ def test_without_a_status_an_answer_only_depends_if_the_layouts_disagree(count: 
 
 
 @pytest.mark.parametrize(
-    "count", [10, pytest.param(150, marks=pytest.mark.slow), pytest.param(2000, marks=pytest.mark.long)]
+    "count", [10, pytest.param(150, marks=pytest.mark.slow), pytest.param(2000, marks=pytest.mark.release("server"))]
 )
 def test_while_a_node_joins_or_leaves_no_certain_answer_is_wrong(count: int) -> None:
     for rng in map(random.Random, range(count)):

@@ -121,7 +121,7 @@ def check_failures(procedure: PrintedProcedure, before: qs.Assessment, after: qs
 
 
 @pytest.mark.parametrize(
-    "count", [8, pytest.param(100, marks=pytest.mark.slow), pytest.param(1000, marks=pytest.mark.long)]
+    "count", [8, pytest.param(100, marks=pytest.mark.slow), pytest.param(1000, marks=pytest.mark.release("server"))]
 )
 def test_advice_improves_its_row_and_names_every_row_that_gets_worse(count: int) -> None:
     seen = Counter[str]()

@@ -208,7 +208,7 @@ def test_in_a_packed_log_the_error_is_in_the_first_line(site: Site) -> None:
     assert site.rooms.owned == {}
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_many_goals_over_a_long_run_are_too_much_work(site: Site) -> None:
     """The limit also counts the work of checking goals, not only their changes."""
     patterns = [Goal(id=f"g{n}", kind="message", where={"fate": "lost", "key": "y"}) for n in range(100)]

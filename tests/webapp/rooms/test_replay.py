@@ -207,7 +207,10 @@ def test_a_fork_continues_like_the_run_and_does_not_affect_it() -> None:
 
 @pytest.mark.parametrize(
     "slug",
-    [pytest.param(lesson.slug, marks=pytest.mark.long if place % 4 else ()) for place, lesson in enumerate(LESSONS)],
+    [
+        pytest.param(lesson.slug, marks=pytest.mark.release("server") if place % 4 else ())
+        for place, lesson in enumerate(LESSONS)
+    ],
 )
 def test_a_fork_continues_the_goals_and_measures_of_a_lesson(slug: str) -> None:
     lesson = LESSONS.get(slug)

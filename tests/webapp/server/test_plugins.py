@@ -88,7 +88,7 @@ def test_an_invented_value_is_a_violation(server: Server) -> None:
         learner.until(lambda: learner.world().get(("verdict", "verdict"), {}).get("word") == "violated")
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_room_survives_a_crash_a_changed_file_and_a_server_without_it(tmp_path: Path) -> None:
     (file := tmp_path / "chain.py").write_text(CHAIN.read_text())
     server = Server(tmp_path / "data", QUORUMSCOPE_PROTOCOLS=str(file))
@@ -118,7 +118,7 @@ def test_a_room_survives_a_crash_a_changed_file_and_a_server_without_it(tmp_path
             server.stop()
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 @pytest.mark.parametrize(
     ("code", "message"),
     [

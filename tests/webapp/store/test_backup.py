@@ -92,7 +92,7 @@ class Working(threading.Thread):
         self._logs.close()
 
 
-@pytest.mark.parametrize("place", ["postgresql", pytest.param("sqlite", marks=pytest.mark.long)], indirect=True)
+@pytest.mark.parametrize("place", ["postgresql", "sqlite"], indirect=True)
 def test_under_load_a_backup_is_consistent_and_restores_on_both_databases(
     place: Place, postgres: Postgres, tmp_path: Path
 ) -> None:
@@ -238,7 +238,7 @@ def test_a_backup_says_what_it_saved_and_replaces_a_file_only_if_forced(whole: b
     assert {path.name for path in tmp_path.iterdir()} == {"backup.gz", "link", "site"}
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_failed_backup_leaves_the_previous_one(whole: bytes, tmp_path: Path) -> None:
     place = Place(tmp_path / "site", None)
     nothing = place.call("backup", str(tmp_path / "backup.gz"))

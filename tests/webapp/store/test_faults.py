@@ -123,7 +123,7 @@ def test_a_server_accepts_nothing_while_its_file_is_gone(tmp_path: Path, is_repl
     assert "was moved, replaced, or deleted" in server.errors
 
 
-@pytest.mark.deploy
+@pytest.mark.release("root")
 @needs_linux
 def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, tmp_path: Path) -> None:
     data = tmp_path / "data"
@@ -184,7 +184,7 @@ def add_large_class(classes: SqlClassStore, logs: SqlLogStore) -> None:
     logs.database.erase_deleted()
 
 
-@pytest.mark.deploy
+@pytest.mark.release("root")
 @needs_linux
 @pytest.mark.parametrize("state", ["running", "stopped", "killed"])
 def test_if_another_program_fills_the_disk_you_can_read_and_delete_classes(tmp_path: Path, state: str) -> None:

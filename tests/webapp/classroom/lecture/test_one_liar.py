@@ -49,7 +49,7 @@ def test_a_liar_fools_ben_even_if_everyone_else_is_faster(size: int) -> None:
     assert not is_stale(size, "", {}, {})
 
 
-@pytest.mark.long
+@pytest.mark.release("course")
 @pytest.mark.parametrize(("size", "liar"), [(size, liar) for size in SIZES for liar in NODES[:size]])
 def test_every_lie_in_the_last_two_messages_in_every_order(size: int, liar: str) -> None:
     students = NODES[:size]
@@ -59,7 +59,7 @@ def test_every_lie_in_the_last_two_messages_in_every_order(size: int, liar: str)
         assert found == is_promised(liar, write, read), (write, read, first, second)
 
 
-@pytest.mark.long
+@pytest.mark.release("course")
 @pytest.mark.parametrize(("size", "liar"), [(size, liar) for size in SIZES for liar in NODES[:size]])
 def test_no_lies_in_the_first_four_messages_are_enough(size: int, liar: str) -> None:
     """The liar taps first, so that it's in every quorum."""

@@ -31,7 +31,9 @@ from webapp.store.log_store import StoreFailed
 
 READ = c.AskQuestion(e.Read("B", "x"))
 RUN_IT = c.AdvanceQuestion("running")
-SEEDS = pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))])
+SEEDS = pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.release("course")) for seed in range(1, 8))]
+)
 
 
 def watch(hall: Hall) -> None:

@@ -103,7 +103,7 @@ def test_a_chapter_has_limits(known: Class) -> None:
     assert known.call("POST", "chapters", chapter_of(nested, nested)).error["field"] == "items"
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_checking_a_chapter_has_limits(known: Class) -> None:
     for items, code in (([sandbox(2000, 10**12)], "too_long"), ([sandbox(2000, 10**6)] * ITEMS_MAX, "large_chapter")):
         assert known.call("POST", "chapters", chapter_of(*items)).error["code"] == code

@@ -113,7 +113,7 @@ def test_showing_a_lesson_never_needs_its_run() -> None:
     assert "<q-run> needs" in checked(prose, EXPERIMENT.replace(", is: 2", "")).problems[0].reason
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_the_server_survives_endless_runs_and_deep_nesting(server: Server) -> None:
     known = new_class(server)
     busy = EXPERIMENT.replace("{type: crash, node: n1}", "{type: workload, rate: 1000}")
@@ -123,7 +123,7 @@ def test_the_server_survives_endless_runs_and_deep_nesting(server: Server) -> No
     assert known.ask("POST", "lesson", FILES)["lesson"]
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_lesson_with_goals_and_a_workload_is_checked_within_a_jobs_time(server: Server) -> None:
     files = {kind: (SHIPPED / f"22-tune-w-r-n.{kind}").read_text() for kind in FILES}
     assert new_class(server).ask("POST", "lesson", files)["lesson"]

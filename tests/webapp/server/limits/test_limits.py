@@ -219,7 +219,7 @@ def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
     assert counters.incr("address-9999", 60) == 1
 
 
-@pytest.mark.deploy
+@pytest.mark.release("workers")
 def test_processes_count_together_or_alone_without_redis() -> None:
     with tempfile.TemporaryDirectory() as folder, Redis(Path(folder)) as redis:
         settings = ServerSettings(new_rooms="4/hour", commands="1/hour", redis_url=redis.url)

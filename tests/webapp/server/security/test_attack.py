@@ -24,15 +24,14 @@ def target(tmp_path_factory: pytest.TempPathFactory) -> Target:
     return Target(tmp_path_factory.mktemp("target"))
 
 
-@pytest.mark.deploy
-@pytest.mark.serial
+@pytest.mark.release("attacks")
 @pytest.mark.parametrize("name", SAMPLE)
 def test_a_sample_of_the_attacks_does_no_harm(target: Target, name: str) -> None:
     outcome = target.run(name)
     assert not outcome.problem, outcome
 
 
-@pytest.mark.long
+@pytest.mark.release("attacks")
 @pytest.mark.parametrize("async_mode", ["eventlet", "gevent"])
 @pytest.mark.parametrize("part", range(PARTS))
 def test_no_attack_does_harm(tmp_path: Path, async_mode: str, part: int) -> None:

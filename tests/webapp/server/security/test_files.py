@@ -66,7 +66,7 @@ def test_files_that_cannot_be_protected_are_logged(old: Path) -> None:
     assert f"warning database_exposed folder={old} mode=0777\n" in run("quorumscope rooms list", old)
 
 
-@pytest.mark.deploy
+@pytest.mark.release("root")
 @needs_root
 def test_files_of_another_user_are_logged(old: Path, tmp_path: Path) -> None:
     database, backup = old / "rooms.sqlite3", tmp_path / "backup.gz"
@@ -79,7 +79,7 @@ def test_files_of_another_user_are_logged(old: Path, tmp_path: Path) -> None:
     assert "quorumscope: other users of this computer can read the backup" in output
 
 
-@pytest.mark.deploy
+@pytest.mark.release("root")
 @needs_root
 def test_what_root_creates_belongs_to_the_owner_of_the_folder(tmp_path: Path) -> None:
     os.chown(tmp_path, 65534, 65534)

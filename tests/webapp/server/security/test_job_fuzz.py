@@ -101,7 +101,7 @@ LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (embedded, 300
 
 
 @pytest.mark.parametrize(
-    ("make", "count"), [*SAMPLES, *(pytest.param(*sample, marks=pytest.mark.long) for sample in LONG)]
+    ("make", "count"), [*SAMPLES, *(pytest.param(*sample, marks=pytest.mark.release("server")) for sample in LONG)]
 )
 def test_a_job_is_answered_or_refused(make: Callable[[Maker], Job], count: int) -> None:
     maker, answered = Maker(1), 0
@@ -118,7 +118,7 @@ def test_odd_values_in_a_jepsen_history(value: str) -> None:
     assert len(json.loads(msgspec.json.encode([*charts, *problems]))) == 1
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_one_run_of_a_search_is_limited() -> None:
     leader = Configure(strategy="leader", failover_us=SECOND // 100)
     with pytest.raises(Refused, match="invalid"):

@@ -147,7 +147,7 @@ def check_cost(read: Callable[[], object], name: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", READERS)
-@pytest.mark.parametrize("count", [12, pytest.param(None, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [12, pytest.param(None, marks=pytest.mark.release("server"))])
 def test_a_reader_accepts_or_refuses_within_its_limits(name: str, count: int | None) -> None:
     valid, read = READERS[name]
     read(json.dumps(valid))

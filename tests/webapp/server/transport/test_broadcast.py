@@ -195,7 +195,7 @@ def test_requests_leave_nothing_for_the_garbage_collector(measured: Server) -> N
     assert collected < events, "less than one object for each"
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_only_the_viewer_who_stops_reading_falls_behind(measured: Server) -> None:
     with Raw(measured, small=True) as slow, Client(measured) as other:
         other.join(lively(slow))

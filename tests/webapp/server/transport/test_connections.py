@@ -30,7 +30,7 @@ pytestmark = pytest.mark.slow
 Serving = Callable[..., Server]
 
 
-@pytest.fixture(params=["eventlet", pytest.param("gevent", marks=pytest.mark.long)])
+@pytest.fixture(params=["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))])
 def serve(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Serving]:
     """Start a server with these settings, once with each server library."""
     with ExitStack() as servers:
@@ -91,7 +91,7 @@ def test_a_connection_without_a_complete_request_is_closed(serve: Serving) -> No
     assert "Traceback" not in server.errors
 
 
-@pytest.mark.deploy
+@pytest.mark.slow
 @needs_linux
 def test_a_connection_that_does_not_read_its_answer_is_closed(serve: Serving) -> None:
     server = serve(QUORUMSCOPE_REQUEST_TIMEOUT=str(TIMEOUT_S))
@@ -138,7 +138,7 @@ def test_idle_connections_do_not_lock_out_others_at_the_same_address(serve: Serv
         until(lambda: still_open(idle) <= 20)
 
 
-@pytest.mark.deploy
+@pytest.mark.slow
 @needs_linux
 def test_idle_connections_from_many_addresses_leave_open_files_for_others(serve: Serving) -> None:
     files = 250

@@ -12,7 +12,7 @@ from tests.support.server import Server
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 
 # test_connections.py has the sample that runs each time.
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.release("server")
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -121,7 +121,7 @@ def test_packets_count_until_they_are_read(session: Session, memory: Memory) -> 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("async_mode", ["eventlet", pytest.param("gevent", marks=pytest.mark.long)])
+@pytest.mark.parametrize("async_mode", ["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))])
 def test_requests_that_wait_for_long_get_their_answers(tmp_path: Path, async_mode: str) -> None:
     challenge = {"command": {"type": "go_to_item", "chapter": "c1", "place": 0}}
     with (
@@ -157,7 +157,7 @@ def test_requests_that_wait_for_long_get_their_answers(tmp_path: Path, async_mod
                 pass
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 @pytest.mark.parametrize("async_mode", ["eventlet", "gevent"])
 def test_a_server_that_was_frozen_keeps_its_connections(tmp_path: Path, async_mode: str) -> None:
     with Server(tmp_path, QUORUMSCOPE_ASYNC=async_mode) as server, Raw(server) as viewer:

@@ -104,7 +104,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kills", [3, pytest.param(100, marks=pytest.mark.long)])
+@pytest.mark.parametrize("kills", [3, pytest.param(100, marks=pytest.mark.release("server"))])
 def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
     rng = random.Random(SEED)
     accepted: list[tuple[int, int, dict[str, Any]]] = []
@@ -201,7 +201,7 @@ def test_branches_their_names_and_comparisons_survive(server: Server) -> None:
         assert client.ask("share", {}) == shared
 
 
-@pytest.mark.long
+@pytest.mark.release("server")
 def test_a_kill_between_writes_damages_no_room(server: Server) -> None:
     """Several rooms are written at the same time, and each log is complete."""
     streams, sockets, rooms = [], [], []

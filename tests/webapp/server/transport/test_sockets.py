@@ -23,7 +23,9 @@ Make = Callable[..., Client]
 ATTEMPTS = {"eventlet": 2, "gevent": 1}
 
 
-@pytest.fixture(scope="module", autouse=True, params=["eventlet", pytest.param("gevent", marks=pytest.mark.long)])
+@pytest.fixture(
+    scope="module", autouse=True, params=["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))]
+)
 def library(request: pytest.FixtureRequest) -> Iterator[str]:
     """Run all servers on each library, including those that the tests start."""
     with pytest.MonkeyPatch.context() as patch:
