@@ -33,7 +33,7 @@ from webapp.histories.verdicts import (
 from webapp.i18n.catalog import sentence
 
 if TYPE_CHECKING:
-    from webapp.rooms.standalone import ShownVerdict
+    from webapp.player.standalone import ShownVerdict
 
 
 class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
@@ -86,7 +86,7 @@ class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
         return self._log
 
     def _shown_verdict(self) -> "ShownVerdict":
-        from webapp.rooms.standalone import shown_verdict
+        from webapp.player.standalone import shown_verdict
 
         return shown_verdict(self, self._guarantee, self.history.operations, self._required_log().until_us)
 

@@ -11,7 +11,7 @@ from engine.model.outcomes import Word
 from engine.model.units import MS, Us
 from quorumscope._errors import unknown_attribute
 from quorumscope._run import LoggedRun
-from webapp.rooms.operation_rows import run_rows
+from webapp.runs.operation_rows import run_rows
 
 # The fields that each answer changes.
 _DETAILS = {"answers", "have", "needed", "effect"}

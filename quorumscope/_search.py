@@ -24,7 +24,7 @@ from webapp.arguments import checked, checked_fields
 from webapp.histories.verdicts import violation_sentence
 
 if TYPE_CHECKING:
-    from webapp.rooms.standalone import ShownVerdict
+    from webapp.player.standalone import ShownVerdict
 
 _LISTED_FAULTS_MAX = 4
 
@@ -57,7 +57,7 @@ class Counterexample(counterexamples.Counterexample, ShowsReplay, frozen=True):
         return self.verdict._run_log()
 
     def _shown_verdict(self) -> "ShownVerdict":
-        from webapp.rooms.standalone import shown_counterexample
+        from webapp.player.standalone import shown_counterexample
 
         verdict = self.verdict
         return shown_counterexample(self, verdict._guarantee, verdict.history.operations, self._required_log().until_us)

@@ -18,12 +18,12 @@ from engine.model.units import Us
 from quorumscope._errors import explained
 from quorumscope._text import Table, as_html, as_markdown, as_text
 from webapp.i18n.catalog import explain
-from webapp.rooms.player_options import DEFAULT_OPTIONS, PlayerOptions, player_options
-from webapp.rooms.scenarios import entries_of, text_of
+from webapp.player.options import DEFAULT_OPTIONS, PlayerOptions, player_options
+from webapp.runs.scenarios import entries_of, text_of
 from webapp.store.log_store import RoomRow
 
 if TYPE_CHECKING:
-    from webapp.rooms.standalone import Playable, ShownVerdict
+    from webapp.player.standalone import Playable, ShownVerdict
 
 # A notebook that doesn't trust an output removes its iframe, and then the fallback shows. A narrow player is upright.
 _OUTPUT = """\
@@ -54,8 +54,8 @@ class RunLog(Struct, frozen=True):
 
     def playable(self) -> "Playable":
         """Return it for a page. Unlike a room, that takes any scenario."""
-        from webapp.rooms.run import Run
-        from webapp.rooms.standalone import Playable
+        from webapp.player.standalone import Playable
+        from webapp.runs.run import Run
 
         row = RoomRow("python", ENGINE_VERSION, "", self.seed, self.until_us)
         return Playable(row, entries_of(self.commands), self.until_us, partial(Run, row, scenario=self.scenario))
@@ -96,7 +96,7 @@ class ShowsRun:
             ValueError: The name has another ending than .html, or there is no run, as in the verdict of a history file.
             OSError: The file can't be written.
         """
-        from webapp.rooms import images
+        from webapp.player import images
 
         if Path(path).suffix.casefold() not in ("", *images.PAGE_SUFFIXES):
             raise ValueError(f'{path}: the name has to end in .html. For an image, write save("run.png").')
@@ -118,7 +118,7 @@ class ShowsRun:
             RuntimeError: Something has to be installed first. The message says how.
             OSError: The file can't be written.
         """
-        from webapp.rooms import images
+        from webapp.player import images
 
         suffix = Path(path).suffix.casefold()
         if suffix in images.PAGE_SUFFIXES:
@@ -144,7 +144,7 @@ class ShowsRun:
         Raises:
             ValueError: There is no run, or it's too long or too large for a link.
         """
-        from webapp.rooms.replay import link_to
+        from webapp.runs.replay import link_to
         from webapp.settings import read_settings
 
         log = self._required_log()
@@ -203,7 +203,7 @@ class ShowsRun:
         return as_html(*self._description())
 
     def _page(self, log: RunLog, options: PlayerOptions, *, is_small: bool = False) -> str:
-        from webapp.rooms.player_files import standalone_page
+        from webapp.player.files import standalone_page
 
         description = self._description_for(options)
         rows = [row for part in description for row in (part.rows if isinstance(part, Table) else [[part]])]
@@ -213,7 +213,7 @@ class ShowsRun:
 
     def _formats(self, options: PlayerOptions | None = None) -> dict[str, str]:
         """Return a notebook's output by media type. Each converter picks one, so each has the verdict."""
-        from webapp.rooms.images import notebook_still
+        from webapp.player.images import notebook_still
 
         log = self._run_log()
         still = None

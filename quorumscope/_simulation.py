@@ -36,7 +36,7 @@ from quorumscope._showing import RunLog, ShowsRun
 from quorumscope._text import Table, as_text
 from webapp.arguments import checked, checked_fields, checked_settings
 from webapp.i18n.catalog import counted
-from webapp.rooms.operation_rows import run_rows
+from webapp.runs.operation_rows import run_rows
 
 # A workload makes thousands of operations on many keys. Tables show only this many.
 OPERATIONS_SHOWN = 20

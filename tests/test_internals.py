@@ -77,7 +77,7 @@ def test_internals_of_eventlet(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_internals_of_python_engineio() -> None:
-    """For the backends and sessions.py in webapp/server/transport, and for webapp/rooms/sockets.py."""
+    """For the backends and sessions.py in webapp/server/transport, and for webapp/rooms/broadcast.py."""
     eio = socketio.Server(async_mode="threading").eio
     # The table has the class for new WebSockets.
     assert isinstance(eio._async["websocket"], type)
@@ -107,7 +107,7 @@ def test_internals_of_python_socketio() -> None:
 
 
 def test_internals_of_pylti1p3next() -> None:
-    """For webapp/assignments/lti/platforms.py, which overrides two private methods to reuse an access token."""
+    """For webapp/lti/platforms.py, which overrides two private methods to reuse an access token."""
     from pylti1p3.service_connector import ServiceConnector
 
     assert parameters(ServiceConnector._get_cached_access_token) == ["self", "scope_key"]

@@ -19,7 +19,7 @@ from engine.model.commands import COMMANDS
 from tests.support import ROOT
 from tests.support.server import CONSOLE
 from tools import reference
-from webapp.rooms.scenarios import row_of
+from webapp.runs.scenarios import row_of
 from webapp.store.log_file import write_log
 
 

@@ -16,10 +16,10 @@ import quorumscope as qs
 from engine.counterexamples.space import FaultKind
 from tests.support.shown_runs import stale_read, unpacked
 from webapp.cli.run import find, run
-from webapp.rooms.player_options import PlayerOptions
-from webapp.rooms.replay import replay_strictly, unpack
-from webapp.rooms.run import LOG_MAX
-from webapp.rooms.standalone import _FAULT_PHRASES
+from webapp.player.options import PlayerOptions
+from webapp.player.standalone import _FAULT_PHRASES
+from webapp.runs.replay import replay_strictly, unpack
+from webapp.runs.run import LOG_MAX
 
 
 def content_of(shown: object) -> dict:
@@ -148,7 +148,7 @@ def test_a_violation_after_more_work_than_a_room_allows_is_still_shown() -> None
 @pytest.mark.slow
 def test_a_long_run_shows_a_part_and_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
     changes_max = 1_000
-    monkeypatch.setattr("webapp.rooms.standalone.CHANGES_MAX", changes_max)
+    monkeypatch.setattr("webapp.player.standalone.CHANGES_MAX", changes_max)
     sim = qs.Simulation(nodes=3, w=3, r=1, latency="EVEN")
     sim.apply(qs.Workload(rate=1000, read_share=0, keys=20))
     sim.run_until(100 * qs.MS)

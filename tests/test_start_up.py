@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-NEEDLESS = {"jinja2", "flask", "webbrowser", "webapp.rooms.run", "webapp.settings"}
+NEEDLESS = {"jinja2", "flask", "webbrowser", "webapp.runs.run", "webapp.settings"}
 
 
 @pytest.mark.slow

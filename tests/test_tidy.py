@@ -168,11 +168,14 @@ SCRIPT_LAYERS = (
     {"rooms/analysis"},
     {"essay", "rooms/inspector", "rooms/time"},
     {"rooms"},
-    {"challenges", "course", "embed", "guarantees", "incidents", "lab"},
+    {"player"},
+    {"guarantees"},
+    {"challenges", "course", "incidents", "lab"},
     {"mycluster", "page.js", "parts.js"},
     {"lessons"},
     {"classroom"},
     {"accounts", "assignments", "sandbox"},
+    {"lti"},
 )
 
 

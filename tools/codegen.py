@@ -32,9 +32,10 @@ from webapp.classroom.lecture.projections import CLASS_VIEWS
 from webapp.classroom.model.commands import CLASS_COMMANDS
 from webapp.classroom.requests import Entered
 from webapp.lessons.lesson import SHIPPED, Library
-from webapp.rooms.commands import ROOM_COMMANDS
-from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
-from webapp.rooms.requests import Peeked, RequestSeen
+from webapp.rooms.answers import Accepted, Branch, Branches, Digest, Joined, Peeked, Shared
+from webapp.rooms.requests import RequestSeen
+from webapp.runs.commands import ROOM_COMMANDS
+from webapp.runs.frames import Frame
 from webapp.server.requests import Done, Error, ErrorAnswer, Reconnect, Rejected
 
 Struct = type[msgspec.Struct]

@@ -13,8 +13,8 @@ from msgspec import Struct
 from webapp.app import create_app
 from webapp.assignments.answers import GradebookReport
 from webapp.challenges.rules import AttackResult, DesignResult
+from webapp.guarantees.counterexamples import Demonstration
 from webapp.histories.charts import CheckedText
-from webapp.rooms.counterexamples import Demonstration
 from webapp.server.endpoints import Attachment, JobStream
 from webapp.server.http.responses import JsonResponse
 from webapp.server.jobs import Job

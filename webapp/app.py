@@ -9,13 +9,16 @@ from webapp.classroom.policy import ClassPolicy
 from webapp.classroom.views import feature as classroom
 from webapp.course.views import feature as course
 from webapp.essay.views import feature as essay
+from webapp.guarantees.views import feature as guarantees
 from webapp.histories.views import feature as histories
 from webapp.incidents.views import feature as incidents
 from webapp.lab.views import feature as lab
 from webapp.lessons.views import feature as lessons
 from webapp.mycluster.views import feature as mycluster
-from webapp.rooms.sockets import Viewer
+from webapp.player.views import feature as player
+from webapp.rooms.broadcast import Viewer
 from webapp.rooms.views import feature as rooms
+from webapp.runs.views import feature as runs
 from webapp.search.views import feature as search
 from webapp.server.feature import Application
 from webapp.server.site import Site
@@ -23,7 +26,10 @@ from webapp.settings import ServerSettings
 
 # Each feature comes after those that it builds on.
 FEATURES = (
+    runs,
     rooms,
+    player,
+    guarantees,
     essay,
     lessons,
     lab,
@@ -51,7 +57,7 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
     app = Application(FEATURES, ClassPolicy, Viewer, settings, async_mode)
     if settings.offers_lti:
         # Its libraries are optional.
-        from webapp.assignments.lti.views import set_up
+        from webapp.lti.views import set_up
 
         set_up(app.site, settings.lti)
     return app, app.site

@@ -28,7 +28,7 @@ OLDEST_BROWSERS: dict[str, str] = json.loads(BROWSERS.read_bytes())
 # Scripts that run on their own, besides those of the pages.
 _OTHERS = (
     "js/local/worker.js",
-    "js/embed/standalone_loader.js",
+    "js/player/standalone_loader.js",
     "js/search/results.js",
     "js/static_site/serverless.js",
 )
@@ -36,11 +36,11 @@ _POLYFILLS = "js/compatibility/polyfills.js"
 # It tells a browser that it's too old, so it must run in all of them.
 _DETECTION = "js/compatibility/detect.js"
 # Other sites load it as a classic script.
-ELEMENT = "js/embed/element.js"
+ELEMENT = "js/player/element.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
 _SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
 # A notebook saves one of these with each output. So they leave out the parts that only a room can load.
-_STANDALONE = ("js/embed/standalone_page.js", "js/embed/standalone_full_page.js")
+_STANDALONE = ("js/player/standalone_page.js", "js/player/standalone_full_page.js")
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")
 
 _LIBRARIES = ("codemirror", "gifenc", "lit", "minisearch", "polyfills", "socket.io-client", "stemmer")

@@ -26,7 +26,7 @@ import msgspec
 from msgspec import Struct
 from picows import WSFrame, WSListener, WSMsgType, WSTransport, ws_connect
 
-from webapp.rooms.commands import Pace
+from webapp.runs.commands import Pace
 
 ANSWER_WITHIN_S = 30.0
 

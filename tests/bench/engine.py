@@ -21,7 +21,7 @@ from engine.model.changes import MessageState
 from engine.model.commands import Command, Configure, Crash, Gossip, Read, Restart, Write
 from tests.bench import quorum_simpy
 from tests.support import ROOT
-from webapp.rooms.replay import replay
+from webapp.runs.replay import replay
 from webapp.store.log_store import Entry, RoomRow
 
 # Sizes of logs and runs, to show how the time grows.

@@ -39,8 +39,8 @@ from webapp.classroom.model.chapters import BUILT_IN
 from webapp.classroom.model.commands import MEMBERS_MAX
 from webapp.classroom.people.admission import new_token_id
 from webapp.rooms.registry import new_id
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 from webapp.settings import from_environment
 from webapp.store import tables
 from webapp.store.log_store import ClassEntry, Entry

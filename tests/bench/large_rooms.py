@@ -29,9 +29,9 @@ from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
 from tests.support.rooms import Site
 from tests.support.server import UNLIMITED, Server
 from webapp.lessons.lesson import built_in
-from webapp.rooms.replay import pack
-from webapp.rooms.run import KEYS_MAX, LOG_MAX
-from webapp.rooms.scenarios import entries_of, text_of
+from webapp.runs.replay import pack
+from webapp.runs.run import KEYS_MAX, LOG_MAX
+from webapp.runs.scenarios import entries_of, text_of
 from webapp.store.log_store import Entry, RoomRow
 
 REPEATS = 100

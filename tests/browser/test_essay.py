@@ -16,7 +16,7 @@ from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, live
 from tests.support.browser.webkit import NARROW, WebKit
 from tests.support.server import Server
 from tools.essay.figures import figures
-from webapp.rooms.replay import replay_strictly, unpack
+from webapp.runs.replay import replay_strictly, unpack
 
 pytestmark = pytest.mark.browser
 

@@ -15,8 +15,8 @@ from tests.support.browser.lecture_hall import check_pages, open_assignments, op
 from tests.support.browser.pages import PHONE, Open, shown_text
 from tests.support.classroom import new_class
 from tests.support.server import Server
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 from webapp.store.log_store import Entry
 
 pytestmark = pytest.mark.browser

@@ -31,7 +31,7 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # The verdict isn't in the first part of this run.
-    monkeypatch.setattr("webapp.rooms.standalone.CHANGES_MAX", 30)
+    monkeypatch.setattr("webapp.player.standalone.CHANGES_MAX", 30)
     sim = stale_read("<plüm\x01>")
     sim.write("cart", "later")
     sim.run()

@@ -18,7 +18,7 @@ from tests.support.browser.sandbox import act, branch, room
 from tests.support.classroom import chapter_of, new_class
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK
-from webapp.rooms.scenarios import text_of
+from webapp.runs.scenarios import text_of
 
 pytestmark = pytest.mark.browser
 

@@ -51,8 +51,8 @@ from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_of
 from tests.support.vocabulary import TRANSLATED
 from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
-from webapp.rooms.replay import replay
-from webapp.rooms.scenarios import text_of
+from webapp.runs.replay import replay
+from webapp.runs.scenarios import text_of
 from webapp.static_site import build, read_files
 from webapp.static_site.build import POLICY
 from webapp.store.log_store import RoomRow

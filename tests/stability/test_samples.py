@@ -27,8 +27,8 @@ from webapp.cli import main
 from webapp.course.question_kinds import KINDS
 from webapp.lab.exercises import exercises, read_exercise
 from webapp.lessons.lesson import built_in
-from webapp.rooms.replay import replay, unpack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import replay, unpack
+from webapp.runs.scenarios import row_of
 from webapp.store.log_file import read_log
 from webapp.store.log_store import Entry, RoomRow
 

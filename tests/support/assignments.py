@@ -14,7 +14,7 @@ from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.lessons.lesson import built_in, cue_us
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry
 

@@ -19,9 +19,9 @@ from tests.support.school import run_once
 from tests.support.server import UNLIMITED, create_database
 from webapp.app import create_app
 from webapp.assignments.hand_ins import HandIns
-from webapp.assignments.lti.grades import Reconciler
-from webapp.assignments.lti.invitations import invite
 from webapp.classroom.registry import Classes
+from webapp.lti.grades import Reconciler
+from webapp.lti.invitations import invite
 from webapp.settings import from_environment
 from webapp.store.platform_store import PlatformStore
 

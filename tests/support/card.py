@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
+from webapp.guarantees.walkthrough import Walkthrough
 from webapp.i18n.catalog import sentence
-from webapp.rooms.walkthrough import Walkthrough
 
 
 def seeds(short: int, long: int) -> list[Any]:

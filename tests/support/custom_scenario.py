@@ -7,7 +7,7 @@ from engine.model.changes import Change, GoalState, MeasureState
 from engine.model.commands import Configure, Write
 from engine.model.goals import Goal, Measure
 from engine.model.scenario import Scripted
-from webapp.rooms.scenarios import text_of
+from webapp.runs.scenarios import text_of
 from webapp.store.log_store import RoomRow
 
 OWN = Scenario(

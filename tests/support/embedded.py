@@ -7,8 +7,8 @@ from lxml import html
 from engine import Scripted
 from engine.model.commands import Command
 from webapp.paths import TEMPLATES
-from webapp.rooms.embed import EmbedRequest
-from webapp.rooms.jobs import StreamEmbed
+from webapp.player.embed import EmbedRequest
+from webapp.player.jobs import StreamEmbed
 
 
 class EmbeddedRun:

@@ -9,7 +9,7 @@ import msgspec
 import psutil
 
 from engine import ENGINE_VERSION
-from webapp.rooms.jobs import PredictStaleness
+from webapp.runs.jobs import PredictStaleness
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import Pool
 from webapp.store.log_store import Entry, RoomRow

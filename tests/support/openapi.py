@@ -17,9 +17,9 @@ from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.people.cookies import WantedCookies
 from webapp.classroom.requests import InClass
 from webapp.course.on_call import WorkTicket
+from webapp.guarantees.searching import FindCounterexample
 from webapp.lessons.lesson import LessonFiles
-from webapp.rooms.embed import EmbedRequest
-from webapp.rooms.searching import FindCounterexample
+from webapp.player.embed import EmbedRequest
 from webapp.server.endpoints import NDJSON, Attachment, JobStream, Route
 from webapp.server.requests import ErrorAnswer
 

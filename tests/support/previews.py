@@ -18,9 +18,9 @@ from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, clus
 from webapp.incidents.catalog import RUNS, SEED
 from webapp.lessons.lesson import SHIPPED, Lesson, Library, begins_us
 from webapp.paths import STATIC
-from webapp.rooms.replay import stream
-from webapp.rooms.run import SPREAD
-from webapp.rooms.scenarios import log_of
+from webapp.runs.replay import stream
+from webapp.runs.run import SPREAD
+from webapp.runs.scenarios import log_of
 
 PICTURES = STATIC / "pictures"
 FOLDERS = ("lessons", "challenges", "incidents", "essay")

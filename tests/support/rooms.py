@@ -10,10 +10,11 @@ from engine.model.changes import OperationState
 from engine.model.commands import Configure, Crash, Gossip, Read, Restart, Write
 from engine.model.outcomes import Refused
 from tests.support.server import create_database
-from webapp.rooms.commands import Pause, RunClock, SetSpeed, Step
-from webapp.rooms.frames import Frame
-from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.clock import RoomTicker
+from webapp.rooms.registry import Rooms
 from webapp.rooms.sharing import Sharing
+from webapp.runs.commands import Pause, RunClock, SetSpeed, Step
+from webapp.runs.frames import Frame
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import metadata

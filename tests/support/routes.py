@@ -30,10 +30,10 @@ from tests.support.oidc_provider import rsa_key
 from tests.support.server import UNLIMITED, Server
 from tests.support.services import free_port
 from webapp.app import create_app
-from webapp.assignments.lti.launches import CLAIM
 from webapp.classroom.model.commands import CLASS_COMMANDS
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.lti.launches import CLAIM
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 from webapp.settings import from_environment
 
 # A request may wait behind a hundred exports.

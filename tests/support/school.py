@@ -22,8 +22,8 @@ from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.people.personal_data import erase_student
 from webapp.classroom.registry import Classes
 from webapp.lessons.lesson import built_in
-from webapp.rooms.commands import RoomCommand
-from webapp.rooms.run import Run
+from webapp.runs.commands import RoomCommand
+from webapp.runs.run import Run
 from webapp.server.jobs import Answer, Job
 from webapp.store.log_store import ClassEntry
 from webapp.store.sql_store import SqlClassStore

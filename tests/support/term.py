@@ -19,8 +19,8 @@ from webapp.challenges.catalog import BREAK
 from webapp.classroom.own_chapters.own_lessons import parsed
 from webapp.lessons.lesson import LessonFiles, cue_us
 from webapp.lessons.outline import CourseChapter
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 
 HOUR_MS = 3_600_000
 

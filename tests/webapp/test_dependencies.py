@@ -66,8 +66,9 @@ def test_nothing_assigns_to_another_objects_function() -> None:
     assert set(replaced_functions(ROOT / "webapp")) == LIBRARY_PATCHES
 
 
-def test_rooms_do_not_know_that_classes_exist() -> None:
-    for file in (ROOT / "webapp" / "rooms").rglob("*.py"):
+@pytest.mark.parametrize("package", ["runs", "rooms", "player", "guarantees"])
+def test_rooms_do_not_know_that_classes_exist(package: str) -> None:
+    for file in (ROOT / "webapp" / package).rglob("*.py"):
         assert not [word for word in ("class_id", "classroom") if word in file.read_text().lower()], file
 
 
@@ -101,7 +102,8 @@ def test_the_call_stack_of_a_write(tmp_path: Path, in_class: bool) -> None:
     assert list(dict.fromkeys(file for file, _ in stack)) == [
         "webapp/server/transport/sockets.py",
         *(["webapp/classroom/policy.py"] if in_class else []),
-        *(f"webapp/rooms/{name}.py" for name in ("sockets", "requests", "registry", "room", "run")),
+        *(f"webapp/rooms/{name}.py" for name in ("sockets", "requests", "registry", "room")),
+        "webapp/runs/run.py",
         "engine/simulation.py",
     ]
     assert any(file.startswith("webapp/classroom/") for file in touched) == in_class

@@ -23,8 +23,8 @@ from engine.model.changes import (
 from engine.model.commands import Command, Configure, Crash, Read, Restart, Slow, Write
 from engine.model.units import MS, SECOND, Us
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.run import Run
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.run import Run
+from webapp.runs.scenarios import RoomStart
 
 # The key that a sandbox shows first.
 KEY = "x"

@@ -6,7 +6,7 @@ from msgspec import Meta
 
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.model.outcomes import Refused
-from webapp.rooms.searching import SEARCH_FAULTS_MAX
+from webapp.guarantees.searching import SEARCH_FAULTS_MAX
 from webapp.server.jobs import Emit, Job
 
 if TYPE_CHECKING:

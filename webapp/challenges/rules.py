@@ -25,9 +25,9 @@ from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario, Scripted
 from engine.model.sentence import Sentence
 from engine.model.units import Us
-from webapp.rooms import replay
-from webapp.rooms.scenarios import log_of
-from webapp.rooms.walkthrough import Walkthrough, walkthrough
+from webapp.guarantees.walkthrough import Walkthrough, walkthrough
+from webapp.runs import replay
+from webapp.runs.scenarios import log_of
 
 CHANGES_MAX = 20_000
 # In a challenge, every message takes 1 ms.

@@ -16,16 +16,16 @@ from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judg
 from webapp.classroom.model.chapters import ChallengeItem, QuestionItem, without_best_attack
 from webapp.classroom.model.events import ShownSolution
 from webapp.course.question_kinds import draw
+from webapp.guarantees.searching import SEARCH_FAULTS_MAX
+from webapp.guarantees.walkthrough import Walkthrough
 from webapp.lab.exercises import read_exercise
 from webapp.lessons.experiment import Experiment
 from webapp.lessons.lesson import Player
 from webapp.lessons.puzzle import Puzzle
 from webapp.lessons.question import ask_next
 from webapp.lessons.ways import Way, rehearse
-from webapp.rooms.replay import replay, replay_strictly, unpack
-from webapp.rooms.scenarios import scenario_of
-from webapp.rooms.searching import SEARCH_FAULTS_MAX
-from webapp.rooms.walkthrough import Walkthrough
+from webapp.runs.replay import replay, replay_strictly, unpack
+from webapp.runs.scenarios import scenario_of
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_file import LogFileError, read_log
 from webapp.store.log_store import Entry, RoomRow

@@ -9,9 +9,9 @@ from webapp.classroom.people.access import Access
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, InClass
 from webapp.classroom.sockets import ClassSockets
+from webapp.rooms.broadcast import Viewer
 from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Copy, Join, Peek, Seen, SendCommand
-from webapp.rooms.sockets import Viewer
 from webapp.server.endpoints import Parts
 from webapp.server.policy import Handler
 from webapp.store.log_store import RoomRow

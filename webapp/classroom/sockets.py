@@ -8,7 +8,8 @@ from webapp.classroom.model.commands import creates_room
 from webapp.classroom.people.access import Access, current
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, Entered, InClass
-from webapp.rooms.sockets import RoomSockets, Viewer
+from webapp.rooms.broadcast import Viewer
+from webapp.rooms.sockets import RoomSockets
 from webapp.server.requests import Done, rejected
 from webapp.server.site import Site
 from webapp.store.log_store import StoreFailed

@@ -62,10 +62,11 @@ from webapp.lessons.outline import NUMBERS
 from webapp.lessons.question import NextOperation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import setup_of
 from webapp.rooms.sharing import detached
-from webapp.rooms.views import sandbox_boot, scenario_summary
+from webapp.rooms.views import sandbox_boot
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import setup_of
+from webapp.runs.views import scenario_summary
 from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
 from webapp.server.http import responses

@@ -24,7 +24,7 @@ from webapp.histories.guarantees import GUARANTEES, Evidence, judge_guarantee
 from webapp.i18n.catalog import explain, sentence
 
 if TYPE_CHECKING:
-    from webapp.rooms.run import Run
+    from webapp.runs.run import Run
 
 STDIN = "-"
 
@@ -161,7 +161,7 @@ def _open(file: str) -> io.BufferedReader | None:
     # Files don't need these, which take longer to import than most histories take to check.
     from engine import SCENARIOS
     from webapp.cli.options import neither_scenario_nor_file
-    from webapp.rooms.scenarios import row_of
+    from webapp.runs.scenarios import row_of
     from webapp.store.log_file import write_log
 
     if file not in SCENARIOS:

@@ -287,9 +287,9 @@ def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Findi
 def check_platforms(path: Path | None, store: PlatformStore | None = None) -> Iterator[Finding]:
     """Fetch the keys of each learning platform, as for a launch, and an access token, as for a grade."""
     # Only a site with LTI has its libraries.
-    from webapp.assignments.lti.launches import SCORE_SCOPE
-    from webapp.assignments.lti.outgoing import failure_reason
-    from webapp.assignments.lti.platforms import Platforms, fetch_keys
+    from webapp.lti.launches import SCORE_SCOPE
+    from webapp.lti.outgoing import failure_reason
+    from webapp.lti.platforms import Platforms, fetch_keys
 
     try:
         platforms = Platforms(path, store)

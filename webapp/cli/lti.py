@@ -16,7 +16,7 @@ from webapp.store.platform_store import PlatformStore
 from webapp.store.schema import is_upgraded
 
 if TYPE_CHECKING:
-    from webapp.assignments.lti.platforms import Platforms
+    from webapp.lti.platforms import Platforms
 
 
 @contextmanager
@@ -28,7 +28,7 @@ def _open_platforms() -> Iterator[tuple[Stores, PlatformStore, "Platforms"]]:
             fail(f"LTI needs another library. Run this, and then restart the server: {install_command('site')}")
         if not is_upgraded(stores.rooms.database):
             fail("the database is from an earlier version. Start this version's server, which upgrades it.")
-        from webapp.assignments.lti.platforms import Platforms
+        from webapp.lti.platforms import Platforms
 
         store = PlatformStore(stores.rooms.database, wall_ms)
         try:
@@ -48,7 +48,7 @@ def lti() -> None:
 def invite(days: int) -> None:
     """Print an address with which one platform can register."""
     with _open_platforms() as (stores, store, _):
-        from webapp.assignments.lti import invitations
+        from webapp.lti import invitations
 
         invitation = invitations.invite(store, stores.classes.secret("lti"), days * DAY_MS // 1000)
     click.echo(f"{stores.settings.address}/lti/register?invitation={invitation}")

@@ -14,8 +14,8 @@ from engine.model.spelling import nearest
 from engine.simulation import SEED_MAX
 from webapp.arguments import checked, message_of
 from webapp.cli.console import OneOf, fail
-from webapp.rooms.embed import parse_settings
-from webapp.rooms.player_options import THEMES, VIEWS, PlayerOptions, player_options
+from webapp.player.embed import parse_settings
+from webapp.player.options import THEMES, VIEWS, PlayerOptions, player_options
 
 # These settings have their own options. --w 1 is short for --set w=1.
 _SHORTCUTS = ("n", "w", "r", "nodes", "latency")

@@ -69,6 +69,7 @@ from webapp.cli.options import (
     takes_settings,
 )
 from webapp.cli.status import Status, status_help
+from webapp.guarantees.remedies import Database, remedies
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, violation_sentence
 from webapp.i18n.catalog import ENGLISH, counted, narrate, sentence
@@ -76,14 +77,14 @@ from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.cql import BYTES_MAX
 from webapp.mycluster.status import REAL_NODES_MAX
-from webapp.rooms import images, replay
-from webapp.rooms.operation_rows import run_rows
-from webapp.rooms.player_files import standalone_page
-from webapp.rooms.player_options import PlayerOptions
-from webapp.rooms.remedies import Database, remedies
-from webapp.rooms.run import Run
-from webapp.rooms.scenarios import log_of, row_of, text_of, with_settings
-from webapp.rooms.standalone import Playable, ShownVerdict, shown_counterexample
+from webapp.player import images
+from webapp.player.files import standalone_page
+from webapp.player.options import PlayerOptions
+from webapp.player.standalone import Playable, ShownVerdict, shown_counterexample
+from webapp.runs import replay
+from webapp.runs.operation_rows import run_rows
+from webapp.runs.run import Run
+from webapp.runs.scenarios import log_of, row_of, text_of, with_settings
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 

@@ -21,8 +21,8 @@ from webapp.course.question_kinds import KINDS
 from webapp.i18n.catalog import counted
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Library, built_in
-from webapp.rooms.replay import replay_strictly, unpack
-from webapp.rooms.scenarios import is_from_other_engine
+from webapp.runs.replay import replay_strictly, unpack
+from webapp.runs.scenarios import is_from_other_engine
 from webapp.store.schema import REVISION, revision_of
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 

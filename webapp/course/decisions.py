@@ -19,7 +19,7 @@ from engine.model.sentence import Sentence
 from engine.model.units import DAY, MS, SECOND, Us
 from webapp.course.drafts import DATACENTERS, FAR_US, QuestionDraft, cut_off, read, write
 from webapp.lessons.question import KEY, MARGIN_US, FinishedRun, QuestionCard, RightAnswer, WrongChoice, read_result
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 
 
 class Option(Struct, frozen=True):

@@ -22,7 +22,7 @@ from webapp.lessons.question import (
     FinishedRun,
     Question,
 )
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 
 FRUIT = ("apple", "cherry", "fig", "grape", "lemon", "mango", "peach", "pear", "plum")
 DATACENTERS = lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3})

@@ -30,7 +30,7 @@ from webapp.lessons.question import (
     ask,
     card_of,
 )
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 
 
 class Prediction(Struct, frozen=True):

@@ -16,7 +16,7 @@ from webapp.lessons.lesson import Lesson, Library
 from webapp.lessons.outline import NUMBERS, OUTLINE, CourseChapter, CourseLesson, ExtraKind, lesson_before
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_summary
-from webapp.rooms.views import scenario_summary
+from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 from webapp.server.site import Site, site

@@ -21,7 +21,7 @@ from engine.model.changes import Fact
 from engine.model.operations import OPERATION_TYPES
 from webapp.histories.files import read_room_log
 from webapp.histories.verdicts import Coverage, Judgment, judge, witness_of
-from webapp.rooms.run import WORK_MAX
+from webapp.runs.run import WORK_MAX
 from webapp.store.log_file import LOG_START
 
 # Enough for every position of a bar in the widest drawing.

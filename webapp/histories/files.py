@@ -17,7 +17,7 @@ from webapp.i18n.catalog import sentence
 from webapp.store.log_file import LOG_START, LogFileError, read_log
 
 if TYPE_CHECKING:
-    from webapp.rooms.run import Run
+    from webapp.runs.run import Run
 
 OnReplay: TypeAlias = Callable[["Run", list[Change]], None]
 
@@ -97,8 +97,8 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None, on_rep
     """
     # Other files don't need rooms, which take longer to import than most histories take to check.
     from engine.checks.judge import is_evidence
-    from webapp.rooms import replay
-    from webapp.rooms.run import Run
+    from webapp.runs import replay
+    from webapp.runs.run import Run
 
     try:
         row, entries = read_log(log, name)

@@ -9,9 +9,9 @@ from msgspec import structs, to_builtins
 from engine.model.units import MS
 from webapp.i18n.languages import current_language
 from webapp.incidents.catalog import INCIDENTS, RUNS, SEED, steps_of
-from webapp.rooms.replay import pack, stream
-from webapp.rooms.scenarios import log_of
-from webapp.rooms.views import scenario_summary
+from webapp.runs.replay import pack, stream
+from webapp.runs.scenarios import log_of
+from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 

@@ -26,7 +26,7 @@ from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, Le
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
 from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
-from webapp.rooms.scenarios import text_of
+from webapp.runs.scenarios import text_of
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
 _PARTS = {"goals": ("tasks", "proofs", "impossible"), "measures": ("numbers", "situation", "near")}

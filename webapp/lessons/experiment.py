@@ -17,7 +17,7 @@ from engine.model.goals import Goal, Measure, Pattern, Scalar
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX, Count
 from engine.model.values import ClientId
-from webapp.rooms.commands import SPEED_DEFAULT, Speed, Stop
+from webapp.runs.commands import SPEED_DEFAULT, Speed, Stop
 
 _S = TypeVar("_S")
 

@@ -49,10 +49,10 @@ from webapp.lessons.experiment import (
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.prose import Prose
 from webapp.paths import CONTENT
-from webapp.rooms.commands import SetStops
-from webapp.rooms.replay import first_frame
-from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.commands import SetStops
+from webapp.runs.replay import first_frame
+from webapp.runs.run import WORK_MAX, Run
+from webapp.runs.scenarios import RoomStart
 
 # A script waits this long before the first command, in wall-clock time, so that learners see the starting point.
 LEAD_S = 0.4

@@ -11,10 +11,10 @@ from engine.model.outcomes import Refused
 from engine.model.settings import named
 from engine.model.units import SECOND, Us
 from webapp.lessons.lesson import PATIENCE_S, Lesson
-from webapp.rooms.commands import COMMAND_DECODER
-from webapp.rooms.replay import blaming_lines
-from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import is_from_other_engine, scenario_of, setup_of, text_of
+from webapp.runs.commands import COMMAND_DECODER
+from webapp.runs.replay import blaming_lines
+from webapp.runs.run import WORK_MAX, Run
+from webapp.runs.scenarios import is_from_other_engine, scenario_of, setup_of, text_of
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 

@@ -30,7 +30,7 @@ from engine.model.settings import majority, named
 from engine.model.units import MS, Us
 from engine.simulation import Simulation
 from webapp.i18n.catalog import rounded
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 
 # The key that questions are about.
 KEY = "x"

@@ -19,8 +19,9 @@ from webapp.lessons.outline import ANSWERS, NUMBERS
 from webapp.lessons.prose import TERMS
 from webapp.lessons.rendering import plain_translation, render
 from webapp.lessons.requests import LESSON_REQUESTS, OpenLesson
-from webapp.rooms.frames import Joined
-from webapp.rooms.sockets import RoomSockets, Viewer
+from webapp.rooms.answers import Joined
+from webapp.rooms.broadcast import Viewer
+from webapp.rooms.sockets import RoomSockets
 from webapp.rooms.views import sandbox_boot
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page

@@ -19,8 +19,8 @@ from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Player
 from webapp.lessons.maps import THINK_S
 from webapp.lessons.puzzle import is_allowed, moves_in, settings_of, without_current
-from webapp.rooms.replay import Checkpoint
-from webapp.rooms.run import Run
+from webapp.runs.replay import Checkpoint
+from webapp.runs.run import Run
 from webapp.store.log_store import Entry, RoomRow
 
 Way: TypeAlias = list[Command]

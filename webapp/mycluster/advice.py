@@ -17,6 +17,7 @@ from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.values import ReadLevel, WriteLevel
 from engine.protocols.levels import is_local
+from webapp.guarantees.remedies import ENOUGH_COPIES, database_of
 from webapp.mycluster.card import GRACE_MIN_S, SHORT_GRACE, causes, reason_of
 from webapp.mycluster.cluster import MyCluster, cluster_of
 from webapp.mycluster.cql import ANY_TABLE, Keyspace
@@ -24,7 +25,6 @@ from webapp.mycluster.effects import Effect, Standing, gains, grade, losses
 from webapp.mycluster.layout import is_changing
 from webapp.mycluster.procedures import ClusterChange, Migration, ProcedureStep
 from webapp.mycluster.summary import phrase
-from webapp.rooms.remedies import ENOUGH_COPIES, database_of
 
 # Cassandra allows no others. That also keeps a stranger's link from adding anything to a command.
 _NAME = re.compile(r"\w+", re.ASCII)

@@ -12,6 +12,7 @@ from engine.model.changes import ClusterState, OperationState, operations_in
 from engine.model.commands import OperationCommand, Read, Write
 from engine.model.sentence import Sentence
 from engine.model.units import MS, SECOND
+from webapp.guarantees.remedies import Database, database_of
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.mycluster.advice import Advisor, Procedure
 from webapp.mycluster.card import FAILS_NOW, SHORT_NAMES, claim_of, real_rows, reason_of
@@ -19,7 +20,6 @@ from webapp.mycluster.cluster import MyCluster
 from webapp.mycluster.effects import Effect
 from webapp.mycluster.failures import Failure, FailureCases, cases_of
 from webapp.mycluster.summary import listed, phrase, summary
-from webapp.rooms.remedies import Database, database_of
 
 SAMPLES_MAX = 1_000
 # The most samples times replicas. That takes a browser a few seconds.

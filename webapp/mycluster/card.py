@@ -11,13 +11,13 @@ from engine.model.guarantees import Guarantee
 from engine.model.sentence import Sentence
 from engine.model.units import SECOND
 from engine.protocols.levels import is_local
+from webapp.guarantees.remedies import ENOUGH_COPIES, Database, remedies
 from webapp.mycluster.cluster import MyCluster, copies_in, with_table
 from webapp.mycluster.cql import CqlTable
 from webapp.mycluster.failures import FailureCases, cases_of
 from webapp.mycluster.layout import to_simulate
 from webapp.mycluster.summary import listed, phrase
 from webapp.mycluster.tokens import printable
-from webapp.rooms.remedies import ENOUGH_COPIES, Database, remedies
 
 SHORT_NAMES: dict[Guarantee, str] = {
     "availability": "available",

@@ -15,6 +15,7 @@ from engine.model.units import DAY, MS, SECOND
 from engine.model.values import Level, ReadLevel, WriteLevel
 from engine.protocols.levels import block_for
 from engine.scenarios.presets import PRESETS, for_watching
+from webapp.guarantees.remedies import has_read_level
 from webapp.mycluster.cql import CqlTable, Keyspace, check_length, mentions_schema, read_keyspace
 from webapp.mycluster.layout import (
     RealDatacenter,
@@ -25,9 +26,8 @@ from webapp.mycluster.layout import (
     with_even_racks,
 )
 from webapp.mycluster.status import REAL_NODES_MAX, Status, StatusRow, read_status, storing, write_status
-from webapp.rooms.commands import SPEED_DEFAULT
-from webapp.rooms.remedies import has_read_level
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.commands import SPEED_DEFAULT
+from webapp.runs.scenarios import RoomStart
 
 LEVEL_DEFAULT = "QUORUM"
 # Only for the simulation. No answer about failures relies on it.

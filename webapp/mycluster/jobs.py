@@ -6,7 +6,7 @@ from engine.model.changes import Fact
 from engine.model.outcomes import Refused
 from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
-from webapp.rooms.replay import pack
+from webapp.runs.replay import pack
 from webapp.server.jobs import Emit, Job
 
 

@@ -5,11 +5,11 @@ from collections.abc import Iterable, Iterator
 from engine.model.changes import ClusterState, Fact
 from engine.model.sentence import Sentence
 from engine.model.units import SECOND
+from webapp.guarantees.remedies import ENOUGH_COPIES
 from webapp.mycluster.cluster import GRACE_MAX_US, MyCluster, copies_in, has_levels
 from webapp.mycluster.cql import FEATURES, Keyspace
 from webapp.mycluster.layout import RealDatacenter, is_changing
 from webapp.mycluster.tokens import printable
-from webapp.rooms.remedies import ENOUGH_COPIES
 
 NAMES_MAX = 20
 

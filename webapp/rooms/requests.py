@@ -1,4 +1,4 @@
-"""The socket events about rooms, and their answers. Changes in a room are only sent as frames.
+"""The socket events about rooms, and what each one does.
 
 The browser's types (static/js/wire.d.ts) are generated from these types.
 """
@@ -13,12 +13,13 @@ from msgspec import Meta, Struct, structs
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.i18n.catalog import Language
-from webapp.rooms.commands import RoomCommand, RoomId
-from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
+from webapp.rooms.answers import Accepted, Branches, Digest, Joined, Peeked, Shared
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import LINK_MAX, PACKED_MAX
-from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
+from webapp.runs.commands import RoomCommand, RoomId
+from webapp.runs.frames import Frame
+from webapp.runs.replay import LINK_MAX, PACKED_MAX
+from webapp.runs.scenarios import RoomStart
 from webapp.server.requests import SocketRequest, register_status
 
 Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
@@ -162,13 +163,6 @@ ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
 
 class RequestSeen(Struct, frozen=True):
     """Event `request_seen`: the server asks which frames you have read. Reply immediately with `seen`."""
-
-
-class Peeked(Struct, frozen=True):
-    """The answer to `peek`: a frame with the full state."""
-
-    frame: Frame
-    accepted: bool = True
 
 
 RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest

@@ -2,28 +2,24 @@
 
 import math
 import secrets
-from collections.abc import Callable, Hashable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Generic, TypeAlias, TypeVar
+from typing import TypeAlias
 
 from engine.checks.monitored import SLICE
 from engine.model.changes import Change
 from engine.model.units import SECOND, Us
-from webapp.rooms.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
-from webapp.rooms.frames import Accepted, Frame
+from webapp.rooms.answers import Accepted
 from webapp.rooms.ownership import Loaded
-from webapp.rooms.run import Comparison, Run
-from webapp.server.memory import CLASS_ROOM, ROOM, Memory, Reservation, memory_full
+from webapp.runs.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
+from webapp.runs.frames import Frame
+from webapp.runs.run import Comparison, Run
+from webapp.server.memory import Reservation
 from webapp.store.log_store import LogStore, RoomRow
 
 # The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
 # private sandboxes in a lecture hall can't take anything from the lecture.
 Tenant: TypeAlias = tuple[str, bool]
-
-# Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
-CHANGES_PER_TICK = 1_000
 
 # Limit for changes per frame in the history of a comparison cluster.
 COMPARISON_CHANGES_MAX = 2_000
@@ -34,107 +30,11 @@ COMPARISON_HISTORY_MAX = 30_000
 # command. That leaves a gap between two operations, but doesn't fill the run with a viewer's reading time.
 REST_AFTER_S = 1.0
 
-# New rooms leave this part of a network's share of memory to those that are running.
-GROWTH_MARGIN = 0.06
 # A realm's resting rooms become evictable once less than this part of their limit is free.
 RESTING_MARGIN = 0.25
-NEW_ROOM_BYTES = 250_000
-MEMORY_WAIT_S = 30
-# Rooms get another part of the share to finish what they do, unless they're larger than a lesson's.
+# Rooms may exceed their share of memory by this part to finish what they do, unless they're larger than a lesson's.
 FINISHING_MARGIN = 0.12
 FINISHING_BYTES_MAX = 3_000_000
-
-CACHED_RUNS_MAX = 20
-
-T = TypeVar("T")
-
-
-@dataclass
-class Quotas:
-    """Each network's share of a process's time and memory for rooms.
-
-    By default, there's only one visitor, who never waits.
-
-    Attributes:
-        turn: Returns the context for a replay. It waits for the visitor's turn, and inside it, ``yield_control`` may
-            raise Refused. Don't load a room in there: another request may be loading it, and waiting for this turn.
-        address: Returns the network that the current request comes from.
-        sleep: Waits for a number of seconds, and lets other tasks run.
-        holder: Returns the owner of its access token, or "".
-    """
-
-    turn: Callable[..., AbstractContextManager[None]] = lambda **_options: nullcontext()
-    address: Callable[[], str] = str
-    holder: Callable[[], str] = str
-    memory: Memory = field(default_factory=Memory)
-    sleep: Callable[[float], object] = lambda _seconds: None
-
-    def reservation(self, realm: str | None) -> Reservation:
-        """Return an empty reservation for a room that the current request needs."""
-        holder = self.holder()
-        return Reservation(self.memory, CLASS_ROOM if realm and holder else ROOM, self.address(), holder)
-
-    def wait_for_memory(self, realm: str | None) -> None:
-        """If no other room can run now, wait a while for some to rest. Call this without the lock.
-
-        So a lecture hall that presses a button together takes turns.
-
-        Raises:
-            Refused: memory_full.
-        """
-        for _ in range(MEMORY_WAIT_S):
-            if self.reservation(realm).fits(NEW_ROOM_BYTES, GROWTH_MARGIN):
-                return
-            self.sleep(1)
-        self.check(NEW_ROOM_BYTES, realm)
-
-    @contextmanager
-    def making_room(self, realm: str | None, *, is_new: bool) -> Iterator[None]:
-        """Hold memory for a room that's about to be loaded. This waits and raises like ``wait_for_memory``."""
-        if realm and is_new:
-            # A class creates its rooms one by one, so all would wait. Its pages try again instead.
-            self.check(NEW_ROOM_BYTES, realm)
-        else:
-            self.wait_for_memory(realm)
-        placeholder = self.reservation(realm)
-        placeholder.record(NEW_ROOM_BYTES)
-        try:
-            yield
-        finally:
-            placeholder.cancel()
-
-    def check(self, size: int, realm: str | None) -> None:
-        """Raise Refused("memory_full") if the current request can't have another room of this size."""
-        if not self.reservation(realm).fits(size):
-            raise memory_full()
-
-
-class RunCache(Generic[T]):
-    """The latest things that save a replay. Each counts for the network that has last used it, and is evictable."""
-
-    def __init__(self, quotas: Quotas) -> None:
-        self._quotas = quotas
-        self._cached: dict[Hashable, tuple[T, Reservation]] = {}
-
-    def get(self, key: Hashable) -> T | None:
-        return self._cached[key][0] if key in self._cached else None
-
-    def put(self, key: Hashable, value: T, size: int) -> None:
-        address = self._quotas.address()
-        _, reservation = self._cached.pop(key, None) or (None, Reservation(self._quotas.memory, ROOM, address))
-        self._cached[key] = value, reservation
-        reservation.move(address, "")
-        reservation.record(size, partial(self._remove, key))
-        if len(self._cached) > CACHED_RUNS_MAX:
-            self._remove(next(iter(self._cached)))
-
-    def clear(self) -> None:
-        for key in list(self._cached):
-            self._remove(key)
-
-    def _remove(self, key: Hashable) -> None:
-        _, reservation = self._cached.pop(key)
-        reservation.release()
 
 
 @dataclass

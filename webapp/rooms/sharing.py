@@ -9,10 +9,10 @@ from engine.checks.history import Note
 from engine.model.commands import AddClient, AddNode, Configure, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.units import Us
-from webapp.rooms.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, RunClock, SetSpeed
-from webapp.rooms.frames import Branch, Branches, Shared
+from webapp.rooms.answers import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.replay import (
+from webapp.runs.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, RunClock, SetSpeed
+from webapp.runs.replay import (
     LINK_MAX,
     OF_THE_SERVER,
     Checkpoint,
@@ -22,8 +22,8 @@ from webapp.rooms.replay import (
     replay_strictly,
     unpack,
 )
-from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
-from webapp.rooms.scenarios import is_from_other_engine
+from webapp.runs.run import WORK_MAX, Run, comparison_for, last_comparison
+from webapp.runs.scenarios import is_from_other_engine
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # A lower limit than for unpacking, because that counts the cost a little differently.

@@ -1,4 +1,4 @@
-"""Pages with a cluster: sandboxes, rooms, recordings, and the player for other pages."""
+"""Pages with a cluster: sandboxes, rooms, and recordings."""
 
 import time
 from collections.abc import Iterable
@@ -6,7 +6,7 @@ from functools import cache, partial
 from typing import Annotated, Any, cast, get_args
 
 import msgspec
-from flask import Response, redirect, request, url_for
+from flask import redirect, request, url_for
 from msgspec import Meta, Struct
 from msgspec import inspect as shapes
 from werkzeug.wrappers import Response as AnyResponse
@@ -15,26 +15,23 @@ from engine import SCENARIOS
 from engine.cluster import PROTOCOLS, declared_settings, first_settings
 from engine.kernel.latency import PROFILES
 from engine.model.commands import AddNode, Configure, RemoveNode
-from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
 from engine.model.settings import named
 from engine.scenarios import STARTS
 from engine.simulation import SEED_MAX
-from webapp.i18n.catalog import LANG
-from webapp.i18n.languages import current_language
-from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
-from webapp.rooms.embed import EmbedOptions, parse_options
-from webapp.rooms.endpoints import BlankPlayers, endpoints
-from webapp.rooms.player_files import blank_player_json
-from webapp.rooms.registry import Rooms, RoomTicker
-from webapp.rooms.replay import first_frame
+from webapp.rooms.broadcast import Broadcaster
+from webapp.rooms.clock import RoomTicker
+from webapp.rooms.endpoints import endpoints
+from webapp.rooms.quotas import Quotas
+from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import ROOM_REQUESTS
-from webapp.rooms.room import Quotas
-from webapp.rooms.scenarios import RoomStart, built_in
-from webapp.rooms.sockets import Broadcaster, RoomSockets
+from webapp.rooms.sockets import RoomSockets
+from webapp.runs.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
+from webapp.runs.replay import first_frame
+from webapp.runs.scenarios import RoomStart, built_in
+from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import SERVERLESS, page
-from webapp.server.http.static_files import assets
 from webapp.server.limits.retention import RetentionRule
 from webapp.server.limits.scheduling import visitor_address, visitor_holder
 from webapp.server.site import Site, arguments, site
@@ -48,9 +45,6 @@ PACKED = "packed"
 
 # How many expired items to delete at a time.
 ROOMS_AT_ONCE = 20
-
-# The script's address has no version, because authors paste it into their pages.
-SCRIPT_CACHE_S = 600
 
 
 @feature.setup
@@ -67,7 +61,6 @@ def _set_up(site: Site) -> None:
         lock=site.lock,
     )
     site.add(rooms)
-    site.add(BlankPlayers(blank_player_json))
     site.add(RoomSockets(site, rooms, feeds))
 
     ticker = RoomTicker(rooms, settings.unload_after_s)
@@ -76,10 +69,8 @@ def _set_up(site: Site) -> None:
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))
     site.retention.rules += retention_rules(settings, site.store, rooms)
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
-    site.picked_texts["walkthrough."] = ["check.", "guarantees.", "note.", "walkthrough."]
-    scenarios = [f"{page}/{name}" for page in ("scenario", "embed/scenario") for name in SCENARIOS]
-    site.public_pages += ["sandbox", "console", "examples"]
-    site.unlinked_pages += ["run", "embed", *scenarios]
+    site.public_pages += ["sandbox", "console"]
+    site.unlinked_pages += ["run", *(f"scenario/{name}" for name in SCENARIOS)]
 
 
 def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -> list[RetentionRule]:
@@ -187,14 +178,6 @@ def _lasting_settings(scenario: Scenario) -> dict[str, Any]:
     return {name: value for name, value in msgspec.to_builtins(first_settings(scenario)).items() if name in names}
 
 
-def scenario_summary(scenario: Scenario) -> dict[str, Any]:
-    """Return a scenario in the language of the page."""
-    summary = {"name": scenario.name, "ends_us": scenario.ends_us}
-    for field, text in (("title", scenario.title), ("claim", scenario.claim), ("text", scenario.text)):
-        summary[field] = text and current_language().text(f"scenario.{scenario.name}.{field}", text)
-    return summary
-
-
 def settings() -> list[dict[str, Any]]:
     """Return all cluster settings as they're declared, with ``choices``, ``min`` and ``max``, or ``switch``."""
     descriptions = []
@@ -221,44 +204,3 @@ def _range(name: str, declaration: Any) -> dict[str, Any]:
         case shapes.StrType():
             return {"choices": list({"latency": PROFILES, "strategy": PROTOCOLS}[name])}
     raise TypeError(f"no control for {name}: {shape}")
-
-
-@feature.get("/embed")
-def player() -> str:
-    return _player(_options(), run=PACKED)
-
-
-@feature.get("/embed/<room_id>")
-def embedded_room(room_id: str) -> str:
-    site()[Rooms].row(room_id)
-    options = _options()
-    for name, is_used in (("controls", options.can_act), ("settings", options.settings), ("goal", options.goal)):
-        if is_used:
-            raise Refused("invalid", name, reason="a run that’s stored on the server can only be watched")
-    return _player(options, room=room_id)
-
-
-@feature.get("/embed/scenario/<name>")
-def embedded_scenario(name: str) -> str:
-    built_in(name)
-    return _player(_options(), scenario=name)
-
-
-@feature.get("/embed/quorum-scope.js")
-def element() -> Response:
-    script = assets.element()
-    return Response(script, mimetype="text/javascript", headers={"Cache-Control": f"max-age={SCRIPT_CACHE_S}"})
-
-
-@feature.get("/examples")
-def examples() -> str:
-    return page("rooms/examples", script="embed/examples")
-
-
-def _options() -> EmbedOptions:
-    return parse_options({name: value for name, value in request.args.items() if name != LANG})
-
-
-def _player(options: EmbedOptions, **source: Any) -> str:
-    boot = {"room": None, "scenario": None, "run": None, "embed": msgspec.to_builtins(options)}
-    return page("rooms/embed", boot | source, script="embed/embed")

@@ -14,7 +14,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.incidents.catalog import incident_runs
 from webapp.lessons.lesson import Library
 from webapp.paths import DOCS, STATIC
-from webapp.rooms.player_files import blank_player_json
+from webapp.player.files import blank_player_json
 from webapp.server.feature import CreateApp
 from webapp.server.http.docs import INLINE_SCRIPT
 from webapp.server.http.responses import SERVERLESS

@@ -37,7 +37,7 @@ _SCRIPTS = {"lab.js": STATIC / "js/lab/worker.js", "loader.js": STATIC / "js/loc
 
 # What no browser imports.
 _SERVER_ONLY = re.compile(
-    r"webapp/(accounts/|classroom/|cli/|system/|assignments/|content/exercises/|\w+/views|"
+    r"webapp/(accounts/|classroom/|cli/|system/|assignments/|lti/|content/exercises/|\w+/views|"
     r"server/(?!__init__|endpoints|jobs/(__init__|plugins)|listeners|locks|memory|policy|requests))"
 )
 

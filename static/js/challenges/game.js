@@ -6,14 +6,14 @@
  * @import { Attempt, Board, Challenge, AttemptResult, Solution } from "./model.js"
  */
 import { html, nothing } from "lit";
+import { sentenceText } from "../guarantees/walkthrough.js";
 import { saveScore } from "../learner/scores.js";
 import { assignment, isAssigned } from "../lib/assignment.js";
 import { byId, setText, toast } from "../lib/dom.js";
 import { makeToolbar } from "../lib/tab_stops.js";
 import { announced, show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { sentenceText } from "../rooms/analysis/walkthrough.js";
-import { FramedPlayback } from "../rooms/framed_playback.js";
+import { FramedPlayback } from "../player/framed_playback.js";
 import { Travel } from "../rooms/time/time.js";
 import { AttackBoard } from "./attack_board.js";
 import { DesignBoard } from "./design_board.js";

@@ -3,7 +3,7 @@
  *
  * @import { Handlers } from "../draw/stage_types.js"
  * @import { Timeline } from "../model/timeline.js"
- * @import { Playback } from "../rooms/playback.js"
+ * @import { Playback } from "../player/playback.js"
  * @import * as Wire from "../wire.js"
  * @import { AttackResult, InjectedFault } from "../wire.js"
  *

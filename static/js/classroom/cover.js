@@ -7,10 +7,10 @@
 import { html, nothing } from "lit";
 import { settingNames, settingText } from "../challenges/labels.js";
 import { bestScoreOf, textOf } from "../challenges/model.js";
+import { sentenceText } from "../guarantees/walkthrough.js";
 import { moment } from "../lib/class_requests.js";
 import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
-import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { groups } from "./be_the_node.js";
 import { codeSheet } from "./door.js";
 import { bars, isVoting } from "./poll.js";

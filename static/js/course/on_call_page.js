@@ -16,7 +16,7 @@ import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
-import { FramedPlayback } from "../rooms/framed_playback.js";
+import { FramedPlayback } from "../player/framed_playback.js";
 import { assignedShift, beginShift, introduction, ownShift, saveDraft, savedDraft } from "./shifts.js";
 
 const STEPS = ["writetime", "alter", "rules", "tickets"];

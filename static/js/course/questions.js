@@ -29,7 +29,7 @@ import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
-import { FramedPlayback } from "../rooms/framed_playback.js";
+import { FramedPlayback } from "../player/framed_playback.js";
 import { runNotesText } from "../rooms/run_notes.js";
 import { orderedChoices } from "./choice_order.js";
 import { finePrint, hasStory, reason, story, textOf } from "./story.js";

@@ -58,7 +58,7 @@ export class Clips {
     return timeline;
   }
 
-  /** Return the log up to a clip's end, packed for a link like in webapp/rooms/replay.py. @param {Clip} clip */
+  /** Return the log up to a clip's end, packed for a link like in webapp/runs/replay.py. @param {Clip} clip */
   async packed(clip) {
     const line = this.lineOf(clip);
     const header = { quorumscope_log: 1, ...line[0].header, clock_us: endOf(clip).until_us };

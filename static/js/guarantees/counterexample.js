@@ -1,10 +1,10 @@
 /**
  * The dialog of "Show me": a run that breaks a guarantee, then the same faults with the fix. The room stays as it is.
- * The server tells the steps (webapp/rooms/walkthrough.py).
+ * The server tells the steps (webapp/guarantees/walkthrough.py).
  *
  * @import { App } from "../app.js"
  * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, Walkthrough } from "../wire.js"
- * @import { Step } from "../rooms/step_player.js"
+ * @import { Step } from "../player/step_player.js"
  *
  * @typedef {object} Texts what the steps of one run say in addition to their own sentences
  * @property {string} title
@@ -21,10 +21,10 @@ import { urlOf } from "../lib/urls.js";
 import { joinSentences, t, textOr } from "../lib/words.js";
 import { lines } from "../model/history.js";
 import { quorumsTitle } from "../model/quorum_titles.js";
+import { StepPlayer } from "../player/step_player.js";
 import { titlesOf } from "../rooms/analysis/comparison_titles.js";
-import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { changeSettings } from "../rooms/settings/more_settings.js";
-import { StepPlayer } from "../rooms/step_player.js";
+import { sentenceText } from "./walkthrough.js";
 
 export class CounterexampleDialog {
   /** @param {App | null} app without a room, a fix can only be watched */

@@ -2,7 +2,7 @@
  * A real incident, one step at a time, and then its fix. Both runs and all texts come with the page
  * (webapp/incidents/views.py).
  *
- * @import { Step } from "../rooms/step_player.js"
+ * @import { Step } from "../player/step_player.js"
  * @import { Change } from "../wire.js"
  *
  * @typedef {{ changes: Change[], packed: string }} IncidentRun
@@ -11,7 +11,7 @@ import { byId } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { StepPlayer } from "../rooms/step_player.js";
+import { StepPlayer } from "../player/step_player.js";
 
 /** @type {{ broken: IncidentRun, fixed: IncidentRun, step_ends_us: number[], is_fixed: boolean }} */
 const { broken, fixed, step_ends_us, is_fixed } = startReadingPage();

@@ -20,7 +20,7 @@ import { announced, show, style } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { actorsOf } from "../model/scene.js";
 import { VALUES } from "../model/values.js";
-import { Playback } from "../rooms/playback.js";
+import { Playback } from "../player/playback.js";
 import { TimeControl } from "../rooms/time/time.js";
 import { sentence, withCode, withData } from "./answers.js";
 import { describerOf, timelineOf } from "./picture.js";

@@ -1,5 +1,5 @@
 /**
- * A run as webapp/rooms/standalone.py saves it, for the player or for an image.
+ * A run as webapp/player/standalone.py saves it, for the player or for an image.
  *
  * @import { Change, Sentence } from "../wire.js"
  * @import { Timeline } from "./timeline.js"

@@ -20,8 +20,8 @@ from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.card import seeds, sentences_of
 from tests.support.random_runs import CASSANDRA_SETTINGS, SettingStreams, datacenters
+from webapp.guarantees.counterexamples import break_guarantee
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.counterexamples import break_guarantee
 
 
 def cluster(rf: list[int], write: str, read: str, nodes: list[int] | None = None, **more: Any) -> ClusterState:

@@ -10,7 +10,7 @@ from engine.model.datacenters import lay_out
 from engine.scenarios.presets import for_watching
 from quorumscope import MS, SECOND, CompareAndSet, Configure, Read, Simulation, Write
 from webapp.mycluster.cluster import DISTANCE_MAX_MS, Choices, set_up
-from webapp.rooms.scenarios import with_settings
+from webapp.runs.scenarios import with_settings
 
 TWO = lay_out({"near": 3, "far": 3})
 KEYSPACE = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 3, 'far': 3}"

@@ -24,8 +24,8 @@ from tests.engine.properties import guarantees
 from tests.support import random_runs
 from tests.support.card import seeds, sentences_of
 from tests.support.random_runs import lacks
+from webapp.guarantees.counterexamples import break_guarantee
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.counterexamples import break_guarantee
 
 ELECTING_WITH_SESSION = {"strategy": "leader", "w": 1, "failover_us": 50_000, "session": "version"}
 

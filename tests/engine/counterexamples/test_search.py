@@ -19,9 +19,9 @@ from tests.support.observed_run import has_levels
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli import main
 from webapp.cli.run import parse_operations
-from webapp.rooms import replay
-from webapp.rooms.replay import pack, replay_strictly, unpack
-from webapp.rooms.scenarios import log_of
+from webapp.runs import replay
+from webapp.runs.replay import pack, replay_strictly, unpack
+from webapp.runs.scenarios import log_of
 
 UNSAFE = dict(unsafe())
 QUICK = (

@@ -13,7 +13,7 @@
     cacao cereza ciruela durazno higo huevos leche manzana mora pera uva`.split(/\s+/);
   /** A set with one of them looks like a code, too. So do an option of Cassandra, and the console's table. */
   const INTENDED = new RegExp(`\\{(${VALUES.join("|")})\\}|gc_grace_seconds|shop\\.orders`, "g");
-  /** A fix for a real database sets an option by its own name (webapp/rooms/remedies.py). */
+  /** A fix for a real database sets an option by its own name (webapp/guarantees/remedies.py). */
   const DATABASE_FIX = /\b(n_val|read_repair|replication_factor|tombstone_gc) = /g;
   /** A console's replies have Cassandra's identifiers, also when they're announced. */
   const WITH_CODE = "code, pre, textarea, body:has(.console) #announcer";

@@ -21,8 +21,8 @@ from engine.model.commands import (
 )
 from engine.model.units import MS
 from tests.support.server import Server
-from webapp.rooms.commands import Pause, RoomCommand
-from webapp.rooms.replay import pack
+from webapp.runs.commands import Pause, RoomCommand
+from webapp.runs.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
 __all__ = [

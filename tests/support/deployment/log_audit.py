@@ -9,9 +9,9 @@ import msgspec
 from engine.model.changes import Change
 from tests.support.clients import Entity, apply_change, lasting
 from tests.support.deployment.visitors import AcceptedCommand, Visitor
-from webapp.rooms.commands import RoomCommand
-from webapp.rooms.replay import run_of
-from webapp.rooms.run import Run
+from webapp.runs.commands import RoomCommand
+from webapp.runs.replay import run_of
+from webapp.runs.run import Run
 from webapp.store.log_store import LogStore
 
 

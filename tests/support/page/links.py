@@ -6,9 +6,9 @@ import sys
 import msgspec
 
 from tests.support.browser.runs import packed
-from webapp.rooms.commands import RoomCommand
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import log_of
+from webapp.runs.commands import RoomCommand
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import log_of
 
 for line in sys.stdin:
     run = json.loads(line)

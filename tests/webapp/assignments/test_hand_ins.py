@@ -34,8 +34,8 @@ from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 from webapp.lessons.lesson import built_in
 from webapp.lessons.puzzle import puzzle_of
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of, with_settings
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of, with_settings
 from webapp.store.log_file import read_log
 
 SETTINGS = UNLIMITED

@@ -16,8 +16,8 @@ from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.experiment import UNSURE
 from webapp.lessons.lesson import built_in
 from webapp.lessons.rendering import prediction_texts
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 
 __all__ = ["hall"]
 

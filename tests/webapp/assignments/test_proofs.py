@@ -15,8 +15,8 @@ from webapp.classroom.model.events import ANY_CHAPTER, HandedIn
 from webapp.classroom.own_chapters.own_lessons import slug_in
 from webapp.classroom.people.access import Access
 from webapp.classroom.people.admission import CODE_LETTERS
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 from webapp.server.jobs import Answer, Job
 
 __all__ = ["hall"]

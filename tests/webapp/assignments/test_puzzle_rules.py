@@ -11,8 +11,8 @@ from tests.support.assignments import SLUG, puzzle
 from tests.support.gradebook import refusal
 from webapp.lessons.lesson import PATIENCE_S, built_in
 from webapp.lessons.puzzle import Puzzle, puzzle_of
-from webapp.rooms.commands import Pause
-from webapp.rooms.scenarios import text_of
+from webapp.runs.commands import Pause
+from webapp.runs.scenarios import text_of
 from webapp.store.log_store import Entry, RoomRow
 
 GOAL = msgspec.convert(

@@ -20,8 +20,8 @@ from webapp.classroom.model import events
 from webapp.classroom.people.access import Access
 from webapp.classroom.people.admission import JoinRequest
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import row_of
 
 __all__ = ["hall"]
 

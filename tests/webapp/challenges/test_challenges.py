@@ -27,8 +27,8 @@ from webapp.challenges.rules import (
     with_operations,
 )
 from webapp.i18n.catalog import ENGLISH, sentence
-from webapp.rooms import replay
-from webapp.rooms.replay import unpack
+from webapp.runs import replay
+from webapp.runs.replay import unpack
 
 WRITE, READ = Write("A", "x", "pear"), Read("B", "x")
 

@@ -27,8 +27,8 @@ from webapp.challenges.rules import (
     violation,
     with_operations,
 )
-from webapp.rooms.replay import unpack
-from webapp.rooms.walkthrough import Walkthrough
+from webapp.guarantees.walkthrough import Walkthrough
+from webapp.runs.replay import unpack
 
 WRITE = Write("A", "x", "pear")
 READ = Read("B", "x")

@@ -20,8 +20,8 @@ from engine.model.units import MS
 from tests.support.classroom import Person, new_class
 from tests.support.clients import Raw
 from tests.support.server import Server
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import entries_of, row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import entries_of, row_of
 
 pytestmark = [pytest.mark.server, pytest.mark.slow]
 

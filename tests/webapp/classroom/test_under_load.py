@@ -19,7 +19,7 @@ from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.jobs import wait_until
 from tests.support.server import Server
-from webapp.rooms.replay import pack
+from webapp.runs.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
 WORKLOAD = {"type": "workload", "rate": 20_000}

@@ -22,7 +22,7 @@ from tests.support.history_files import PICTURE, READ_1, READ_2, READ_NIL, WRITE
 from tests.webapp.histories import recorded_histories
 from webapp.histories.shiviz import HEADER, write_shiviz
 from webapp.histories.verdicts import describe_operation, violation_sentence
-from webapp.rooms import replay
+from webapp.runs import replay
 from webapp.store.log_store import RoomRow
 
 

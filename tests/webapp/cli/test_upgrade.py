@@ -26,7 +26,7 @@ def test_doctor_lists_the_effects_and_changes_nothing(tmp_path: Path) -> None:
     open_file(database).close()
     before = database.read_bytes()
     later = NextVersion(tmp_path / "later").with_new_engine()
-    later.replace("webapp/rooms/commands.py", 'tag="pause"', 'tag="wait"')
+    later.replace("webapp/runs/commands.py", 'tag="pause"', 'tag="wait"')
     later.replace("webapp/content/challenges.py", '"slow_mail"', '"late_mail"')
     notes = doctors_notes(tmp_path, later)
     expected = [

@@ -25,8 +25,8 @@ from webapp.course.predictions import PREDICTIONS, Prediction
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.lesson import built_in
 from webapp.lessons.question import KEY, FinishedRun, Question, answer_of, ask, card_of
-from webapp.rooms.replay import pack, run_of, unpack
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.replay import pack, run_of, unpack
+from webapp.runs.scenarios import RoomStart
 
 SEEDS = 30
 CHANGES_MAX = 2000

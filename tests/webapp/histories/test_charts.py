@@ -12,7 +12,7 @@ from engine.checks.linearizability.search import search
 from tests.support.brute_force import explained, is_linearization
 from tests.support.history_files import PICTURE
 from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, HistoryChart, charts_of
-from webapp.rooms import replay
+from webapp.runs import replay
 from webapp.store.log_file import write_log
 from webapp.store.log_store import RoomRow
 

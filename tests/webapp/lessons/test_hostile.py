@@ -26,7 +26,7 @@ from webapp.lessons.experiment import BrokenLesson
 from webapp.lessons.lesson import SHIPPED, SLUG_MAX, Lesson, Library
 from webapp.lessons.prose import source
 from webapp.lessons.rendering import render
-from webapp.rooms.replay import replay
+from webapp.runs.replay import replay
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>"
 

@@ -16,7 +16,7 @@ from webapp.lessons.experiment import LessonProblem
 from webapp.lessons.lesson import Lesson, begins_us, built_in
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.prose import TERMS, plain
-from webapp.rooms.scenarios import scenario_of, text_of
+from webapp.runs.scenarios import scenario_of, text_of
 
 RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` and read the difference"
 

@@ -14,9 +14,9 @@ from engine.simulation import Simulation
 from tests.support.recorded import assert_recorded
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.question import DEPENDS, VALUES_MAX, NextOperation, ask_next
-from webapp.rooms.replay import replay
-from webapp.rooms.run import Run
-from webapp.rooms.scenarios import row_of
+from webapp.runs.replay import replay
+from webapp.runs.run import Run
+from webapp.runs.scenarios import row_of
 
 READ, WRITE = Read("B", "x"), Write("A", "x", "pear")
 MAJORITY = ("n1", "n2", "n3")

@@ -14,8 +14,8 @@ from engine.model.units import MS, SECOND, Us
 from tests.support.lesson_skeleton import PROSE
 from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.lessons.puzzle import Puzzle, puzzle_of
-from webapp.rooms.commands import Pause
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.commands import Pause
+from webapp.runs.scenarios import RoomStart
 from webapp.store.log_store import Entry
 
 # Crash a node, and make a read fail.

@@ -8,7 +8,7 @@ from engine.model.changes import MessageState
 from engine.model.outcomes import Refused
 from tests.support.rooms import Site
 from webapp.lessons.lesson import Lesson, built_in
-from webapp.rooms.commands import SPEED_MAX, RunClock, SetSpeed, SetStops
+from webapp.runs.commands import SPEED_MAX, RunClock, SetSpeed, SetStops
 
 STOPS = [
     pytest.param(lesson, place, id=f"{lesson.slug}-{step.id}")

@@ -10,12 +10,12 @@ from engine.checks.guarantees import card_rows
 from engine.cluster import first_settings
 from engine.counterexamples import Claim
 from tests.support.placements import status_of
+from webapp.guarantees.counterexamples import break_guarantee
+from webapp.guarantees.remedies import database_of, fixes_in
 from webapp.i18n.catalog import sentence
 from webapp.mycluster.assessment import assess
 from webapp.mycluster.cluster import Choices, set_up
 from webapp.mycluster.summary import summary
-from webapp.rooms.counterexamples import break_guarantee
-from webapp.rooms.remedies import database_of, fixes_in
 
 pytestmark = pytest.mark.usefixtures("few_samples")
 

@@ -19,10 +19,10 @@ from engine.scenarios.presets import PRESETS
 from tests.support.card import seeds
 from tests.support.placements import status_of
 from webapp.cli import main
+from webapp.guarantees.counterexamples import break_guarantee
 from webapp.mycluster.assessment import assess
 from webapp.mycluster.cluster import PLAIN_LEVELS, Choices, MyCluster, set_up
 from webapp.mycluster.failures import Failure, Survival, cases_of
-from webapp.rooms.counterexamples import break_guarantee
 
 SIMPLE = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}"
 

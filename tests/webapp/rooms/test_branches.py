@@ -9,9 +9,9 @@ from engine.model.outcomes import Refused
 from tests.support.clients import Client, fold, lasting
 from tests.support.fixtures import entries, exported_log
 from tests.support.rooms import Site, busy_room
-from webapp.rooms.commands import Compare, Pause, RoomCommand, SetSpeed, Step
 from webapp.rooms.registry import BRANCHES_MAX
-from webapp.rooms.replay import replay
+from webapp.runs.commands import Compare, Pause, RoomCommand, SetSpeed, Step
+from webapp.runs.replay import replay
 
 Make = Callable[..., Client]
 

@@ -13,11 +13,11 @@ from engine.model.commands import AddClient, AddNode, Command, Configure, Read, 
 from engine.model.outcomes import Refused
 from tests.support.clients import fold, lasting
 from tests.support.rooms import Site
-from webapp.rooms.commands import Pause, SetSpeed
-from webapp.rooms.registry import CHANGES_PER_TENANT
-from webapp.rooms.replay import replay
-from webapp.rooms.run import GuardedSimulation
-from webapp.rooms.scenarios import entries_of, text_of
+from webapp.rooms.clock import CHANGES_PER_TENANT
+from webapp.runs.commands import Pause, SetSpeed
+from webapp.runs.replay import replay
+from webapp.runs.run import GuardedSimulation
+from webapp.runs.scenarios import entries_of, text_of
 from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
 from webapp.store.sql_store import SqlClassStore, SqlLogStore

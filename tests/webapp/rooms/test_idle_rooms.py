@@ -7,9 +7,9 @@ import pytest
 from engine.model.commands import Configure, Write
 from engine.model.units import MS, SECOND, Us
 from tests.support.rooms import Site, busy_room
-from webapp.rooms.commands import SPEED_DEFAULT, Pause, RunClock
-from webapp.rooms.frames import Frame
 from webapp.rooms.room import REST_AFTER_S, Room
+from webapp.runs.commands import SPEED_DEFAULT, Pause, RunClock
+from webapp.runs.frames import Frame
 
 
 def settled(site: Site) -> str:

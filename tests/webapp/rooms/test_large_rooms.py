@@ -8,11 +8,11 @@ from engine.model.commands import Configure, Write
 from engine.model.outcomes import Refused
 from engine.model.units import MS
 from tests.support.rooms import Site
-from webapp.rooms.commands import Compare
 from webapp.rooms.registry import ENTRIES_PER_READ, ENTRIES_PER_WRITE, Rooms
-from webapp.rooms.replay import pack, replay
-from webapp.rooms.run import KEYS_MAX
-from webapp.rooms.scenarios import entries_of
+from webapp.runs.commands import Compare
+from webapp.runs.replay import pack, replay
+from webapp.runs.run import KEYS_MAX
+from webapp.runs.scenarios import entries_of
 from webapp.store.log_store import Entry, RoomRow
 
 ROOM = RoomRow("large", ENGINE_VERSION, "five-masters", 1)

@@ -17,10 +17,10 @@ from engine.model.outcomes import Refused
 from tests.support.rooms import Site
 from webapp.cli import main
 from webapp.i18n.catalog import explain
-from webapp.rooms.embed import EmbedRequest
-from webapp.rooms.jobs import StreamEmbed
-from webapp.rooms.replay import pack, replay, unpack
-from webapp.rooms.scenarios import entries_of
+from webapp.player.embed import EmbedRequest
+from webapp.player.jobs import StreamEmbed
+from webapp.runs.replay import pack, replay, unpack
+from webapp.runs.scenarios import entries_of
 from webapp.static_site.browser.host import BrowserHost
 from webapp.static_site.browser.memory_logs import SavedRoom
 from webapp.store.log_file import write_log

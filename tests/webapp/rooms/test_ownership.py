@@ -12,10 +12,10 @@ from tests.support.rooms import Site, busy_room
 from tests.support.school import School
 from webapp.classroom.model.commands import ReplaceLink
 from webapp.classroom.people.admission import JoinRequest
-from webapp.rooms.commands import SetSpeed
 from webapp.rooms.ownership import CHECK_OWNERS_EVERY_S, UNLOAD_AFTER_S
 from webapp.rooms.registry import new_id
-from webapp.rooms.replay import replay
+from webapp.runs.commands import SetSpeed
+from webapp.runs.replay import replay
 from webapp.store.log_store import Entry, StoreFailed
 from webapp.store.sql_store import SqlLogStore
 

@@ -14,10 +14,10 @@ from engine.model.outcomes import Refused
 from tests.support.clients import Client
 from tests.support.rooms import Site, busy_room
 from tests.support.server import Server
-from webapp.rooms.commands import Pause, SetSpeed, Step
-from webapp.rooms.frames import Frame
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.registry import BRANCHES_MAX
+from webapp.runs.commands import Pause, SetSpeed, Step
+from webapp.runs.frames import Frame
 
 
 def test_a_room_is_replayed_once_for_everyone_who_needs_it(site: Site) -> None:

@@ -11,8 +11,8 @@ from tests.support.clients import Client, fold, lasting, too_long_for_a_link
 from tests.support.fixtures import export
 from tests.support.rooms import Site, busy_room
 from tests.support.server import UNLIMITED, Server
-from webapp.rooms.commands import Compare, Pause, SetSpeed
-from webapp.rooms.replay import LINK_MAX, replay
+from webapp.runs.commands import Compare, Pause, SetSpeed
+from webapp.runs.replay import LINK_MAX, replay
 from webapp.store.log_store import NOBODY, ClassRow
 from webapp.store.sql_store import SqlClassStore
 

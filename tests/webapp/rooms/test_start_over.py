@@ -4,7 +4,7 @@ import pytest
 
 from engine.model.commands import AddNode, Configure, Crash, Promote, RemoveNode, Write
 from tests.support.rooms import Site
-from webapp.rooms.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, SetSpeed
+from webapp.runs.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, SetSpeed
 
 
 @pytest.mark.parametrize(

@@ -14,12 +14,11 @@ from engine.model.outcomes import Refused
 from engine.model.units import MS
 from tests.bench.engine import hour
 from tests.support.rooms import Site
-from webapp.rooms import replay as replays
-from webapp.rooms.commands import Compare, Pause, SetSpeed, Step
-from webapp.rooms.registry import CHANGES_PER_FRAME
-from webapp.rooms.room import CHANGES_PER_TICK
-from webapp.rooms.run import Run
-from webapp.rooms.scenarios import text_of
+from webapp.rooms.clock import CHANGES_PER_FRAME, CHANGES_PER_TICK
+from webapp.runs import replay as replays
+from webapp.runs.commands import Compare, Pause, SetSpeed, Step
+from webapp.runs.run import Run
+from webapp.runs.scenarios import text_of
 from webapp.server.limits.scheduling import STRETCH_S, TimeSlice
 from webapp.store.log_store import RoomRow
 

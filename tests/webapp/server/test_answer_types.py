@@ -11,7 +11,7 @@ from flask import Flask
 from tests.support import ROOT
 from tools.http_answers import views_of
 from webapp.app import create_app
-from webapp.assignments.lti.views import blueprint as lti
+from webapp.lti.views import blueprint as lti
 from webapp.settings import ServerSettings
 
 FILES = {

@@ -23,8 +23,8 @@ from tests.support.server import CONSOLE, Server
 from tests.support.shown_runs import unpacked
 from tools.socket_events import ALL_REFUSALS
 from webapp.app import create_app
-from webapp.rooms import replay
-from webapp.rooms.replay import pack
+from webapp.runs import replay
+from webapp.runs.replay import pack
 from webapp.settings import ServerSettings
 from webapp.store.log_file import read_log
 from webapp.store.log_store import Entry, RoomRow

@@ -19,7 +19,7 @@ from tests.support.services import Postgres
 from tests.support.store import NUMBERS, class_entry
 from webapp.cli import main
 from webapp.cli.admin import unpack
-from webapp.rooms.replay import replay
+from webapp.runs.replay import replay
 from webapp.settings import ServerSettings
 from webapp.store.backup import BackupError, read_backup
 from webapp.store.database import Database

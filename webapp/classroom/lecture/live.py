@@ -35,12 +35,12 @@ from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.lessons.ways import Way, as_proof, has_reached, way_from
-from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
+from webapp.rooms.quotas import RunCache
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import Checkpoint, replay_stored
-from webapp.rooms.room import RunCache
-from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
+from webapp.runs.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
+from webapp.runs.replay import Checkpoint, replay_stored
+from webapp.runs.scenarios import RoomStart
 from webapp.server import jobs
 from webapp.server.locks import LocksByKey
 from webapp.server.requests import http_status

@@ -15,7 +15,7 @@ from webapp.classroom.model.chapters import ITEMS_MAX
 from webapp.classroom.model.choices import Choices
 from webapp.classroom.model.events import Door, Mode, Phase, Reply, snake_case
 from webapp.lessons.question import NextOperation
-from webapp.rooms.commands import RoomId
+from webapp.runs.commands import RoomId
 
 TITLE_MAX = 60
 NAME_MAX = 60

@@ -18,7 +18,7 @@ from webapp.course.question_kinds import KINDS
 from webapp.i18n.text_validation import clean, each_text, line, picture
 from webapp.lab.exercises import FILE_MAX, exercises
 from webapp.lessons.lesson import Lesson, LessonFiles
-from webapp.rooms.run import WORK_MAX
+from webapp.runs.run import WORK_MAX
 from webapp.server.jobs import Answer, Job
 
 NOTES_MAX = 2_000

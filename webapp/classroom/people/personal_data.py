@@ -21,7 +21,7 @@ from webapp.classroom.model.events import EVENTS_AT_ONCE, Event, read_event
 from webapp.classroom.model.people import anonymous_name
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.text_validation import each_text
-from webapp.rooms.replay import pack, unpack
+from webapp.runs.replay import pack, unpack
 from webapp.store.log_store import NOBODY, ClassEntry, Entry, LogStore, RoomRow, Step
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
-from webapp.rooms.scenarios import RoomStart
+from webapp.runs.scenarios import RoomStart
 
 # Lists the files of all lessons and translations.
 CONTENTS = "contents.json"

@@ -13,15 +13,20 @@ import msgspec
 from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
+from webapp.guarantees.endpoints import endpoints as guarantee_endpoints
 from webapp.i18n.catalog import Language
 from webapp.lessons.requests import LESSON_REQUESTS, OpenLesson
-from webapp.rooms.endpoints import BlankPlayers
+from webapp.player.endpoints import BlankPlayers
+from webapp.player.endpoints import endpoints as player_endpoints
+from webapp.player.jobs import StreamEmbed
+from webapp.rooms.clock import RoomTicker
 from webapp.rooms.endpoints import endpoints as room_endpoints
-from webapp.rooms.frames import Frame
-from webapp.rooms.jobs import StreamEmbed, StreamHistory, StreamPackedHistory
-from webapp.rooms.registry import Rooms, RoomTicker
-from webapp.rooms.replay import PACKED_MAX
+from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import ROOM_REQUESTS, Requester, RoomRequests
+from webapp.runs.endpoints import endpoints as run_endpoints
+from webapp.runs.frames import Frame
+from webapp.runs.jobs import StreamHistory, StreamPackedHistory
+from webapp.runs.replay import PACKED_MAX
 from webapp.server.endpoints import ApiCall, Attachment, JobStream, Parts, Route, error_body, translated
 from webapp.server.jobs import Answer, last_line, refusal_in
 from webapp.server.policy import OpenPolicy
@@ -189,7 +194,8 @@ def _json(value: object) -> str:
 
 def routes() -> Iterator[Route]:
     """Yield the endpoints of all features that work without a server. Most pages only need to import the first ones."""
-    yield from room_endpoints.routes
+    for endpoints in (run_endpoints, room_endpoints, player_endpoints, guarantee_endpoints):
+        yield from endpoints.routes
     from webapp.challenges import endpoints as challenges
     from webapp.course import endpoints as course
     from webapp.histories import endpoints as histories

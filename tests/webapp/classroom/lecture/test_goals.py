@@ -12,8 +12,8 @@ from webapp.classroom.people.access import Access
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson, Player
 from webapp.lessons.ways import MOVES_MAX, Way, rehearse
-from webapp.rooms.commands import RunClock
-from webapp.rooms.replay import replay
+from webapp.runs.commands import RunClock
+from webapp.runs.replay import replay
 
 __all__ = ["hall"]
 

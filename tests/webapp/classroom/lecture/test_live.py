@@ -23,9 +23,9 @@ from webapp.classroom.classroom import LECTURE_MS
 from webapp.classroom.model import commands as c
 from webapp.classroom.model.chapters import BUILT_IN, ChallengeItem, LessonItem, QuestionItem
 from webapp.classroom.people.access import Access
-from webapp.rooms.commands import Pause, RunClock
-from webapp.rooms.replay import unpack
-from webapp.rooms.scenarios import text_of
+from webapp.runs.commands import Pause, RunClock
+from webapp.runs.replay import unpack
+from webapp.runs.scenarios import text_of
 
 Make = Callable[..., Person]
 

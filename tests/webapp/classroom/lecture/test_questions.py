@@ -24,8 +24,8 @@ from webapp.classroom.people.permissions import TABLE
 from webapp.course.decisions import Decision
 from webapp.course.question_kinds import KINDS, draw
 from webapp.lessons.question import DEPENDS, RESULTS, FinishedRun, NextOperation
-from webapp.rooms.commands import SPEED_MAX, SPEED_MIN, Compare, Pause, RoomCommand, RunClock, SetSpeed, Step
-from webapp.rooms.replay import pack
+from webapp.runs.commands import SPEED_MAX, SPEED_MIN, Compare, Pause, RoomCommand, RunClock, SetSpeed, Step
+from webapp.runs.replay import pack
 from webapp.static_site.browser.host import routes
 from webapp.store.log_store import StoreFailed
 

@@ -23,8 +23,8 @@ from webapp.classroom.own_chapters.checking import NOTES_MAX, PICTURES_MAX
 from webapp.classroom.own_chapters.editing import OWN_CHAPTERS_MAX
 from webapp.i18n.text_validation import PICTURE_MAX, picture
 from webapp.lab.exercises import FILE_MAX
-from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import entries_of, row_of
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import entries_of, row_of
 
 PNG = b"\x89PNG\r\n\x1a\n"
 SVG = b'<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"/>'

@@ -18,7 +18,7 @@ from tests.support.server import CONSOLE, Server
 from webapp.classroom.model import commands as c
 from webapp.classroom.people import personal_data
 from webapp.classroom.people.personal_data import erase_student, log_lines, student_export
-from webapp.rooms.replay import pack, unpack
+from webapp.runs.replay import pack, unpack
 from webapp.server.pieces import json_pieces
 from webapp.store.log_store import ClassEntry, ClassRow
 from webapp.store.opening import open_file

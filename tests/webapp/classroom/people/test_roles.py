@@ -14,7 +14,7 @@ from tools.socket_events import ALL_REFUSALS, REQUESTS
 from webapp.classroom.model.commands import CLASS_COMMANDS
 from webapp.classroom.model.events import Mode
 from webapp.classroom.people.permissions import TABLE, YES, Hold, Role, Situation, Where, why_not
-from webapp.rooms.commands import ROOM_COMMANDS
+from webapp.runs.commands import ROOM_COMMANDS
 
 # All requests to a room, with their arguments.
 ROOM_ASKS: dict[str, dict[str, Any]] = {

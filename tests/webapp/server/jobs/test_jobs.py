@@ -19,8 +19,8 @@ from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from tests.support.jobs import ENTRIES, LONG, ROW, WITHIN_S, children_of, is_there, results_of, wait_until
 from tests.support.server import Server
-from webapp.rooms import replay
-from webapp.rooms.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
+from webapp.runs import replay
+from webapp.runs.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import JobLimits, Pool
 from webapp.server.limits.scheduling import Sender

@@ -15,7 +15,7 @@ from tests.support.http_client import fetch
 from tests.support.jobs import ENTRIES, LONG, ROW, is_there, results_of, wait_until
 from tests.support.server import Server
 from tools.programs import needs_linux
-from webapp.rooms.jobs import ExportOperations, InspectNode
+from webapp.runs.jobs import ExportOperations, InspectNode
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import JobLimits, Pool
 from webapp.server.limits.scheduling import Sender

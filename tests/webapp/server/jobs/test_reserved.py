@@ -15,8 +15,8 @@ from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.jobs import ENTRIES, LONG, ROW, wait_until
 from tests.support.server import Server
-from webapp.rooms.jobs import InspectNode
-from webapp.rooms.replay import pack
+from webapp.runs.jobs import InspectNode
+from webapp.runs.replay import pack
 from webapp.server.jobs.pool import Pool
 from webapp.server.limits.scheduling import Sender
 from webapp.store.log_store import Entry

@@ -18,7 +18,7 @@ from tests.support.clients import Client, Raw
 from tests.support.http_client import fetch
 from tests.support.jobs import is_there, wait_until
 from tests.support.server import ANSWER_WITHIN_S, Server
-from webapp.rooms.replay import pack
+from webapp.runs.replay import pack
 from webapp.server.jobs.pool import JOB_S_MAX
 from webapp.store.log_store import Entry, RoomRow
 

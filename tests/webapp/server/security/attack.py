@@ -48,7 +48,7 @@ from tests.support.routes import FullClass, FullSite, class_commands
 from tests.support.server import UNLIMITED, Server
 from tools.socket_events import REQUESTS
 from webapp.assignments.hand_ins import CODE_MAX
-from webapp.rooms.replay import pack
+from webapp.runs.replay import pack
 from webapp.server.memory import BODY, MESSAGE
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 

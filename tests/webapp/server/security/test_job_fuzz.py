@@ -20,10 +20,11 @@ from engine.model.units import SECOND
 from tests.support.invalid_messages import ODD, Maker
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.jobs import AssessDesign, PlayAttack
+from webapp.guarantees.jobs import BreakGuarantee
+from webapp.guarantees.searching import FindCounterexample, SearchProgress
 from webapp.histories.charts import charts_of
 from webapp.histories.jobs import CheckHistories
-from webapp.rooms.jobs import BreakGuarantee, StreamEmbed
-from webapp.rooms.searching import FindCounterexample, SearchProgress
+from webapp.player.jobs import StreamEmbed
 from webapp.server.jobs import Job
 
 WRITE, READ = Write("A", "x", "apple"), Read("B", "x")

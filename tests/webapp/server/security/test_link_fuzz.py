@@ -25,9 +25,9 @@ from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.own_chapters.checking import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
-from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
-from webapp.rooms.replay import blaming_lines, pack, replay, unpack
+from webapp.player.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.requests import Unpack
+from webapp.runs.replay import blaming_lines, pack, replay, unpack
 from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
 from webapp.server.jobs import Answer, Job
 from webapp.server.requests import invalid, parse

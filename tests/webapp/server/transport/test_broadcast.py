@@ -17,9 +17,9 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.commands import Pace
-from webapp.rooms.frames import Frame
-from webapp.rooms.sockets import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
+from webapp.rooms.broadcast import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
+from webapp.runs.commands import Pace
+from webapp.runs.frames import Frame
 from webapp.server.monitoring import Metrics
 
 

@@ -17,7 +17,7 @@ import websocket
 from tests.support.clients import Client, Raw, fold, lasting
 from tests.support.fixtures import entries, export, exported_log
 from tests.support.server import CONSOLE, Server
-from webapp.rooms.commands import RoomCommand
+from webapp.runs.commands import RoomCommand
 
 # How many commands the server must accept before each kill, even on a busy machine.
 LEAST = 21

@@ -1,0 +1,140 @@
+"""Name each difference between a platform's gradebook and a class's results, for its teacher. Pure."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import TypeAlias
+
+from webapp.assignments import results
+from webapp.assignments.answers import ColumnNote, ColumnReason, GradebookReport, GradeDifference, GradeReason
+from webapp.classroom.model.state import ClassState
+from webapp.lti import comparison
+from webapp.lti.comparison import NO_SCORE, NOT_ENROLLED_STATUSES, Column, GradeCell, Reading, for_display
+
+_ByChapter: TypeAlias = Mapping[str | None, list[Column]]
+
+
+def report_of(
+    class_id: str,
+    state: ClassState,
+    latest: Reading | None,
+    now_ms: int,
+    yield_control: Callable[[], None] = lambda: None,
+) -> GradebookReport:
+    """Compare a class with the ``latest`` reading. Without one, only say what its log knows."""
+    reading = latest or comparison.without_reading(state)
+    columns = comparison.columns_by_chapter(class_id, state, reading)
+    cells = comparison.cells(class_id, state, reading, now_ms, yield_control)
+    differences = [
+        *_of_cells(state, cells),
+        *_of_unlinked(state, now_ms, yield_control),
+        *_of_removed(state, reading, columns),
+    ]
+    if latest is None:
+        return GradebookReport("checking", differences=differences)
+
+    warnings = list(_warnings(state, reading, columns))
+    if differences or warnings:
+        status = "differs"
+    elif reading.is_listed and all(column.id in reading.results for column in reading.columns):
+        status = "arrived"
+    else:
+        status = "unverified"
+    learners = reading.learners or {}
+    not_opened = learners.keys() - state.people.users.keys() - state.people.staff
+    return GradebookReport(
+        status,
+        differences=differences,
+        warnings=warnings,
+        notes=list(_notes(state, columns, now_ms)),
+        not_opened=sorted(learners[user] or for_display(user) for user in not_opened),
+    )
+
+
+def _of_cells(state: ClassState, cells: Iterator[GradeCell]) -> Iterator[GradeDifference]:
+    accounts = Counter(state.people.users.values())
+    for cell in cells:
+        reason = _reason(cell)
+        if reason is None and accounts[cell.member] > 1 and cell.score != NO_SCORE:
+            reason = "two_accounts"
+        if reason:
+            status = None if reason == "waiting" else cell.refusal_status
+            name = state.people.members[cell.member].name
+            yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status)
+
+
+def _reason(cell: GradeCell) -> GradeReason | None:
+    if cell.due_ms == 0:
+        return "waiting"
+    if cell.is_verified:
+        return None
+    if cell.was_overridden:
+        return "overridden"
+    match cell.refusal_status:
+        case None:
+            return "overridden" if cell.differs else None
+        case 500:
+            return "locked"
+        case status if status in NOT_ENROLLED_STATUSES and cell.is_enrolled is False:
+            return "not_enrolled"
+    return "refused"
+
+
+def _of_unlinked(state: ClassState, now_ms: int, yield_control: Callable[[], None]) -> Iterator[GradeDifference]:
+    linked = set(state.people.users.values())
+    unlinked = [member for member in state.people.students if member.id not in linked]
+    for member in unlinked:
+        yield_control()
+        for chapter, items in comparison.graded_chapters(state).items():
+            if comparison.score_of(state, member, chapter, items, now_ms) != NO_SCORE:
+                yield GradeDifference("not_linked", member.id, member.name, chapter)
+
+
+def _of_removed(state: ClassState, reading: Reading, columns: _ByChapter) -> Iterator[GradeDifference]:
+    for chapter in comparison.graded_chapters(state):
+        for column in columns.get(chapter, ()):
+            for user in sorted(_graded_users(state, reading, column) & state.people.users.keys()):
+                member = state.people.members[state.people.users[user]]
+                if member.removed:
+                    yield GradeDifference("removed", member.id, member.name, chapter, column.id)
+
+
+def _graded_users(state: ClassState, reading: Reading, column: Column) -> set[str]:
+    """Return who has a grade in a column. If we can't read it, that's everyone who got one from us."""
+    if column.id in reading.results:
+        return set(reading.results[column.id])
+    return {user for (user, url), last in state.grades.deliveries.items() if url == column.id and last.has_grade}
+
+
+def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Iterator[ColumnNote]:
+    graded = comparison.graded_chapters(state)
+    deleted = set[str]() if reading.is_listed else state.grades.missing_columns
+    for chapter in graded:
+        own = [column for column in columns.get(chapter, ()) if column.id not in deleted]
+        if not own:
+            # Adding an activity would be bad advice if it's already there.
+            is_certain = reading.is_listed and None not in columns
+            yield _note("no_column" if is_certain else "no_known_column", chapter)
+        if len(own) > 1:
+            yield _note("two_columns", chapter, own)
+        if mixed := [column for column in own if _graded_users(state, reading, column) - state.people.users.keys()]:
+            yield _note("other_grades", chapter, mixed)
+
+    for chapter, own in columns.items():
+        if chapter is None:
+            yield _note("unknown_column", None, own)
+        elif chapter not in graded and any(_graded_users(state, reading, column) for column in own):
+            yield _note("withdrawn", chapter, own)
+
+
+def _notes(state: ClassState, columns: _ByChapter, now_ms: int) -> Iterator[ColumnNote]:
+    for chapter, items in comparison.graded_chapters(state).items():
+        own = columns.get(chapter, [])
+        if own and any(results.is_hidden(state, chapter, item, now_ms) for item in items.values()):
+            yield _note("hidden", chapter, own)
+        if scaled := [column for column in own if column.score_maximum not in (None, results.points_max(items))]:
+            yield _note("scaled", chapter, scaled)
+
+
+def _note(reason: ColumnReason, chapter: str | None, columns: Sequence[Column] = ()) -> ColumnNote:
+    labels = [for_display(column.label) for column in columns if column.label]
+    return ColumnNote(reason, chapter, [column.id for column in columns], labels)

@@ -1,0 +1,265 @@
+"""Read and write a course on a platform, with LTI's services for grades (AGS) and for members (NRPS)."""
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from datetime import UTC, datetime
+from functools import cached_property
+from typing import Any, Literal, TypeVar
+
+import requests
+from msgspec import Struct, ValidationError, convert
+from pylti1p3.assignments_grades import AssignmentsGradesService
+from pylti1p3.exception import LtiException, LtiServiceException
+from pylti1p3.grade import Grade
+from pylti1p3.lineitem import LineItem
+from pylti1p3.service_connector import ServiceConnector
+from werkzeug.http import parse_date
+
+from engine.model.outcomes import Refused
+from webapp.classroom.model.events import PlatformCourse, PlatformServices, Score
+from webapp.lti.comparison import Column, Reading, Result, for_display, maximum_tag
+from webapp.lti.launches import SCORE_SCOPE
+from webapp.lti.outgoing import is_same_origin, platform_session
+from webapp.lti.platforms import Platforms
+
+MEMBERS_SCOPE = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly"
+_MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
+_COLUMN_TYPE = "application/vnd.ims.lis.v2.lineitem+json"
+
+_RETRY_AFTER_MAX_S = 3_600
+
+T = TypeVar("T")
+
+
+class Unavailable(Exception):
+    """A platform doesn't work at the moment, or has ``denied`` us an access token. The text names no one."""
+
+    def __init__(self, text: str, status: Literal["unreachable", "denied"] = "unreachable", wait_s: float = 0) -> None:
+        super().__init__(text)
+        self.status = status
+        self.wait_ms = 1_000 * min(wait_s, _RETRY_AFTER_MAX_S)
+
+
+class _AgsResult(Struct, frozen=True, rename="camel"):
+    user_id: str | int
+    result_score: float | None = None
+    result_maximum: float | None = None
+
+
+class _Members(Struct, frozen=True):
+    members: list[dict[str, Any]]
+
+
+class _Member(Struct, frozen=True):
+    user_id: str | int
+    roles: tuple[str, ...] = ()
+    status: str = "Active"
+    name: str | None = None
+
+    @property
+    def is_learner(self) -> bool:
+        return self.status == "Active" and any(role.rpartition("#")[2] == "Learner" for role in self.roles)
+
+
+class CourseServices:
+    """One batch of requests about a course. Each method can raise Unavailable. Call them without the lock.
+
+    What the platform doesn't let us read is None.
+    """
+
+    def __init__(self, platforms: Platforms, course: PlatformCourse, offered: PlatformServices) -> None:
+        self._platforms = platforms
+        self._course = course
+        self._offered = offered
+        # Version 3.0 logged no scopes.
+        self._scopes = list(offered.scopes or [SCORE_SCOPE])
+        self._may_renew_token = True
+        # As the platform has sent them for the latest call of ``learners``.
+        self.members: list[dict[str, Any]] = []
+
+    @property
+    def _is_write_only(self) -> bool:
+        return self._scopes == [SCORE_SCOPE]
+
+    def read(self, opened: Iterable[str] = ()) -> Reading:
+        """Read everything. ``opened`` has the columns that launches have named."""
+        listed = self.columns()
+        columns = {column.id: column for column in listed or ()}
+        list_prefix = (self._offered.line_items or "").partition("?")[0] + "/"
+        for url in opened:
+            if listed is None:
+                columns[url] = Column(url)
+            # If its own list lacks it, it was deleted. But Open edX has a separate list for each activity.
+            elif url not in columns and not url.startswith(list_prefix) and (column := self._column(url)):
+                columns[column.id] = column
+        return Reading(list(columns.values()), listed is not None, self.results_of(columns), self.learners())
+
+    def columns(self) -> list[Column] | None:
+        url = self._offered.line_items
+        if not url or self._is_write_only:
+            return None
+        listed = self._read(lambda: convert(list(self._grades().get_lineitems()), list[Column], strict=False))
+        # Our access token must not go to another server.
+        return listed and [column for column in listed if is_same_origin(url, column.id)]
+
+    def _column(self, url: str) -> Column | None:
+        column = self._read(lambda: convert(self._column_fields(url), Column, strict=False))
+        return column if column and is_same_origin(url, column.id) else None
+
+    def _column_fields(self, url: str) -> dict[str, Any]:
+        answer = self._connector.make_service_request(self._scopes, url, accept=_COLUMN_TYPE)
+        return convert(answer["body"], dict[str, Any])
+
+    def results(self, column: str) -> dict[str, Result] | None:
+        """Return a column's grades by user."""
+        if self._is_write_only:
+            return None
+        line_item = LineItem().set_id(column)
+        listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
+        if listed is None:
+            return None
+        return {
+            str(result.user_id): Result(result.result_score, result.result_maximum or 1)
+            for result in listed
+            if result.result_score is not None
+        }
+
+    def results_of(self, columns: Iterable[str]) -> dict[str, dict[str, Result]]:
+        return {column: results for column in columns if (results := self.results(column)) is not None}
+
+    def learners(self) -> dict[str, str] | None:
+        """Return their names by user."""
+
+        def fetch() -> list[_Member]:
+            # The library's own function for members follows any number of pages.
+            pages = self._connector.get_paginated_data([MEMBERS_SCOPE], self._offered.members, accept=_MEMBERS_TYPE)
+            self.members = [member for page in pages for member in convert(page["body"], _Members).members]
+            return convert(self.members, list[_Member])
+
+        if self._offered.members:
+            # Grades don't depend on this list, so even a 500 doesn't stop them.
+            with suppress(LtiException, ValidationError):
+                members = self._request(fetch)
+                return {str(member.user_id): for_display(member.name) for member in members if member.is_learner}
+        return None
+
+    def send(self, column: str, user: str, score: Score, now_ms: int) -> int | None:
+        """Send a score. If it's refused, return the HTTP status."""
+
+        def post(at_ms: float) -> requests.Response | None:
+            grade = _as_grade(score).set_user_id(user).set_timestamp(_iso(at_ms))
+            try:
+                self._request(lambda: self._grades().put_grade(grade, LineItem().set_id(column)))
+            except LtiServiceException as error:
+                return error.response
+            return None
+
+        refusal = post(now_ms)
+        if refusal is not None and refusal.status_code == 409:
+            # Moodle wants a later second than that of the grade's last change, by its own clock.
+            date = parse_date(refusal.headers.get("Date"))
+            platform_ms = 1_000 * date.timestamp() if date else 0
+            refusal = post(max(now_ms, platform_ms) + 1_000)
+        return None if refusal is None else refusal.status_code
+
+    def set_maximum(self, column: str, points_max: int) -> bool:
+        """Return True if a column now has this maximum. The library can't change a column."""
+
+        def put() -> None:
+            # The platform deletes the fields that we leave out.
+            fields = self._column_fields(column) | {"scoreMaximum": points_max, "tag": maximum_tag(points_max)}
+            token = self._connector.get_access_token(self._scopes)
+            headers = {"Authorization": f"Bearer {token}", "Content-Type": _COLUMN_TYPE, "Accept": _COLUMN_TYPE}
+            with platform_session() as session:
+                answer = session.put(column, json=fields, headers=headers)
+            if not answer.ok:
+                raise LtiServiceException("The column wasn't changed.", answer)
+
+        with suppress(LtiException, ValidationError):
+            if self._grades().can_create_lineitem():
+                self._request(put)
+                return True
+        return False
+
+    def authorize(self) -> None:
+        """Get an access token, unless we have one."""
+        self._grades()
+
+    @cached_property
+    def _connector(self) -> ServiceConnector:
+        # An administrator may have taken scopes away since the last launch, and some platforms then refuse all.
+        choices = [self._scopes] if self._is_write_only else [self._scopes, [SCORE_SCOPE]]
+        for scopes in choices:
+            try:
+                connector = self._platforms.connector(self._course)
+                connector.get_access_token(scopes)
+            except Refused:
+                raise Unavailable("the platform isn't registered", "denied") from None
+            except LtiServiceException as error:
+                if error.response.status_code not in (400, 401, 403):
+                    raise _outage(error.response) from None
+            except (requests.RequestException, KeyError, TypeError) as error:
+                raise Unavailable(type(error).__name__) from None
+            else:
+                self._scopes = scopes
+                return connector
+        raise Unavailable("the platform gives us no access token", "denied")
+
+    def _grades(self) -> AssignmentsGradesService:
+        connector = self._connector  # First, because this may narrow the scopes.
+        endpoint: Any = {"scope": self._scopes, "lineitems": self._offered.line_items}
+        return AssignmentsGradesService(connector, endpoint)
+
+    def _read(self, fetch: Callable[[], T]) -> T | None:
+        try:
+            return self._request(fetch)
+        except LtiServiceException as error:
+            if error.response.status_code == 500:
+                raise _outage(error.response) from None
+            return None
+        except (LtiException, ValidationError):
+            return None
+
+    def _request(self, request: Callable[[], T]) -> T:
+        """Make a request, with a new access token if necessary. Raises LtiServiceException if only it is refused."""
+        try:
+            answer = request()
+        except LtiServiceException as error:
+            status = error.response.status_code
+            if status in (408, 429) or status > 501:
+                raise _outage(error.response) from None
+            if status != 401 or not self._may_renew_token:
+                raise
+            self._may_renew_token = False
+            del self._connector
+            return self._request(request)
+        except requests.RequestException as error:
+            # Its text can have a user's ID.
+            raise Unavailable(type(error).__name__) from None
+        self._may_renew_token = True
+        return answer
+
+
+def _outage(answer: requests.Response) -> Unavailable:
+    retry_after = answer.headers.get("Retry-After", "")
+    wait_s = float(retry_after) if retry_after.isdecimal() else 0
+    if (until := parse_date(retry_after)) and (now := parse_date(answer.headers.get("Date"))):
+        wait_s = (until - now).total_seconds()
+    return Unavailable(f"status {answer.status_code}", wait_s=wait_s)
+
+
+def _as_grade(score: Score) -> Grade:
+    grade = Grade()
+    if score.submitted_ms is None:
+        grade.set_activity_progress("Initialized").set_grading_progress("NotReady")
+    else:
+        grade.set_activity_progress("Submitted").set_grading_progress("Pending")
+        grade.set_submitted_at(_iso(score.submitted_ms))
+    if score.points is not None:
+        # Even if more points may follow. With any other progress, Moodle erases the grade.
+        grade.set_grading_progress("FullyGraded").set_score_given(score.points).set_score_maximum(score.points_max)
+    return grade
+
+
+def _iso(at_ms: float) -> str:
+    return datetime.fromtimestamp(at_ms / 1_000, UTC).isoformat(timespec="milliseconds")

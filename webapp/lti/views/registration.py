@@ -1,0 +1,234 @@
+"""Dynamic registration (https://www.imsglobal.org/spec/lti-dr/v1p0): a platform and this site exchange their settings.
+
+The request names an address for us to fetch. So it needs an *invitation* from the operator, which works once.
+"""
+
+import logging
+from typing import Any
+from urllib.parse import urlsplit
+
+import msgspec
+import requests
+from flask import Blueprint, request
+from itsdangerous import BadData
+from msgspec import Struct, field
+from pylti1p3.dynamic_registration import DynamicRegistration
+from pylti1p3.exception import LtiException
+from urllib3.util import parse_url
+
+from engine.model.outcomes import Refused
+from webapp.i18n.catalog import sentence
+from webapp.i18n.languages import current_language
+from webapp.lti import invitations
+from webapp.lti.launches import SCORE_SCOPE, Id, Url
+from webapp.lti.outgoing import failure_reason, is_same_origin, platform_session
+from webapp.lti.platforms import Platform, Platforms
+from webapp.lti.services import MEMBERS_SCOPE
+from webapp.lti.views import pages
+from webapp.server.http import responses
+from webapp.server.http.security import address, allow_any_frame
+from webapp.server.logs import emit
+from webapp.server.requests import http_status, register_status
+from webapp.server.site import site
+from webapp.store.platform_store import PlatformStore
+
+_TOOL_CONFIGURATION = "https://purl.imsglobal.org/spec/lti-tool-configuration"
+_SCOPES = (
+    "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem",
+    "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem.readonly",
+    "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly",
+    SCORE_SCOPE,
+    MEMBERS_SCOPE,
+)
+# With these, a launch shows that its course was copied or reset.
+_CUSTOM_PARAMETERS = {"context_history": "$Context.id.history", "course_start": "$CourseSection.timeFrame.begin"}
+
+_log = logging.getLogger(__name__)
+
+blueprint = Blueprint("lti_registration", __name__)
+blueprint.after_request(responses.no_store)
+# A platform may open the page in a window, and wait for its message.
+blueprint.after_request(pages.keep_opener)
+register_status(403, "registration_not_invited")
+
+
+def _read_invitation(store: PlatformStore) -> tuple[str, int]:
+    """Return the ID of the request's invitation, and the seconds that it has left. Raises Refused."""
+    with site().lock:
+        secret = site().secret("lti")
+    try:
+        invitation_id, expires_s = invitations.signer(secret).loads(request.args.get("invitation", ""))
+    except BadData:
+        raise Refused("registration_not_invited") from None
+    left_s = expires_s - store.wall_ms() // 1000
+    if left_s <= 0 or store.is_spent(invitation_id):
+        raise Refused("registration_not_invited")
+    return invitation_id, left_s
+
+
+# The exchange with the platform
+
+
+class _OpenIdConfiguration(Struct, frozen=True):
+    issuer: Id
+    authorization_endpoint: Url
+    registration_endpoint: Url
+    token_endpoint: Url
+    jwks_uri: Url
+    lti: dict[str, Any] = field(name="https://purl.imsglobal.org/spec/lti-platform-configuration")
+    authorization_server: Id | None = None
+
+
+class _RegisteredTool(Struct, frozen=True):
+    deployment_id: str | None = None
+
+
+class _RegisteredClient(Struct, frozen=True):
+    client_id: Id
+    tool: _RegisteredTool = field(name=_TOOL_CONFIGURATION)
+
+
+def _check_configuration(url: str, configuration: _OpenIdConfiguration) -> None:
+    """Raise Refused unless the configuration comes from its issuer. Otherwise, one platform could pose as another."""
+    issuer = parse_url(configuration.issuer)
+    folder = (issuer.path or "").rstrip("/") + "/"
+    # An encoded ".." would leave the issuer's folder, too.
+    path = parse_url(requests.utils.requote_uri(url)).path or ""
+    is_plain = configuration.issuer.isprintable() and not (issuer.auth or issuer.query or issuer.fragment)
+    is_from_issuer = is_same_origin(url, configuration.issuer) and path.startswith(folder)
+    if not (is_plain and is_from_issuer and is_same_origin(url, configuration.registration_endpoint)):
+        raise Refused("registration_other_issuer")
+
+    # The standard lets these be on other servers.
+    for endpoint in (configuration.authorization_endpoint, configuration.token_endpoint, configuration.jwks_uri):
+        if parse_url(endpoint).scheme != "https" and not is_same_origin(url, endpoint):
+            raise Refused("registration_needs_https")
+
+
+class _Registration(DynamicRegistration):
+    """The registration that the current request asks for. ``register`` returns a Platform."""
+
+    client_name = "Quorumscope"
+
+    def get_request_session(self) -> requests.Session:
+        return platform_session()
+
+    def get_openid_configuration_endpoint(self) -> str:
+        return request.args["openid_configuration"]
+
+    def get_registration_token(self) -> Any:
+        return request.args.get("registration_token") or None
+
+    def get_openid_configuration(self) -> dict[str, Any]:
+        url = self.get_openid_configuration_endpoint()
+        # A site without HTTPS is someone's trial, so its platform doesn't need it either.
+        if urlsplit(url).scheme not in ("https", urlsplit(self.get_target_link_uri()).scheme):
+            raise Refused("registration_needs_https")
+        configuration = super().get_openid_configuration()
+        _check_configuration(url, msgspec.convert(configuration, _OpenIdConfiguration))
+        return configuration
+
+    def get_description(self) -> str:
+        return sentence("app.tagline")
+
+    def get_logo_uri(self) -> str:
+        return ""
+
+    def get_domain(self) -> str:
+        return urlsplit(self.get_target_link_uri()).netloc
+
+    def get_initiate_login_uri(self) -> str:
+        return address("lti.login")
+
+    def get_target_link_uri(self) -> str:
+        return address("lti.launch")
+
+    def get_redirect_uris(self) -> list[str]:
+        return [self.get_target_link_uri()]
+
+    def get_jwks_uri(self) -> str:
+        return address("lti.jwks")
+
+    def get_scopes(self) -> list[str]:
+        return list(_SCOPES)
+
+    def get_claims(self) -> list[str]:
+        return ["iss", "sub", "name"]
+
+    def get_messages(self) -> list[dict[str, str]]:
+        return [{"type": "LtiDeepLinkingRequest", "target_link_uri": self.get_target_link_uri()}]
+
+    def lti_registration_data(self) -> dict[str, Any]:
+        registration = super().lti_registration_data()
+        registration[_TOOL_CONFIGURATION]["custom_parameters"] = _CUSTOM_PARAMETERS
+        # The library insists on a logo, but other sites can't load our pictures.
+        del registration["logo_uri"]
+        return registration
+
+    def complete_registration(
+        self, openid_configuration: dict[str, Any], openid_registration: dict[str, Any]
+    ) -> Platform:
+        configuration = msgspec.convert(openid_configuration, _OpenIdConfiguration)
+        client = msgspec.convert(openid_registration, _RegisteredClient)
+        if not client.client_id.isprintable():
+            raise ValueError("the client ID would end up in an operator's terminal")
+        fields = {
+            "issuer": configuration.issuer,
+            "client_id": client.client_id,
+            "deployment_ids": [client.tool.deployment_id] if client.tool.deployment_id else None,
+            "auth_login_url": configuration.authorization_endpoint,
+            "auth_token_url": configuration.token_endpoint,
+            "key_set_url": configuration.jwks_uri,
+            "auth_audience": configuration.authorization_server,
+        }
+        return msgspec.convert(fields, Platform)
+
+
+def _exchange_settings() -> Platform:
+    try:
+        platform: Any = _Registration().register()
+    except (requests.RequestException, LtiException, ValueError, TypeError, RecursionError, AssertionError) as error:
+        # The library checks answers with assert.
+        raise Refused("registration_failed", reason=failure_reason(error)) from None
+    return platform
+
+
+# The page
+
+
+@blueprint.get("/lti/register")
+def register() -> str:
+    """Register the platform that has opened this page.
+
+    Raises:
+        Refused: registration_not_invited, registration_needs_https, registration_other_issuer, registration_failed, or
+            registration_exists.
+    """
+    store = site()[PlatformStore]
+    invitation_id, left_s = _read_invitation(store)
+    if request.method == "HEAD" or not request.args.get("openid_configuration"):
+        # Someone has clicked the address, or a chat wants a preview.
+        return _page("invited")
+
+    if not store.spend(invitation_id, left_s):
+        raise Refused("registration_not_invited")
+    try:
+        platform = _exchange_settings()
+        site()[Platforms].add(platform)
+    except Exception:
+        store.refund(invitation_id)
+        raise
+    emit(_log, "platform_registered", issuer=platform.issuer, client_id=platform.client_id)
+    return _page("registered")
+
+
+@blueprint.errorhandler(Refused)
+def _refused(error: Refused) -> tuple[str, int]:
+    reason = sentence(f"refused.{error.code}", error.facts, current_language())
+    return _page("refused", reason=reason), http_status(error.code)
+
+
+def _page(outcome: str, **values: str) -> str:
+    # We don't know the platform yet, and the page's only button closes it.
+    allow_any_frame()
+    return pages.plain_page("registration", outcome=outcome, **values)

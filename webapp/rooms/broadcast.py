@@ -1,0 +1,215 @@
+"""Send each room's frames to its viewers.
+
+Each frame is encoded once and written straight to the viewers' sockets. From time to time, the server asks a viewer how
+far it has read. A viewer that falls too far behind gets no new frames until it has read the ones already sent. Then it
+gets a keyframe, which has the room's full state, instead of the frames it missed. So a slow or stuck viewer costs a
+bounded amount of memory, and the other viewers never wait for it.
+"""
+
+import secrets
+from bisect import bisect_left
+from collections import deque
+from collections.abc import Iterable
+from itertools import cycle
+from typing import Any
+
+from engineio.packet import MESSAGE, Packet
+from socketio.packet import EVENT
+
+from webapp.rooms import requests
+from webapp.runs.frames import Frame
+from webapp.server.monitoring import Metrics
+from webapp.server.transport.codec import PlainPacket
+from webapp.server.transport.sockets import Connection
+
+# A viewer falls behind when it has more unread frames or bytes than this: a few seconds of a busy cluster.
+BACKLOG_FRAMES = 225
+BACKLOG_BYTES = 4_000_000
+
+# Ask a viewer how far it has read after this many frames or bytes. An answer costs as much as a dozen frames.
+POLL_FRAMES = 150
+POLL_BYTES = 1_000_000
+
+
+class Viewer(Connection, requests.Requester):
+    """A connection, and which frames of its room it has read.
+
+    Attributes:
+        epoch: The epoch of the frames.
+        seen: The latest frame that it has reported.
+        polled: The latest frame when the server last asked.
+        behind_after: If it has fallen behind, the last frame that it was sent.
+    """
+
+    epoch = ""
+    seen = 0
+    polled = 0
+    behind_after: int | None = None
+
+    def __init__(self, *args: Any) -> None:
+        super().__init__(*args)
+        self.actor = self.own_name = f"viewer-{secrets.token_hex(4)}"
+
+    def destination(self) -> str | None:
+        return self.realm or self.room
+
+
+class _Feed:
+    """The viewers of one room, and the sizes of its recent frames.
+
+    Attributes:
+        last: The number of the latest frame.
+        totals: Running totals of the bytes published: one from before the recent frames, then one after each.
+    """
+
+    def __init__(self) -> None:
+        self.viewers: dict[str, Viewer] = {}
+        self.totals: deque[int] = deque([0], maxlen=BACKLOG_FRAMES + 1)
+        self.last = 0
+
+    def oldest_within(self, frames: int, size: int) -> int:
+        """Return the number of the oldest frame that is at most this many frames and bytes behind the latest.
+
+        The latest frame alone never exceeds the limit, however large it is.
+        """
+        first_within_size = bisect_left(self.totals, self.totals[-1] - size)
+        if first_within_size > 0:
+            frames_within_size = len(self.totals) - 1 - first_within_size
+            frames = min(frames, frames_within_size)
+        return self.last - max(1, frames)
+
+
+class Broadcaster:
+    """The feeds of all rooms that have viewers."""
+
+    def __init__(self, metrics: Metrics) -> None:
+        metrics.gauge("viewers_behind", "Viewers that get no new frames until they catch up.", lambda: self.behind)
+        self._frames = metrics.counter("frames_sent", "Frames sent, counted once per viewer.")
+        self._direct = metrics.counter("frames_direct", "Frames written directly to a socket.")
+        self._bytes = metrics.counter("frame_bytes_sent", "Bytes of all frames sent.")
+        self._fell_behind = metrics.counter("fell_behind", "How often a viewer fell too far behind.")
+        self._feeds: dict[str, _Feed] = {}
+        # The latest keyframe sent. When a whole audience reconnects, everyone gets this one.
+        self._last_keyframe: tuple[Frame, EncodedEvent] | None = None
+        # Offsets that spread out the questions to viewers who joined at the same moment.
+        self._offsets = cycle(range(0, POLL_FRAMES, 7))
+
+    def join(self, viewer: Viewer, frame: Frame) -> None:
+        """Send a viewer a keyframe and, from there on, the frames of its room instead of those of the previous one."""
+        if viewer.room != frame.room:
+            self.leave(viewer)
+        viewer.room = frame.room
+        self._feeds.setdefault(frame.room, _Feed()).viewers[viewer.sid] = viewer
+        viewer.epoch = frame.epoch
+        viewer.seen = frame.number
+        viewer.behind_after = None
+        viewer.polled = frame.number - next(self._offsets)
+        if self._last_keyframe is None or self._last_keyframe[0] is not frame:
+            self._last_keyframe = frame, EncodedEvent("frame", frame)
+        message = self._last_keyframe[1]
+        # The reply to the viewer's request goes through the queue, and the keyframe must not overtake it.
+        viewer.post(message.packet)
+        self._count(message, 1)
+
+    def leave(self, viewer: Viewer) -> None:
+        room = viewer.room or ""
+        viewer.room = None
+        if (feed := self._feeds.get(room)) is not None:
+            feed.viewers.pop(viewer.sid, None)
+            if not feed.viewers:
+                del self._feeds[room]
+
+    def viewers(self, rooms: Iterable[str]) -> list[Viewer]:
+        """Return the viewers of these rooms."""
+        return [viewer for room in rooms if room in self._feeds for viewer in self._feeds[room].viewers.values()]
+
+    def publish(self, frame: Frame) -> None:
+        """Send a frame to the room's viewers, except those that have fallen behind."""
+        feed = self._feeds.get(frame.room)
+        if feed is None:
+            return
+        message = EncodedEvent("frame", frame)
+        feed.last = frame.number
+        feed.totals.append(feed.totals[-1] + message.size)
+        must_have_seen = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES)
+        must_have_been_polled = feed.oldest_within(POLL_FRAMES, POLL_BYTES)
+        sent = sent_directly = 0
+        for viewer in list(feed.viewers.values()):
+            if viewer.behind_after is not None:
+                continue
+            if viewer.seen < must_have_seen:
+                viewer.behind_after = frame.number - 1
+                self._fell_behind.inc()
+                _REQUEST_SEEN.send(viewer)
+                continue
+            sent += 1
+            if message.send(viewer):
+                sent_directly += 1
+            if viewer.polled < must_have_been_polled:
+                viewer.polled = frame.number
+                _REQUEST_SEEN.send(viewer)
+        self._direct.inc(sent_directly)
+        self._count(message, sent)
+
+    def _count(self, message: "EncodedEvent", viewers: int) -> None:
+        self._frames.inc(viewers)
+        self._bytes.inc(message.size * viewers)
+
+    @property
+    def behind(self) -> int:
+        """The number of viewers that have fallen behind."""
+        viewers = self.viewers(self._feeds)
+        return sum(viewer.behind_after is not None for viewer in viewers)
+
+    def seen(self, viewer: Viewer, epoch: str, number: int) -> bool:
+        """Record the latest frame that a viewer has read.
+
+        Returns:
+            True if the viewer had fallen behind and has now read everything it was sent, so it needs a keyframe.
+        """
+        feed = self._feeds.get(viewer.room or "")
+        # Reject frames that don't exist yet. Otherwise a viewer could claim once to have read all future frames.
+        if feed is None or epoch != viewer.epoch or not viewer.seen < number <= feed.last:
+            return False
+        viewer.seen = number
+        return viewer.behind_after is not None and number >= viewer.behind_after
+
+
+class EncodedEvent:
+    """An event, encoded once for all of its recipients."""
+
+    def __init__(self, event: str, value: Any) -> None:
+        text = PlainPacket(EVENT, data=[event, value]).encode()
+        assert isinstance(text, str)
+        self.packet = Packet(MESSAGE, text)
+        self._framed = framed(f"{MESSAGE}{text}")
+        self.size = len(self._framed)
+
+    def send(self, viewer: Viewer) -> bool:
+        """Send the event by the fastest route. Return True if it went directly to the socket."""
+        socket = viewer.socket
+        direct: Any = getattr(socket, "direct", None)
+        has_websocket = direct is not None and socket.upgraded and not socket.closed
+        # Writing directly would overtake messages that are still in the queue.
+        if has_websocket and socket.queue.empty() and direct.is_free:
+            direct.write(self._framed)
+            return True
+        viewer.post(self.packet)
+        return False
+
+
+def framed(text: str) -> bytes:
+    """Encode a text as a single unmasked WebSocket frame, for sending it to a client (RFC 6455, section 5.2)."""
+    payload = text.encode()
+    size = len(payload)
+    # 0x81 begins a complete text. Then comes its length, or 0x7E or 0x7F if that follows in 2 or 8 bytes.
+    if size < 126:
+        head = bytes((0x81, size))
+    elif size < 1 << 16:
+        head = b"\x81\x7e" + size.to_bytes(2, "big")
+    else:
+        head = b"\x81\x7f" + size.to_bytes(8, "big")
+    return head + payload
+
+
+_REQUEST_SEEN = EncodedEvent("request_seen", requests.RequestSeen())

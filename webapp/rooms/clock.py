@@ -1,0 +1,143 @@
+"""The clock of all rooms. Each tick advances them to the wall-clock time, and publishes what has changed.
+
+A *moment* is everything that happens at one virtual time. A *tenant* is the network whose share of time a room uses.
+"""
+
+import logging
+import math
+from collections import Counter
+from dataclasses import dataclass
+
+from engine.model.outcomes import Refused
+from webapp.rooms.ownership import UNLOAD_AFTER_S
+from webapp.rooms.registry import Rooms
+from webapp.rooms.room import Room, Tenant
+from webapp.store.log_store import SeqTaken
+
+# Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
+CHANGES_PER_TICK = 1_000
+
+# If a moment has more changes than this, show it in parts.
+MOMENT_MAX = 4 * CHANGES_PER_TICK
+
+# During a tick, publish a frame after this many changes.
+CHANGES_PER_FRAME = 300
+
+# Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
+CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
+
+# If a network's rooms have no memory left, this many of them can still finish what they do.
+FINISHING_MAX = 3
+
+# If a room's pause at a stop couldn't be stored, try again after this long.
+RETRY_PAUSE_S = 1.0
+
+_log = logging.getLogger(__name__)
+
+
+@dataclass
+class RoomTicker:
+    """The clock of all rooms. Call ``tick`` about 30 times a second."""
+
+    _rooms: Rooms
+    unload_after_s: float = UNLOAD_AFTER_S
+    _ticks: int = 0
+
+    def tick(self) -> None:
+        """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
+        self._advance_all()
+        self._clean_up()
+
+    def _advance_all(self) -> None:
+        """Advance each room that's due, until its tenant has had its share. Start with the longest wait."""
+        rooms = self._rooms
+        cost_by_tenant: Counter[Tenant] = Counter()
+        self._ticks += 1
+        starved = self._starved()
+        for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
+            # Read the clock again for each room, so that the last ones aren't behind.
+            wall_s = rooms.clock()
+            if room.idle_until_s > wall_s:
+                continue
+            if room in starved:
+                room.anchor(wall_s)  # It waits, and won't catch up on this time.
+            elif cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
+                room.last_tick = self._ticks
+                cost_by_tenant[room.tenant] += self._advance(room, wall_s)
+                with rooms.lock:
+                    rooms.count_memory(room)
+                rooms.yield_now()
+
+    def _starved(self) -> set[Room]:
+        """Return the rooms that have to wait for memory.
+
+        A room only gives up its memory once it rests. So a few of each network continue: the largest ones.
+        """
+        due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
+        starved = {room for room in due if not room.has_memory and room.is_running}
+        going_on: Counter[str] = Counter()
+        for room in sorted(starved, key=lambda room: room.reservation.size, reverse=True):
+            network = room.reservation.network
+            if room.can_finish and going_on[network] < FINISHING_MAX:
+                going_on[network] += 1
+                starved.remove(room)
+        return starved
+
+    def _clean_up(self) -> None:
+        """Unload idle rooms. About once a second, also look for rooms that others have taken."""
+        rooms = self._rooms
+        wall_s = rooms.clock()
+        with rooms.lock:
+            rooms.unload_evicted()
+            idle_rooms = rooms.owned.idle(wall_s - self.unload_after_s)
+            is_check_due = rooms.owned.is_check_due(wall_s)
+            if idle_rooms or is_check_due:
+                # The clocks are saved with each check. So a crash can turn a clock back by that much, but it loses no
+                # commands, because they are in the log.
+                rooms.save_clocks(rooms.loaded)
+                rooms.owned.unload(idle_rooms)
+        if is_check_due:
+            rooms.unload_lost()
+
+    def _advance(self, room: Room, wall_s: float) -> int:
+        """Advance a room in slices, and let other tasks run in between. Return the cost."""
+        spent = spent_at_last_frame = 0
+        while True:
+            with self._rooms.lock:
+                if room.is_outdated:
+                    return spent
+                try:
+                    # Too late for this tick? Then stop at the end of the moment, unless that's very far away.
+                    is_late = spent >= CHANGES_PER_TICK
+                    cost = room.advance(room.now_us if is_late else room.due_us(wall_s))
+                    spent += cost or 0
+                    has_arrived = cost is None
+                    is_done = has_arrived or spent >= MOMENT_MAX
+                    if is_done and is_late:
+                        room.anchor(wall_s)  # It runs in slow motion instead of catching up.
+                    is_stuck = has_arrived and not _pause_at_stop(room, wall_s)
+
+                    if is_done or spent - spent_at_last_frame >= CHANGES_PER_FRAME:
+                        spent_at_last_frame = spent
+                        self._rooms.publish_changes(room)
+                    if is_stuck:
+                        room.idle_until_s = wall_s + RETRY_PAUSE_S
+                        return spent
+                    if is_done:
+                        room.skip()
+                        return spent
+                except Exception:
+                    # An error in one room must not stop the others. Unload it; its log brings it back.
+                    _log.exception("a room failed, and was unloaded")
+                    self._rooms.owned.unload([room.row.id])
+                    return spent
+            self._rooms.yield_now()
+
+
+def _pause_at_stop(room: Room, wall_s: float) -> bool:
+    """Pause a room if it has reached a stop. Return False if that couldn't be stored."""
+    try:
+        room.pause_at_stop(wall_s)
+    except (Refused, SeqTaken):
+        return False
+    return True
