@@ -1,4 +1,4 @@
-"""What both Python and the page have to do. tests/page/shared_cases.test.js runs the same tables."""
+"""What both Python and the page have to do. tests/page/rules/shared_cases.test.js runs the same tables."""
 
 from itertools import pairwise
 from typing import Any

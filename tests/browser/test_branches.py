@@ -1,4 +1,4 @@
-"""Branches and comparisons fit and are accessible (tests/page/branches.test.js tests what they do)."""
+"""Branches and comparisons fit and are accessible (tests/page/rooms/branches.test.js tests what they do)."""
 
 import pytest
 from playwright.sync_api import expect

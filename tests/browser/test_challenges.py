@@ -1,4 +1,4 @@
-"""Challenges with a mouse and a keyboard. tests/page/challenges.test.js has the rest."""
+"""Challenges with a mouse and a keyboard. tests/page/challenges/challenges.test.js has the rest."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""``<quorum-scope>`` in the page of another site (tests/page/embed.test.js tests its controls)."""
+"""``<quorum-scope>`` in the page of another site (tests/page/player/embed.test.js tests its controls)."""
 
 import pytest
 from playwright.sync_api import Page, expect

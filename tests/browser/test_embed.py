@@ -1,4 +1,4 @@
-"""The player in other pages (tests/page/share.test.js tests what it does)."""
+"""The player in other pages (tests/page/rooms/share.test.js tests what it does)."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,4 +1,4 @@
-"""The way to a counterexample, and its layout (tests/page/guarantees.test.js tests what the card says)."""
+"""The way to a counterexample, and its layout (tests/page/guarantees/guarantees.test.js tests what the card says)."""
 
 import pytest
 from playwright.sync_api import expect

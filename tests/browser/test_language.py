@@ -1,6 +1,6 @@
 """Longer texts fit, checked with the test language (tests/support/pseudo.py).
 
-tests/page/translations.test.js checks whether everything is translated.
+tests/page/lib/translations.test.js checks whether everything is translated.
 """
 
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""The history page with a mouse, a keyboard, and a finger. tests/page/linearizability.test.js has the rest."""
+"""The history page with a mouse, a keyboard, and a finger. tests/page/histories/linearizability.test.js has more."""
 
 import gzip
 import re

@@ -1,4 +1,4 @@
-"""The tickets by touch and by keyboard. tests/page/on_call.test.js has the rest."""
+"""The tickets by touch and by keyboard. tests/page/course/on_call.test.js has the rest."""
 
 import re
 

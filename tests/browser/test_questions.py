@@ -1,4 +1,4 @@
-"""A chapter's questions with the keyboard, and the run of an answer. tests/page/contents.test.js has the rest."""
+"""A chapter's questions with the keyboard, and the run of an answer. tests/page/course/contents.test.js has more."""
 
 import re
 from collections.abc import Sequence

@@ -1,4 +1,4 @@
-"""The hash ring, in a real layout (tests/page/ring.test.js tests what it says)."""
+"""The hash ring, in a real layout (tests/page/rooms/ring.test.js tests what it says)."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,4 +1,4 @@
-"""An open page survives outages (tests/page/sandbox.test.js tests rooms with several viewers)."""
+"""An open page survives outages (tests/page/sandbox/sandbox.test.js tests rooms with several viewers)."""
 
 import pytest
 from playwright.sync_api import Page, expect

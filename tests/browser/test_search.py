@@ -1,4 +1,4 @@
-"""The search in the header. tests/page/search.test.js checks its results, and test_static_site.py tries it offline."""
+"""The search in the header. tests/page/search/search.test.js checks its results."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Copying links, and exporting images, a video, and data (tests/page/share.test.js tests the links)."""
+"""Copying links, and exporting images, a video, and data (tests/page/rooms/share.test.js tests the links)."""
 
 import base64
 import subprocess

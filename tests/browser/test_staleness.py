@@ -1,4 +1,4 @@
-"""The panel about stale reads, with the mouse (tests/page/staleness.test.js tests what it says)."""
+"""The panel about stale reads, with the mouse (tests/page/rooms/staleness.test.js tests what it says)."""
 
 import pytest
 from playwright.sync_api import expect

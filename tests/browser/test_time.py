@@ -1,4 +1,4 @@
-"""Time travel with the mouse, and in hidden tabs (tests/page/time.test.js tests the rest)."""
+"""Time travel with the mouse, and in hidden tabs (tests/page/rooms/time.test.js tests the rest)."""
 
 import pytest
 from playwright.sync_api import Page, expect

@@ -12,6 +12,7 @@ from tests.support import ROOT
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.protocol_files import BOTH
 from tests.support.server import Server
+from tools.mutations import QUICK_FOLDERS
 
 HERE = Path(__file__).parent
 RULES = HERE / "rules"
@@ -28,32 +29,30 @@ COMPILED = ROOT / "node_modules" / ".cache" / "node"
 
 # Files share a process, because starting one takes long. ``pytest tests/page -k keys`` runs the group of keys.test.js.
 TOGETHER = 3
-TRANSLATIONS = HERE / "translations.test.js"
-SITE_LESSON = HERE / "site_lesson.test.js"
-PROTOCOLS = HERE / "protocols.test.js"
-CAPTIONS = HERE / "caption_property.test.js"
-READS = HERE / "reads_property.test.js"
-GOSSIP = HERE / "gossip_property.test.js"
-OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS, READS, GOSSIP}
-# These open pages, which takes half a second each time. The others only call functions.
-SLOW = {script for script in OTHERS if "support/page/page.js" in script.read_text()}
+TRANSLATIONS = HERE / "lib" / "translations.test.js"
+SITE_LESSON = HERE / "lessons" / "site_lesson.test.js"
+PROTOCOLS = HERE / "rooms" / "protocols.test.js"
+CAPTIONS = HERE / "rooms" / "caption_property.test.js"
+READS = HERE / "model" / "reads_property.test.js"
+GOSSIP = HERE / "draw" / "gossip_property.test.js"
+WITH_A_SERVER = {script for script in HERE.rglob("*.test.js") if script.parent.name not in QUICK_FOLDERS}
 
 
-def grouped(scripts: set[Path], *marks: pytest.MarkDecorator) -> list[object]:
+def grouped(scripts: set[Path]) -> list[list[Path]]:
     ordered = sorted(scripts)
-    groups = [ordered[first : first + TOGETHER] for first in range(0, len(ordered), TOGETHER)]
-    return [pytest.param(group, marks=marks) for group in groups]
+    return [ordered[first : first + TOGETHER] for first in range(0, len(ordered), TOGETHER)]
 
 
 SCRIPTS = pytest.mark.parametrize(
     "scripts",
-    [*grouped({TRANSLATIONS}, pytest.mark.slow), *grouped(SLOW, pytest.mark.slow), *grouped(OTHERS - SLOW)],
+    [[TRANSLATIONS], *grouped(WITH_A_SERVER - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})],
     ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts),
 )
 
 
-def test_rules() -> None:
-    run_node(sorted(RULES.glob("*.test.js")), {})
+@pytest.mark.parametrize("folder", QUICK_FOLDERS)
+def test_without_a_page(folder: str) -> None:
+    run_node(sorted((HERE / folder).glob("*.test.js")), {})
 
 
 def test_rules_load_without_a_page() -> None:
@@ -61,6 +60,7 @@ def test_rules_load_without_a_page() -> None:
     run_node([ROOT / name for name in (RULES / "modules.txt").read_text().split()], {})
 
 
+@pytest.mark.slow
 @SCRIPTS
 def test_page(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     run(request, scripts, r"--test-skip-pattern=/\(long\)$/")
@@ -76,7 +76,9 @@ def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> N
 
 @pytest.mark.slow
 def test_protocols_from_files(tmp_path: Path) -> None:
-    with Server(tmp_path, QUORUMSCOPE_PROTOCOLS=f"{BOTH}{os.pathsep}{HERE / 'primary_backup.py'}") as server:
+    with Server(
+        tmp_path, QUORUMSCOPE_PROTOCOLS=f"{BOTH}{os.pathsep}{PROTOCOLS.with_name('primary_backup.py')}"
+    ) as server:
         run_with(server, [PROTOCOLS])
 
 
@@ -117,7 +119,7 @@ def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: str) -> N
 
 @pytest.mark.parametrize(
     "seeds",
-    ["9 5", *(pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 200, 25))],
+    [pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 200, 25)],
 )
 def test_the_picture_of_gossip_agrees_with_the_run(seeds: str) -> None:
     """Check random runs of five rounds each: the first seed, and how many."""

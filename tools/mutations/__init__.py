@@ -11,6 +11,8 @@ from tools import ROOT
 # What one run keeps for the next. Building the docs would empty .cache.
 CACHE = ROOT / "dist" / "mutations"
 STARTUP = Path(__file__).with_name("startup")
+# The tests in these folders of tests/page need no page and no server.
+QUICK_FOLDERS = ("rules", "model", "draw")
 
 
 def hang_limit_s(usual_s: float) -> float:

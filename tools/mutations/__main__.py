@@ -12,7 +12,7 @@ import click
 import pytest
 
 from tools import ROOT
-from tools.mutations import CACHE, javascript
+from tools.mutations import CACHE, QUICK_FOLDERS, javascript
 from tools.mutations.changes import changed_lines
 from tools.mutations.javascript import ScriptMutation
 from tools.mutations.operators import Mutation, mutations_of
@@ -100,9 +100,8 @@ def _product_files() -> list[Path]:
 
 
 def _quick_script_tests(places: tuple[Path, ...]) -> list[Path]:
-    """Tests that open a page are slow."""
-    tests = [test for test in sorted(ROOT.glob("tests/page/**/*.test.js")) if _is_in(test, places)]
-    return [test for test in tests if "support/page/page.js" not in test.read_text(encoding="utf-8")]
+    tests = [test for folder in QUICK_FOLDERS for test in sorted(ROOT.glob(f"tests/page/{folder}/*.test.js"))]
+    return [test for test in tests if _is_in(test, places)]
 
 
 def _is_in(file: Path, places: tuple[Path, ...]) -> bool:

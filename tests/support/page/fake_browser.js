@@ -1,6 +1,6 @@
 /**
  * The little that the page's rules need of a browser: storage, an address, timers, and a server that the test plays.
- * tests/page/sign_ins.test.js has the real server's cookies.
+ * tests/page/lib/sign_ins.test.js has the real server's cookies.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

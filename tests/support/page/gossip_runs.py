@@ -1,4 +1,4 @@
-"""Print random runs with gossip as JSON lines, for tests/page/gossip_property.test.js.
+"""Print random runs with gossip as JSON lines, for tests/page/draw/gossip_property.test.js.
 
 The arguments are the first seed and the number of runs. Next to the changes, which are the page's only input, a run
 has what really happened. That comes from inside the engine: from the bodies of messages, the handlers, and the disks.

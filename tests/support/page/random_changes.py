@@ -1,4 +1,4 @@
-"""Print runs as JSON lines, for tests/page/caption_property.test.js.
+"""Print runs as JSON lines, for tests/page/rooms/caption_property.test.js.
 
 The arguments are the first seed and the number of random runs, or ``once_wrong`` for the scripts in that module.
 """

@@ -4,16 +4,13 @@
  * @typedef {import("../../../static/js/model/timeline.js").Timeline} Timeline
  */
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { dirname, join } from "node:path";
 import { Window } from "happy-dom";
+import "./english.js";
 import "./svg_style.js";
 import { useProtocols } from "../../../static/js/lib/protocols.js";
-import { useWords } from "../../../static/js/lib/words.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
-
-const WORDS = join(import.meta.dirname, "../../../webapp/content/words/en");
 
 const DESCRIBE = "import json, webapp.server.jobs.plugins as p; print(json.dumps(p.described_protocols()))";
 useProtocols(
@@ -56,6 +53,8 @@ export function timelineOf(scenario, ...options) {
 
 /** Let modules draw and use words. Nothing has a size. */
 export function useDocument() {
+  // The files of a process share their modules, and lit keeps the first document that it sees.
+  if (globalThis.document) return globalThis.document;
   // Only the bundler knows where the libraries are. So modules that draw can only be imported after this.
   registerHooks({
     resolve: (name, context, next) =>
@@ -70,9 +69,5 @@ export function useDocument() {
   });
   Object.assign(globalThis, { Element: window.Element, ResizeObserver: window.ResizeObserver });
   window.document.documentElement.lang = "en";
-  useWords(
-    Object.assign({}, ...readdirSync(WORDS).map((file) => JSON.parse(readFileSync(join(WORDS, file), "utf8")))),
-    "en",
-  );
   return window.document;
 }

@@ -1,4 +1,4 @@
-"""A real server with protocols from files (tests/page/protocols.test.js tests what the page says)."""
+"""A real server with protocols from files (tests/page/rooms/protocols.test.js tests what the page says)."""
 
 import subprocess
 from collections.abc import Iterator

@@ -1,0 +1,349 @@
+/** The course's page, the learner's progress, and a chapter's questions. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LESSON_COUNT } from "../../support/page/course.js";
+import { openPage, until } from "../../support/page/page.js";
+
+/** @typedef {import("../../support/page/page.js").Page} Page */
+
+const FIVE = {
+  step: "write",
+  reached: 2,
+  room: null,
+  answers: {},
+  hints: {},
+  done: [],
+  finished: false,
+  watched: false,
+};
+const DONE = { ...FIVE, finished: true };
+const STATE = "[data-lesson=five-masters] [data-state-name]";
+
+/** @param {object} lessons by slug @param {number} [version] */
+const file = (lessons, version = 1) => JSON.stringify({ version, lessons });
+
+/** Open the course, with progress from earlier visits. @param {Record<string, string>} [saved] */
+const openContents = (saved) =>
+  openPage("course", { saved, isReady: (page) => page.all("[data-state=next]").length > 0 });
+
+/** Choose a file. @param {Page} page @param {string} text */
+function importFile(page, text) {
+  const field = page.document.querySelector("#progress-file");
+  Object.defineProperty(field, "files", { value: [new page.window.File([text], "progress.json")], configurable: true });
+  field.dispatchEvent(new page.window.Event("change"));
+}
+
+test("sandboxes with the same title say when they were opened", async () => {
+  const opened_ms = new Date(2026, 2, 5, 14, 30).getTime();
+  const rooms = [
+    { id: "new", title: "Mine", opened_ms },
+    { id: "old", title: "Mine" },
+  ];
+  const page = await openContents({ "quorumscope.rooms": JSON.stringify(rooms) });
+  assert.match(page.texts("#sandboxes li").join("|"), /^Mine ?Opened Mar 5, 2026, 2:30\sPM\|Mine$/);
+});
+
+test("the course shows your progress, also that of an earlier version, and says where to continue", async () => {
+  const page = await openContents();
+  await page.reads("#go-title", "1.1 One leader");
+  for (const [lessons, state, go, done] of /** @type {const} */ ([
+    [{ "five-masters": FIVE }, "Up next", "1.2 Five nodes, no leader", 0],
+    [{ "five-masters": DONE }, "Done", "1.3 Two against one", 1],
+    [{ "five-masters": DONE, "read-by-majority": DONE }, "Done", "Questions of chapter 1", 2],
+    [{ "five-masters": DONE, "questions-scale": DONE }, "Done", "7.1 Say it in Cassandra", 1],
+    [{ "five-masters": DONE, "questions-cassandra": DONE }, "Done", "1.1 One leader", 1],
+  ])) {
+    page.localStorage.setItem("quorumscope.progress", file(lessons));
+    page.window.dispatchEvent(new page.window.Event("storage"));
+    await page.reads(STATE, state);
+    await page.reads("#go-title", go);
+    await page.reads("#done", `${done} of ${LESSON_COUNT} lessons done`);
+  }
+  const all = page.all("[data-progress]").map(({ dataset }) => [dataset.progress, DONE]);
+  page.localStorage.setItem("quorumscope.progress", file(Object.fromEntries(all)));
+  page.window.dispatchEvent(new page.window.Event("storage"));
+  assert.match(page.one("#go").href, /course\/rules$/);
+});
+
+test("progress can be exported, reset, and imported", async () => {
+  const page = await openContents({
+    "quorumscope.progress": file({ "five-masters": DONE }),
+  });
+  /** @type {Blob[]} */
+  const exported = [];
+  page.window.URL.createObjectURL = (/** @type {Blob} */ blob) => `#${exported.push(blob)}`;
+  page.one("#progress-open").click();
+  page.one("#progress-export").click();
+  await page.shows("#progress-status", "Saved as quorumscope-progress.json.");
+  page.one("#progress-forget").click();
+  page.one("#forget [data-close]").click();
+  await page.reads(STATE, "Done");
+  page.one("#progress-forget").click();
+  page.one("#forget-yes").click();
+  await page.shows("#progress-status", "Your progress was reset.");
+  await page.reads(STATE, "");
+
+  importFile(page, await /** @type {Blob} */ (exported[0]).text());
+  await page.shows("#progress-status", "Imported your progress in one lesson.");
+  await page.reads(STATE, "Done");
+  importFile(page, file({ "five-masters": { ...FIVE, answers: { guess: "no" } } }));
+  await page.shows("#progress-status", "Your lessons are already up to date with this file.");
+  await page.reads(STATE, "Done");
+});
+
+test("an invalid file changes nothing", async () => {
+  const many = (/** @type {string} */ name, /** @type {number} */ count) =>
+    file({
+      ...Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}-${i}`, FIVE])),
+      "five-masters": DONE,
+    });
+  const page = await openContents({ "quorumscope.progress": many("old", 400) });
+  page.one("#progress-open").click();
+  const other = "This file doesn’t contain lesson progress.";
+  for (const [text, reason] of [
+    ["{", "Can’t read this file. It may be damaged."],
+    [file({}, 9), "This file is from a newer version of Quorumscope."],
+    [" ".repeat(1_000_001), "This file is too large to contain lesson progress."],
+    ['{"name": "something else"}', other],
+    ["[]", other],
+    ['{"version": 1}', other],
+    [`{"version": 1, "lessons": {"__proto__": ${JSON.stringify(FIVE)}}}`, other],
+    [file({ a: { ...FIVE, reached: -1 } }), other],
+    [file({ a: { ...FIVE, done: "first" } }), other],
+    [file({ a: { ...FIVE, answers: { guess: "<b>" } } }), other],
+    // Together with the progress that's already here, this is more than anyone has.
+    [many("new", 400), other],
+  ]) {
+    page.one("#progress-forget").click();
+    page.one("#forget [data-close]").click();
+    importFile(page, text);
+    await page.shows("#progress-problem", reason);
+    importFile(page, file({}));
+    await until(() => page.text("#progress-problem") === "");
+  }
+  await page.reads(STATE, "Done");
+});
+
+/** @param {Page} page */
+const isAsked = (page) => page.all("#choices input:not([disabled]), #ending:not([hidden])").length > 0;
+const QUESTIONS = "course/failures/questions";
+
+/** @param {Page} page */
+const known = (page) =>
+  JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-failures"];
+
+/** Answer the current question. @param {Page} page @param {string} kind @param {number} seed @param {boolean} isRight */
+async function answer(page, kind, seed, isRight) {
+  await until(() => page.all("#choices input:not([disabled])").length);
+  const url = new URL(`../../question/answer?kind=${kind}&seed=${seed}`, page.window.location.href);
+  const { right } = await (await page.window.fetch(url.href)).json();
+  page
+    .all("#choices input")
+    .find(({ value }) => (value === right) === isRight)
+    .click();
+  page.one("#go").click();
+  await page.shows("#verdict", isRight ? "That’s right." : "Not quite.");
+}
+
+const KINDS = ["newest_reply", "after_restart", "after_ok", "replication_cause"];
+const FIRST_QUESTIONS = "course/replication/questions";
+const MARK = "#ending [data-questions]";
+
+/** @param {object} answers @param {object} [more] */
+const withAnswers = (answers, more) => ({
+  "quorumscope.progress": file({ "questions-replication": { ...FIVE, step: "questions", answers, ...more } }),
+});
+
+/** @param {Page} page */
+const answersOf = (page) =>
+  JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-replication"].answers;
+
+test("a second tab can't take a miss back", async () => {
+  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0" }), isReady: isAsked });
+  const missed = { seed: "0", 1: "wrong", "choice-1": "1", "needs-1": "3" };
+  page.localStorage.setItem("quorumscope.progress", withAnswers(missed)["quorumscope.progress"]);
+  page.one("#choices [value=apple]").click();
+  page.one("#go").click();
+  await page.shows("#verdict", "Not quite. The answer: apple");
+  assert.deepEqual(answersOf(page), missed);
+});
+
+test("the check mark takes a right answer of each kind, or three after a miss, and then the course goes on", async () => {
+  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0", tries: "0" }), isReady: isAsked });
+  for (const [place, kind] of KINDS.entries()) {
+    await page.reads(".frame-count", `${place + 1} of 4`);
+    await answer(page, kind, 0, place === 0);
+    assert.equal(page.all("#review").length, place === 0 ? 0 : 1);
+    // A reload continues with the next question.
+    if (place === 0) await page.goto(FIRST_QUESTIONS, isAsked);
+    else page.one("#go").click();
+  }
+  await page.reads("#score", "You got 1 of 4 right.");
+  assert.deepEqual(page.texts("#missed a").slice(0, 2), ["Review 1.4", "Review 1.5"]);
+  assert.ok(!page.all("#passed, .solved-note").length);
+  assert.notEqual(page.one(MARK).dataset.state, "done");
+
+  for (const kind of KINDS.slice(1)) {
+    await until(() => page.all("#missed button").length);
+    page.all("#missed button")[0].click();
+    for (const remark of ["2 more like this", "One more like this", "That’s right."]) {
+      await until(() => page.all("#choices input:not([disabled])").length);
+      await answer(page, kind, Number(answersOf(page)[`retries-${KINDS.indexOf(kind) + 1}`]), true);
+      await page.shows("#verdict", remark);
+      if (kind === "after_ok") await page.goto(FIRST_QUESTIONS, isAsked);
+      else page.one("#go").click();
+    }
+  }
+  await page.shows("#score.solved-note", "This chapter is done. It took you 13 tries for 4 questions.");
+  assert.equal(page.one(MARK).dataset.state, "done");
+
+  // New questions don't take the check mark away.
+  page.one("#again").click();
+  await page.reads(".frame-count", "1 of 4");
+  await page.goto("course", (page) => page.all("[data-state=next]").length);
+  await page.shows("#go-title", "2.1");
+  await page.goto("course/replication", (page) => page.all("[data-state=done]").length);
+  assert.equal(page.all("[data-state=next]").length, 0);
+});
+
+test("a wrong cause plays its own run, and leads to its lesson, which leads back to a new question", async () => {
+  const saved = withAnswers({ seed: "0", 1: "right", 2: "right", 3: "right" });
+  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
+  await page.shows("#asks", "Why did Ben read");
+  // By ear, what has happened comes before the state that it led to.
+  await page.shows("#question p.unseen", /^Ada writes x = \w+: OK\..* n\d ha(s|ve) /);
+  page.one("#choices [value=outvoted]").click();
+  page.one("#go").click();
+  await page.shows("#verdict", "A read doesn’t count votes");
+  const runEnd = () => JSON.stringify(page.one(".frame").quorumscope.timeline.versions("operation", "op3").at(-1));
+  const ownRunEnd = runEnd();
+  await page.press("#other-run");
+  await page.shows("#verdict", "Any third reply");
+  assert.notEqual(runEnd(), ownRunEnd);
+
+  const review = page.one("#review");
+  assert.match(review.href, /lessons\/version-numbers\?review#/);
+  review.addEventListener("click", (/** @type {Event} */ event) => event.preventDefault());
+  review.click();
+  await page.goto("lessons/version-numbers?review");
+  assert.equal(page.text("#to-questions"), "Questions");
+  for (const exit of ["#to-questions", "#lesson-on", ".next-step"])
+    assert.ok(page.document.querySelector(exit).href.endsWith(FIRST_QUESTIONS));
+  assert.match(page.document.querySelector(".next-step").textContent, /Back to the questions/);
+
+  await page.goto(FIRST_QUESTIONS, isAsked);
+  await page.reads(".frame-count", "4 of 4");
+  await page.shows("#asks", "catch up?");
+});
+
+test("a new question has other numbers than the one that it replaces, also after a reload", async () => {
+  // The seeds 3 to 7 all ask about stale reads with w = 1 and r = 1.
+  const answers = { seed: "3", 1: "right", 2: "wrong", 3: "right", 4: "right" };
+  const saved = { "quorumscope.progress": file({ "questions-quorums": { ...FIVE, step: "questions", answers } }) };
+  const page = await openPage("course/quorums/questions", { saved, isReady: isAsked });
+  const retries = () =>
+    JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-quorums"].answers[
+      "retries-2"
+    ];
+  await page.press("#missed button");
+  await page.reads(".frame-count", "2 of 4");
+  await until(() => page.all("#choices input:not([disabled])").length);
+  const story = page.text(".frame-story");
+  assert.equal(retries(), "5");
+  await page.goto("course/quorums/questions", isAsked);
+  assert.equal(page.text(".frame-story"), story);
+  await answer(page, "stale_reads", 8, true);
+});
+
+test("a check mark of version 2.0 stays, although it took only one right answer", async () => {
+  const saved = withAnswers({ seed: "5", 1: "right", 2: "wrong", 3: "wrong" }, { reached: 3, finished: true });
+  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
+  await page.press("#back");
+  await page.shows("#verdict", "Not quite.");
+  page.one("#go").click();
+  await answer(page, "replication_cause", 5, false);
+  page.one("#go").click();
+  await page.reads("#score", "You got 1 of 4 right.");
+  assert.equal(page.one(MARK).dataset.state, "done");
+});
+
+test("the slider has the whole run until the question, and only gets the rest with the answer", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  const slider = page.one(".track input");
+  await page.shows("g[data-client=A]", "FAIL");
+  const asked_us = Number(slider.max);
+  await page.fill(".track input", "0");
+  await until(() => !page.text("g[data-client=A]").includes("FAIL"));
+  assert.ok(page.one(".frame").quorumscope.timeline.until_us <= asked_us);
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await until(() => Number(slider.max) > asked_us);
+});
+
+test("the fine print has the usual rules and the earlier events, until the answer", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  await page.gone(".hint");
+  await page.press("#fine-print");
+  await page.shows(".hint", /There are n copies.*How the cluster got here:.*Ada writes/);
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await page.shows("#verdict", /./);
+  await page.gone(".hint");
+});
+
+test("Back shows an earlier question with its answer, which can't be changed", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await page.shows("#verdict", /./);
+  const verdict = page.text("#verdict");
+  page.one("#go").click();
+  await until(() => isAsked(page));
+  await page.press("#back");
+  await page.reads("#verdict", verdict);
+  assert.ok(!isAsked(page));
+  page.one("#go").click();
+  await page.reads(".frame-count", "2 of 5");
+});
+
+test("without an answer from the server, you can try again", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  const { fetch } = page.window;
+  page.window.fetch = () => Promise.reject(new Error("offline"));
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await until(() => page.all("#retry").length);
+  assert.equal(known(page).reached, 0);
+  page.window.fetch = fetch;
+  page.one("#retry").click();
+  await page.shows("#verdict", /./);
+  await page.gone("#retry");
+
+  page.window.fetch = () => Promise.reject(new Error("offline"));
+  page.one("#go").click();
+  await until(() => page.document.activeElement.id === "retry");
+});
+
+test("progress from an earlier version is kept: the step of a lesson that has grown, and a solved challenge", async () => {
+  const saved = {
+    "quorumscope.progress": file({ deletes: { ...FIVE, step: "why", reached: 7 } }),
+    "quorumscope.challenge.undead": "2",
+  };
+  const chapter = await openPage("course/conflicts", {
+    saved,
+    isReady: (page) => page.all("[data-state=next]").length,
+  });
+  assert.deepEqual(
+    chapter.all(".extra-solved").map(({ dataset }) => dataset.challenge),
+    ["undead"],
+  );
+  const lesson = await openPage("lessons/deletes", { saved });
+  assert.equal(lesson.one("#prose [data-step]").dataset.step, "why");
+});
+
+test("a learner who comes back to a solved puzzle can continue", async () => {
+  const saved = { "quorumscope.progress": file({ deletes: { ...DONE, step: "puzzle" } }) };
+  const page = await openPage("lessons/deletes", { saved });
+  await page.reads("#lesson-on.primary", "Continue");
+  await page.shows("#lesson-note", "solved this puzzle before");
+});

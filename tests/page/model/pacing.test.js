@@ -1,0 +1,40 @@
+/** How fast a finished run plays. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { durationOf, pacingOf } from "../../../static/js/model/pacing.js";
+import { Playhead } from "../../../static/js/model/playhead.js";
+import { Timeline } from "../../../static/js/model/timeline.js";
+
+/** A message of one millisecond, a minute of silence, and a message of forty. */
+const END_US = 60_041_000;
+const timeline = new Timeline();
+for (const [id, sent_us, due_us] of [
+  ["m1", 0, 1000],
+  ["m2", 60_001_000, END_US],
+]) {
+  timeline.append([
+    { at_us: sent_us, kind: "message", id, fields: { sent_us, due_us, fate: "in_flight" } },
+    { at_us: due_us, kind: "message", id, fields: { sent_us, due_us, fate: "delivered" } },
+  ]);
+}
+
+test("a given speed holds while messages move, and a long wait takes three seconds", () => {
+  assert.equal(Math.round(durationOf(pacingOf([timeline], END_US, 0.001), 0, END_US)), 1000 + 3000 + 40_000);
+});
+
+test("without a speed, each flight takes as long, and a late frame doesn't skip the one after a wait", () => {
+  let wall_ms = 0;
+  const playhead = new Playhead(() => wall_ms);
+  playhead.range = { from_us: 0, to_us: END_US };
+  playhead.pacing = pacingOf([timeline], END_US, null);
+  playhead.seek(0);
+  playhead.play();
+  const momentAt = (ms) => {
+    wall_ms = ms;
+    return Math.round(playhead.now());
+  };
+  assert.deepEqual([350, 700 + 500 + 350, 5000].map(momentAt), [500, 60_021_000, END_US]);
+  assert.deepEqual([playhead.isMoving, playhead.isLive], [false, false]);
+  playhead.play();
+  assert.equal(momentAt(5350), 500);
+});

@@ -1,0 +1,151 @@
+/** Data centers and consistency levels: their controls, and what the page says about them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, runAt, until } from "../../support/page/page.js";
+
+const write = (value, more = {}) => ({ type: "write", client: "A", key: "x", value, ...more });
+const read = (more = {}) => ({ type: "read", client: "B", key: "x", ...more });
+const place = (name, first, clients) => ({ name, n: 3, racks: [[0, 1, 2].map((i) => `n${first + i}`)], clients });
+const SETTINGS = {
+  type: "configure",
+  strategy: "cassandra",
+  datacenters: [place("Virginia", 1, ["A"]), place("Frankfurt", 4, []), place("Tokyo", 7, ["B"])],
+  write_level: "LOCAL_QUORUM",
+  read_level: "LOCAL_QUORUM",
+  versions: "counter",
+  timeout_us: 20_000,
+  far_us: 6000,
+  latency: "EVEN",
+};
+const script = [
+  [0, write("apple")],
+  [16_000, write("plum")],
+  [20_500, read()],
+  [26_000, read()],
+].map(([at_us, command]) => ({ at_us, command }));
+const START = {
+  scenario: JSON.stringify({ name: "places", title: "", claim: "", nodes: 9, settings: SETTINGS, script }),
+  seed: 1,
+};
+
+test("a label cuts off its data center, and the panel sets levels and copies", async () => {
+  const page = await openPage(await runAt(40, [], START));
+  const click = (...what) => page.one(...what).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
+  await page.command({ type: "run" });
+  await page.shows("[data-datacenter=Frankfurt]", "Frankfurt 3 copies");
+  click("[data-datacenter=Frankfurt]");
+  await page.reads("#caption .headline", "Frankfurt is cut off");
+  assert.deepEqual(page.texts("#stage .datacenter .name"), ["Virginia", "Frankfurt", "Tokyo"]);
+  click("[data-datacenter=Frankfurt]", "Reconnect");
+  await page.gone(".cut-off, .cut-line");
+
+  await page.gone("#set-n, #set-w, #set-r");
+  await page.fill("#set-write_level", "EACH_QUORUM");
+  await page.shows(".stage-actions [data-do=write]", "EACH_QUORUM");
+  await page.fill("[data-copies=Tokyo]", "2");
+  await page.shows("[data-datacenter=Tokyo]", "2 copies");
+  await page.expand("#how");
+  await page.fill("#how-read_level", "ONE");
+  await page.press(".stage-actions[data-client=B] [data-do=read]", "ONE");
+  await until(() => page.scene.operations[0][1].level === "ONE");
+
+  await page.expand("#more-settings");
+  await page.shows("#how-many-nodes", "9 nodes");
+  await page.fill("#add-node-to", "Tokyo");
+  await page.press("#add-node");
+  await until(() => page.one("[data-datacenter=Tokyo]").dataset.members === "n7 n8 n9 n10 B");
+  click("#stage [data-node=n4]");
+  await page.press("[data-action=datacenter]", "Crash all of Frankfurt");
+  await until(() => page.texts("g.node[data-status=down] .name").join() === "n4,n5,n6");
+});
+
+test("only a cluster with levels has their controls", async () => {
+  const page = await openPage();
+  await page.gone("#set-write_level, .datacenter, .stage-actions small");
+  await page.command({ type: "configure", strategy: "cassandra" });
+  await page.shows(".stage-actions [data-do=read]", "QUORUM");
+  await page.fill("#set-n", "3");
+  await page.shows("#show-n", "3");
+  await until(() => page.scene.cluster.n === 3);
+  await page.command({ type: "configure", strategy: "client" });
+  await page.gone("#set-write_level, .stage-actions small");
+});
+
+test("captions and “Why?” count by level", async () => {
+  const tokyo = {
+    type: "partition",
+    groups: [
+      ["n7", "n8", "n9", "B"],
+      ["n1", "n2", "n3", "n4", "n5", "n6", "A"],
+    ],
+  };
+  const commands = [
+    [40, write("fig", { level: "EACH_QUORUM" })],
+    [60, read()],
+    [70, tokyo],
+    [71, write("kiwi", { client: "B", level: "QUORUM" })],
+    [80, { type: "configure", detect_after_us: 1_000_000 }],
+    [81, { type: "heal" }],
+    [82, tokyo],
+    [83, write("pear", { client: "B", level: "QUORUM" })],
+  ];
+  const page = await openPage(await runAt(120, commands, START));
+  await until(() => page.app.view.timeline.from_us === 0);
+  const at = async (at_ms, text) => {
+    page.app.playhead.seek(at_ms * 1000);
+    page.app.redraw();
+    await page.shows("#caption", text);
+  };
+  await at(17.5, "LOCAL_QUORUM needs 2 of the replicas in Virginia.");
+  await at(25, "LOCAL_QUORUM only asks in Tokyo.");
+  await at(69, "With 2 + 2 out of 3 in Tokyo, some node always does.");
+  assert.equal(page.one(".area[data-kind=write]").dataset.nodes.split(" ").length, 6);
+  await at(75, "Unlike after a timeout, this write left no copy anywhere.");
+  await page.reads("g[data-client=B] .verdict", "Unavailable");
+  await page.expand("#history");
+  await page.shows(".operation .outcome", "Unavailable");
+  await at(119, "pear stays on n7, n8, and n9.");
+  await page.reads("g[data-client=B] .verdict", "FAIL");
+
+  for (const [operation, text] of [
+    ["op3", "The write only waited for Virginia, and the read only asked in Tokyo."],
+    ["op6", "the levels need 2 + 2 of the 3 replicas in Tokyo."],
+  ]) {
+    page.app.explain(operation);
+    await page.shows("#why", text);
+  }
+});
+
+test("at ANY, a hint is enough, and no quorum is drawn", async () => {
+  const commands = [
+    [40, { type: "crash", node: "n9" }],
+    [41, write("fig", { level: "ANY" })],
+  ];
+  const page = await openPage(await runAt(44, commands, START));
+  await page.shows("#caption", "No replica acknowledged it, but ANY is OK without one.");
+  await page.shows("#caption", "keeps it as a hint for n9.");
+  await page.gone(".area");
+});
+
+const apart = (...group) => ({
+  type: "partition",
+  groups: [group, [..."AB", ...Array.from({ length: 9 }, (_, i) => `n${i + 1}`)].filter((id) => !group.includes(id))],
+});
+const crash = (node) => ({ type: "crash", node });
+
+test("the table says which levels Ada can write at, and the engine agrees", async () => {
+  const levels = ["LOCAL_QUORUM", "QUORUM", "EACH_QUORUM", "ALL"];
+  for (const [faults, working] of [
+    [[crash("n9")], 3],
+    [[apart("n7", "n8", "n9", "B")], 2],
+    [[apart("n1", "n2", "n3", "A")], 1],
+  ]) {
+    const writes = levels.map((level, i) => [50 + 30 * i, write("fig", { level })]);
+    const page = await openPage(await runAt(200, [...faults.map((fault) => [40, fault]), ...writes], START));
+    await until(() => page.all(".level").length && page.app.timeline.invoked.length === 8);
+    const expected = levels.map((_, i) => i < working);
+    const outcomes = page.app.timeline.all("operation", Infinity).map(([, { outcome }]) => outcome === "ok");
+    const marks = page.all(".level").map((row) => row.querySelector(".pill.ok") !== null);
+    assert.deepEqual([marks, [...outcomes.slice(4)]], [expected, expected]);
+  }
+});

@@ -1,0 +1,323 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, runAt, textOf, until } from "../../support/page/page.js";
+import { pass } from "../../support/page/virtual_time.js";
+
+const SUMMARY = "#inspector-summary";
+const sandbox = await openPage();
+
+/**
+ * @param {import("../../support/page/page.js").Page} page
+ * @param {string} kind
+ * @param {string} id
+ * @param {string} [title]
+ */
+async function select(page, kind, id, title = id) {
+  page.app.selection.select(kind, id);
+  await page.shows("#inspector-title", title);
+}
+
+/**
+ * Expand a section, unless it's open already.
+ * @param {import("../../support/page/page.js").Page} page
+ * @param {string} title
+ */
+async function expand(page, title) {
+  const summary = await until(() => page.all("#inspector summary").find((heading) => textOf(heading).includes(title)));
+  if (!summary.parentElement.open) summary.click();
+}
+
+/** Press one of the card's buttons. @param {import("../../support/page/page.js").Page} page @param {string} code */
+function act(page, code) {
+  return page.press(`#inspector [data-action=${code}]:not([aria-disabled])`);
+}
+
+/** @param {string} client @param {string} value */
+const write = (client, value) => ({ type: "write", client, key: "x", value });
+
+/** Return the cells of a node's records. @param {import("../../support/page/page.js").Page} page @param {string} node */
+async function recordsOf(page, node) {
+  await select(page, "node", node);
+  return page.texts("#inspector tbody tr > *");
+}
+
+test("a node shows its version vectors, and doesn't order them by a writer's counter", async () => {
+  const run = await runAt(80, [
+    [0, { type: "configure", versions: "vector" }],
+    [1, write("A", "apple")],
+    [10, write("A", "plum")],
+    [20, { type: "read", client: "B", key: "x" }],
+    [30, { type: "crash", node: "n5" }],
+    [31, write("B", "pear")],
+    [50, { type: "crash", node: "n4" }],
+    [51, write("A", "fig")],
+  ]);
+  const page = await openPage(run);
+  assert.deepEqual(await recordsOf(page, "n5"), ["x", "plum", "A:2", "behind"]);
+  assert.deepEqual(await recordsOf(page, "n4"), ["x", "pear", "A:2 B:1", "differs"]);
+  assert.deepEqual(await recordsOf(page, "n1"), ["x", "pear / fig", "A:2 B:1 / A:3 B:0", "newest"]);
+});
+
+test("a new leader isn't behind the write that only the old one has", async () => {
+  const run = await runAt(60, [
+    [0, { type: "configure", strategy: "leader", w: 1 }],
+    [1, write("A", "apple")],
+    [20, { type: "link", source: "n1", target: "n2", cut: true }],
+    [21, write("A", "plum")],
+    [40, { type: "crash", node: "n1" }],
+    [41, { type: "promote", node: "n2" }],
+  ]);
+  const page = await openPage(run);
+  assert.deepEqual(await recordsOf(page, "n2"), ["x", "apple", "v1", "newest"]);
+  assert.deepEqual(await recordsOf(page, "n1"), ["x", "plum", "v2", "differs"]);
+});
+
+test("a node shows its records, hints, traffic, and Merkle tree", async () => {
+  const page = await openPage(await runAt(10, [], { scenario: "hinted-handoff" }));
+  await select(page, "node", "n1");
+  await page.reads(SUMMARY, "up");
+  assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2", "newest"]);
+  await expand(page, "Messages sent and received");
+  await page.shows("#inspector tbody tr", /^write request02$/);
+  await expand(page, "Merkle tree");
+  await page.shows("#inspector .facts div", /^Root[0-9a-f]{12}$/);
+
+  // The sections stay open for the next node. It has another tree.
+  const root = page.text("#inspector .facts div:first-child:not(:only-child)");
+  await select(page, "node", "n3");
+  await page.shows("#inspector-body", "No records yet.");
+  await expand(page, "Hints for other nodes: 1");
+  await page.shows("#inspector tbody tr", /^x for n2pearv2$/);
+  await until(() => page.text("#inspector .facts div:first-child:not(:only-child)") !== root);
+
+  await select(page, "node", "n9");
+  await page.reads(SUMMARY, "Doesn’t exist at this time.");
+  await page.reads("#inspector-body", "");
+});
+
+test("a node can be frozen, slowed down, wiped, and crashed", async () => {
+  const page = sandbox;
+  await select(page, "node", "n2");
+  const gossip = page.one("[data-action=gossip]");
+  assert.deepEqual(
+    ["aria-disabled", "aria-description", "aria-pressed"].filter((name) => gossip.hasAttribute(name)),
+    [],
+  );
+  await act(page, "freeze");
+  await page.shows(SUMMARY, "frozen: incoming messages wait");
+  // A disabled button keeps the focus, and says why it's disabled.
+  gossip.focus();
+  await page.shows(".why-not", "n2 is frozen. Unfreeze it first.");
+  gossip.click();
+  await page.shows(".toast", "n2 is frozen. Unfreeze it first.");
+  await act(page, "thaw");
+  await page.shows(SUMMARY, /^up$/);
+  await page.reads(".why-not", "");
+
+  await expand(page, "More actions");
+  await act(page, "slow_10");
+  await page.shows(SUMMARY, "up · 10 times slower");
+  assert.equal(page.one("[data-action=slow_10]").getAttribute("aria-pressed"), "true");
+
+  // Crash turns into its opposite, but it's the same button. So the focus stays.
+  const crash = page.one("[data-action=crash]");
+  crash.focus();
+  crash.click();
+  await page.shows(SUMMARY, "down · 10 times slower");
+  assert.equal(page.one("[data-action=restart]"), crash);
+  assert.equal(page.document.activeElement, crash);
+});
+
+test("a clock that someone else sets doesn’t change the number that you’re typing", async () => {
+  const page = sandbox;
+  await select(page, "node", "n1");
+  await expand(page, "More actions");
+  const field = page.one(".skew input");
+  field.focus();
+  field.value = "-5";
+  await page.command({ type: "skew", actor: "n1", skew_us: 7000 });
+  await page.shows("#inspector .facts", "7 ms ahead");
+  assert.equal(field.value, "-5");
+  // On the way to the button, the number doesn’t change either.
+  page.one(".skew button").focus();
+  page.app.redraw();
+  await until(() => page.app.drawn.changes >= 0 && !page.app.due.size);
+  assert.equal(field.value, "-5");
+  page.one(".skew button").click();
+  await page.shows("#inspector .facts", "5 ms behind");
+  // A number that isn’t sent disappears when you leave the form, and when you select another node.
+  field.focus();
+  field.value = "12";
+  field.blur();
+  page.app.redraw();
+  await until(() => field.value === "-5");
+  field.focus();
+  field.value = "12";
+  await select(page, "node", "n2");
+  assert.equal(page.one(".skew input").value, "0");
+});
+
+test("a node leaves the cluster only if enough others stay", async () => {
+  const page = await openPage(await runAt(1, [[0, { type: "configure", n: 5 }]]));
+  await select(page, "node", "n3");
+  await expand(page, "More actions");
+  assert.equal(page.one("[data-action=remove]").title, "The cluster needs at least 5 nodes.");
+  await page.command({ type: "configure", n: 3, w: 2, r: 2 });
+  await act(page, "remove");
+  await page.shows(SUMMARY, "Doesn’t exist at this time.");
+});
+
+test("a follower can be promoted to leader", async () => {
+  const page = await openPage("scenario/semi-synchronous?seed=1");
+  await select(page, "node", "n2");
+  await page.shows(SUMMARY, /follower, term/);
+  await act(page, "promote");
+  await page.shows(SUMMARY, "leader, term");
+  assert.equal(page.one("[data-action=promote]").title, "n2 is already the leader.");
+});
+
+test("a message can be held, duplicated, delivered, and dropped", async () => {
+  const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
+  const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
+  await select(page, "message", first, `Message ${first}`);
+  await page.shows(SUMMARY, /^write request, Ada → n\d · in flight$/);
+  assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
+  await page.shows("#inspector .facts", /x = pear v1/);
+  await act(page, "hold");
+  await page.shows(SUMMARY, "held");
+  await page.expand("#more-settings");
+  await page.shows("#conditions-list button", "1 message held");
+  await act(page, "duplicate");
+  await until(() => page.all("#stage g.message").length === 6);
+  await act(page, "release");
+  await page.shows(SUMMARY, "in flight");
+  await act(page, "deliver");
+  await page.shows(SUMMARY, /delivered to n\d/);
+  assert.equal(page.one("[data-action=drop]").title, "This message is no longer in flight.");
+  await select(page, "message", last);
+  await act(page, "drop");
+  await page.shows(SUMMARY, "lost");
+});
+
+test("a message that was held still says when it was sent", async () => {
+  const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
+  await select(page, "message", page.all("#stage g.message")[0].dataset.message);
+  const sent = () => textOf(page.one("#inspector .facts div", "Sent"));
+  const before = sent();
+  await act(page, "hold");
+  await page.shows(SUMMARY, "held");
+  await pass(page.app, 50);
+  await act(page, "release");
+  await page.shows(SUMMARY, "in flight");
+  assert.equal(sent(), before);
+});
+
+test("a clock goes on while nothing happens", async () => {
+  const page = await openPage(await runAt(50));
+  await select(page, "node", "n1");
+  for (const ms of [10, 20]) {
+    page.app.playhead.seek(ms * 1000);
+    await page.shows("#inspector .facts", `${ms}.0 ms`);
+  }
+});
+
+test("a client leads to its latest operation", async () => {
+  const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
+  await select(page, "client", "B", "Client Ben");
+  await page.reads(SUMMARY, "OK");
+  await page.press("#inspector .to", "Ben writes x = pear: OK");
+  await page.reads("#inspector-title", "Ben writes x = pear");
+  await page.reads(SUMMARY, "op1");
+  await page.shows("#why", "There’s no read to compare this write with.");
+});
+
+test("a link can be cut one way, and be made lossy", async () => {
+  const page = sandbox;
+  await select(page, "node", "n1");
+  await expand(page, "Links: all 6 work");
+  await page.press("#inspector [data-to=n2]");
+  await page.shows("#inspector-title", "Link n1 ⇄ n2");
+  assert.equal(page.document.activeElement, page.one("#inspector-title"));
+  await act(page, "cut_there");
+  await page.shows("#inspector .facts", "n1 → n2cutn2 → n1no faults");
+  await page.expand("#more-settings");
+  await page.shows("#conditions-list button", "n1 → n2: cut");
+
+  await expand(page, "More actions");
+  await page.fill("[data-fault=duplicate]", "40");
+  await page.shows("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1duplicates 40%");
+  await page.fill(".way select", "n2");
+  await page.fill("[data-fault=loss]", "10");
+  await page.shows("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1loses 10%, duplicates 40%");
+
+  // Changes by others don’t move a slider that you’re moving.
+  const slider = page.one("[data-fault=loss]");
+  slider.value = "75";
+  slider.dispatchEvent(new page.window.Event("input", { bubbles: true }));
+  await page.command({ type: "link", source: "n2", target: "n1", loss: 0.2 });
+  await page.shows("#inspector .facts", "loses 20%");
+  assert.equal(slider.value, "75");
+  assert.match(textOf(slider.closest("label")), /75%$/);
+
+  // The next link starts with both directions, and its own values.
+  await select(page, "link", "n3>n4", "n3 ⇄ n4");
+  assert.equal(page.one(".way select").value, "");
+  assert.equal(page.one("[data-fault=loss]").value, "0");
+  await select(page, "link", "n1>n2", "n1 ⇄ n2");
+  await act(page, "whole");
+  await page.shows(SUMMARY, "no faults");
+});
+
+test("links that a partition cuts stay cut until it heals", async () => {
+  const page = sandbox;
+  await select(page, "node", "n2");
+  await act(page, "cut_off");
+  await page.expand("#more-settings");
+  await page.press("#conditions-list button", "network cut: n1 n3 n4 n5 Ada Ben | n2");
+  await page.shows(SUMMARY, "cut by a partition");
+  assert.equal(page.one("[data-action=cut_both]").title, "This link is cut by a partition. Heal the partition first.");
+  await act(page, "unite");
+  await page.shows(SUMMARY, "no faults");
+});
+
+test("an action in the past starts a branch", async () => {
+  const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
+  const { room } = page.app.joined;
+  await page.fill("#scrub", "0");
+  await select(page, "node", "n3");
+  await page.shows("#inspector-past", "starts a new branch");
+  await act(page, "freeze");
+  await until(() => page.app.joined?.room !== room && page.scene.nodes[2].state.status === "frozen");
+  await until(() => !page.all("#inspector-past").length);
+});
+
+test("a client’s card deletes the key as that client, and a read then finds nothing", async () => {
+  const page = await openPage();
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "write", client: "A", key: "x", value: "pear" });
+  const values = () =>
+    page
+      .texts("#stage .node .value")
+      .map((text) => text.replace(/ ?v\d$/, ""))
+      .join(" ");
+  await until(() => values() === "pear pear pear pear pear");
+  await select(page, "client", "B");
+  await expand(page, "More actions");
+  await page.press("#inspector [data-action=delete]", "Delete x");
+  await page.shows("#inspector .facts", "Ben deletes x");
+  await page.reads(SUMMARY, "OK");
+  await until(() => values() === Array(5).fill("tombstone").join(" "));
+  await act(page, "read");
+  await page.shows("#caption", /^Ben reads nothing .* says that it was deleted/);
+  assert.equal(page.scene.verdict?.word, "ok");
+});
+
+test("if a crash takes a while to detect, a node can also stop cleanly", async () => {
+  const page = await openPage(await runAt(40, [], { scenario: "last-seat-with-paxos" }));
+  await select(page, "node", "n3");
+  await page.shows(SUMMARY, "up");
+  assert.equal(page.all("#inspector [data-action=stop_cleanly]").length, 0);
+  await page.command({ type: "configure", detect_after_us: 18_000_000 });
+  await page.press("#inspector [data-action=stop_cleanly]");
+  await page.shows(SUMMARY, "down");
+});

@@ -1,0 +1,119 @@
+/** Protocols from files: chain replication, primary_backup.py, and one without words (tests/support/rumor_mill.py). */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, until } from "../../support/page/page.js";
+
+const chain = await sandbox("chain");
+
+test("the page only offers what a protocol has", async () => {
+  await chain.shows("#guarantees", "This protocol states no guarantees.");
+  await chain.expand("#how");
+  await chain.expand("#more-settings");
+  await chain.shows("#means-strategy", "Writes pass from the head");
+  await chain.shows("#nodes-note", "nodes can’t join or leave");
+  await chain.press("details.setting-group > summary");
+  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #catch-up, #add-node, #remove-node");
+  assert.deepEqual(
+    chain.all("#settings-list :is(input, select)").map(({ id, type }) => id || type),
+    ["setting-strategy", "setting-resend_us", "range", "setting-timeout_us", "setting-retries", "setting-latency"],
+  );
+  chain.app.selection.select("node", "n5");
+  await chain.shows("#inspector", /\btail\b/);
+  await chain.gone("[data-action=gossip], [data-action=promote]");
+  assert.doesNotMatch(chain.text("#inspector"), /Merkle/);
+  chain.app.selection.clear();
+  await chain.expand("#measure");
+  await chain.shows("#lab", "can only be predicted for quorums");
+  await chain.gone("#staleness, #staleness-map");
+});
+
+test("explanations name the node that answered, and no quorums", async () => {
+  await operate(chain, { type: "write", value: "apple" });
+  await chain.shows("#caption", /^Ada’s write of apple.* is OK n5 acknowledged it/);
+  await operate(chain, { type: "read" });
+  chain.app.explain("op1");
+  await chain.shows("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);
+  assert.doesNotMatch(chain.text("#why"), /quorum|w \+ r|leader/);
+  await chain.gone("#stage .area[data-kind=read]");
+  await chain.expand("#history");
+  await chain.shows("#log-lines", "n1 passes the write of x on to n2.");
+  await chain.shows("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
+  assert.deepEqual(chain.texts("#stage .node .role"), ["head", "middle", "middle", "middle", "tail"]);
+});
+
+test("a comparison offers every other protocol, and names both", async () => {
+  await chain.press("#more > summary");
+  await chain.press("#open-compare");
+  await chain.shows("#compare-presets", "Strategy: rumor mill");
+  await chain.gone("[data-preset=w]");
+  await chain.press("#compare-presets button", "Strategy: single leader");
+  await chain.shows("#sides h2", "One leader");
+  await chain.shows("#sides h2", "Chain replication");
+});
+
+test("a protocol without words gets names from its code, and a bug gets a notice", async () => {
+  const page = await sandbox("rumor_mill");
+  await page.shows("#stage .node .role", "eager peer");
+  await operate(page, { type: "write", value: "apple", via: "n2" });
+  await page.expand("#history");
+  await page.shows("#log-lines", "Rumor starts: node n2, key x, after 1.5 ms.");
+  const [id] = page.app.view.timeline
+    .flightsBetween(0, Infinity)
+    .flatMap(({ id, versions }) => (versions[0].fields.type === "spread_rumor" ? id : []));
+  page.app.selection.select("message", id);
+  await page.shows("#inspector", "spread rumor, n2 →");
+  await page.command({ type: "write", client: "A", key: "x", value: "raise" });
+  for (const where of ["#toasts", "#caption"])
+    await page.shows(where, /has stopped.*KeyError \(rumor_mill\.py, line \d+/);
+});
+
+test("a protocol that keeps its quorum to itself gets no counts, round trips, or talk of quorums", async () => {
+  const page = await sandbox("primary_backup");
+  await page.command({ type: "configure", timeout_us: 20_000, retries: 0 });
+  await operate(page, { type: "write", value: "apple" });
+  for (const node of ["n2", "n3", "n4"]) await page.command({ type: "crash", node });
+  await operate(page, { type: "write", value: "pear" }, "unknown");
+  await operate(page, { type: "read" });
+  await page.command({ type: "crash", node: "n5" });
+  await operate(page, { type: "read" }, "fail");
+  await page.expand("#history");
+  await page.shows("[data-operation=op4]", "FAIL");
+  assert.doesNotMatch(page.text("#operations"), /\d of \d|round trip/);
+  for (const [id, text] of [
+    ["op2", "The outcome is UNKNOWN"],
+    ["op3", "It got pear from n5."],
+    ["op4", "The read ended without a result."],
+  ]) {
+    page.app.explain(id);
+    await page.shows("#inspector-summary", id);
+    await page.shows("#why", text);
+    assert.doesNotMatch(page.text("#why"), /quorum|w \+ r|too few/);
+    await page.gone("#stage .area[data-kind=read]");
+  }
+});
+
+test("a new setting appears in its group, even without words", async () => {
+  const page = await sandbox("rumor_mill");
+  page.app.boot.settings.push({ name: "lease_us", group: "leases", is_fixed: false, needs: "", min: 0, max: 9000 });
+  page.app.boot.protocols.find(({ name }) => name === "rumor_mill").settings.push("lease_us");
+  page.scene.cluster.lease_us = 2000;
+  await page.expand("#more-settings");
+  await page.shows(".setting-group", /^Leases Lease \(ms\)/);
+  assert.equal(page.one("#setting-lease_us").value, "2");
+});
+
+/** @param {string} strategy */
+async function sandbox(strategy) {
+  // With some seeds, a slow message is sent again after the OK, and the caption moves on to that.
+  const page = await openPage(`sandbox?strategy=${strategy}&seed=1`);
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await until(() => page.scene.cluster.strategy === strategy);
+  return page;
+}
+
+/** Run an operation of client A to its end. @param {Awaited<ReturnType<typeof openPage>>} page @param {object} command */
+async function operate(page, command, outcome = "ok") {
+  const before = page.scene.operations.length;
+  await page.command({ client: "A", key: "x", ...command });
+  await until(() => page.scene.operations.length > before && page.scene.operations[0][1].outcome === outcome);
+}

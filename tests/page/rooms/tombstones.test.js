@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkCaption, readStage } from "../../support/page/claims.js";
+import { incidentRun, openPage, runAt, until } from "../../support/page/page.js";
+
+const STORY = { scenario: "deleted-value-returns" };
+const DAY_US = 86_400_000_000;
+
+/** Wait for a headline, and check the whole caption against the stage. */
+async function says(page, headline) {
+  await page.reads("#caption .headline", headline);
+  const { document } = page;
+  const stage = readStage(document.querySelector("#stage"));
+  assert.deepEqual(checkCaption(document.querySelector("#caption"), stage).wrong, []);
+}
+
+test("a beginner's sandbox has nothing about tombstones", async () => {
+  const page = await openPage();
+  assert.equal(page.all("#upkeep, #how-ttl-row, .stage-actions [data-do=delete]").length, 0);
+});
+
+test("the story shows the time left, the purge, and the value that comes back", async () => {
+  const page = await openPage(await runAt(26, [], STORY));
+  await until(() => page.app.view.timeline.from_us === 0);
+  const seek = (ms) => {
+    page.app.playhead.seek(ms * 1000);
+    page.app.redraw();
+  };
+  seek(8);
+  await page.shows("[data-node=n1]", /10 days left/);
+  seek(10);
+  await says(page, "n1 and n2 purge their tombstones");
+  assert.match(page.text("#caption .detail"), /n3 still has a value/);
+  await page.shows("[data-node=n1]", /purged/);
+  seek(14);
+  await says(page, "n3 is back");
+  assert.equal(page.text("#caption .detail"), "n1 and n2 have purged their tombstones.");
+  await page.shows("[data-node=n3]", /was deleted/);
+  seek(21);
+  await says(page, "plum v1 is back on n1 and n2");
+  await page.shows("[data-node=n2]", /was deleted/);
+});
+
+test("after a purge, the tables and the inspector say the same as the stage", async () => {
+  const page = await openPage(await runAt(14, [], STORY));
+  await until(() => page.app.view.timeline.from_us === 0);
+  page.app.selection.select("node", "n3");
+  await page.shows("#inspector tbody tr", /plumv1was deleted$/);
+  page.one("#more > summary").click();
+  await page.press("#open-tables");
+  await page.shows("#tables-body", "was deleted");
+  assert.deepEqual(page.texts("#tables-body table:first-of-type tbody :nth-child(5):not(tr)"), [
+    "purged",
+    "purged",
+    "was deleted",
+  ]);
+});
+
+test("a node that has purged its tombstone has missed nothing when it restarts", async () => {
+  const page = await openPage(await runAt(14, [], STORY));
+  await page.command({ type: "crash", node: "n2" });
+  await page.command({ type: "restart", node: "n2" });
+  await says(page, "n2 is back");
+});
+
+test("one click lets the grace period pass", async () => {
+  const page = await openPage(await runAt(7, [], STORY));
+  await page.shows("#upkeep", /after 10 days/);
+  assert.deepEqual(page.texts("#upkeep button"), ["Skip 1 day", "Skip 11 days", "Repair"]);
+  page.all("#upkeep button")[1].click();
+  await page.shows("#upkeep", /11 days skipped/);
+  await page.shows("#clock", /^11 days \+ [\d.]+ ms$/);
+  await says(page, "n1 and n2 purge their tombstones");
+});
+
+test("a value with a TTL shows its time, and expires", async () => {
+  const page = await openPage(await runAt(1, [[0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }]]));
+  await page.shows("#upkeep", /Tombstones/);
+  page.document.querySelector("#how-ttl").value = String(DAY_US);
+  page.all(".stage-actions [data-do=write]")[0].click();
+  await page.command({ type: "step" });
+  await page.command({ type: "step" });
+  await page.shows("[data-node=n1]", /1 day left/);
+  await page.command({ type: "skip_time", duration_us: DAY_US });
+  await says(page, "The value expires on n1, n2, n3, n4, and n5");
+  await page.shows("[data-node=n1]", /9 days left/);
+});
+
+test("a read that an old tombstone wins doesn't claim that no node had the new value", async () => {
+  const page = await openPage(await incidentRun("old-tombstone"));
+  await page.shows("#caption .headline", /which is stale/);
+  assert.match(page.text("#caption .detail"), /The later write, pear, has a lower version/);
+});
+
+test("a read of a value that came back names the purge as its cause", async () => {
+  const page = await openPage(await incidentRun("deleted-row-returns"));
+  await page.shows("#caption .detail", /^n1 and n2 had already purged the tombstone t=6/);
+});
+
+test("with Cassandra, a stale read names the replicas that left out their old tombstone", async () => {
+  const commands = [
+    [40, { type: "configure", auto_compaction: false }],
+    [41, { type: "crash", node: "n3" }],
+    [42, { type: "delete", client: "A", key: "x", via: "n1" }],
+    [50, { type: "skip_time", duration_us: 11 * DAY_US }],
+    [51, { type: "restart", node: "n3" }],
+    [52, { type: "read", client: "B", key: "x", via: "n3", level: "ALL" }],
+  ];
+  const page = await openPage(await runAt(59, commands, { scenario: "last-seat-with-paxos" }));
+  await page.shows("#caption .detail", /^The grace period was over, so n1 and n2 replied without the tombstone/);
+  page.app.explain("op4");
+  await page.shows("#why", "so n1 and n2 replied without the tombstone.");
+});
