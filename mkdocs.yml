@@ -46,7 +46,6 @@ nav:
           - guides/python.md
           - guides/engine-protocol.md
           - guides/histories.md
-          - guides/my-cluster.md
           - guides/real-cluster.md
       - Operate:
           - guides/operation.md

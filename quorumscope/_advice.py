@@ -27,7 +27,6 @@ WRONG_VALUE = {
     "key value": "Convert anything else to a short text with str.",
     "seed": "For example, write seed=7. The same seed gives the same run.",
     "message": 'To lose a share of all messages on a link, write sim.apply(qs.Link("A", "n1", loss=0.1)).',
-    "keyspace": 'This takes CQL, or a preset, as in qs.assess(preset="dynamo"). For a simulation, write qs.find(sim).',
     "w r": LEVELS,
     "latency": LATENCY,
     "datacenters": DATACENTERS,

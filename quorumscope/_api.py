@@ -45,13 +45,11 @@ from engine.model.commands import (
 )
 from engine.model.units import MS, SECOND
 from quorumscope._checks import Verdict, check, read_histories, write_history
-from quorumscope._mycluster import assess
 from quorumscope._operations import LiveOperation
 from quorumscope._search import Counterexample, SearchResult, find, search
 from quorumscope._simulation import Simulation
 from quorumscope._staleness import Staleness, staleness
 from webapp import __version__
-from webapp.mycluster.assessment import Assessment
 
 __all__ = [  # noqa: RUF022 (sorted by topic)
     # Simulations
@@ -116,9 +114,6 @@ __all__ = [  # noqa: RUF022 (sorted by topic)
     "SearchResult",
     "find",
     "search",
-    # Your own cluster
-    "Assessment",
-    "assess",
     # Staleness
     "Staleness",
     "staleness",

@@ -29,7 +29,7 @@ def played(name: str) -> qs.Simulation:
     return sim
 
 
-@pytest.mark.parametrize("name", ["Simulation", "check", "find", "staleness", "assess"])
+@pytest.mark.parametrize("name", ["Simulation", "check", "find", "staleness"])
 def test_the_example_in_a_docstring_works(name: str) -> None:
     example = doctest.DocTestParser().get_doctest(getattr(qs, name).__doc__, {}, name, None, None)
     result = doctest.DocTestRunner(verbose=False).run(example)

@@ -116,7 +116,6 @@ def test_a_first_guess_works(claim: str) -> None:
         ("qs.find(max_faults=1)", "Did you mean faults_max?"),
         ("qs.find(faults=['crashes'])", "Did you mean 'crash'?"),
         ("qs.staleness('disk')", "Did you mean LNKD-DISK"),
-        ("qs.assess('riak')", 'preset="riak"'),
         ("qs.lab.check(qs.lab.Node)", "%%writefile"),
         ("sim.get_rows", "Did you mean rows?"),
         ("sim.save('run.pdf')", "end in .png, .svg, .gif, or .html"),
@@ -135,7 +134,6 @@ def test_a_first_guess_works(claim: str) -> None:
         ("sim.partition('n1', 'n2')", "Expected a list of lists"),
         # If no name is near, nothing is guessed.
         ("sim.load_balancer", "load_balancer. Choose from apply"),
-        ("qs.assess(nodes=5, w=3)", "Choose from"),
         ("qs.check(sim, 'serializable')", "Choose from linearizability"),
         ("qs.Simulation(xyzzy=1)", "help(qs.Configure) has the others"),
         # A value that belongs elsewhere

@@ -171,7 +171,7 @@ SCRIPT_LAYERS = (
     {"player"},
     {"guarantees"},
     {"challenges", "course", "incidents", "lab"},
-    {"mycluster", "page.js", "parts.js"},
+    {"page.js", "parts.js"},
     {"lessons"},
     {"classroom"},
     {"accounts", "assignments", "sandbox"},

@@ -242,6 +242,10 @@ def guarantees() -> str:
         "With `cassandra`, a row also covers requests whose own level asks for more, but not for less. It covers"
         " another number of copies only with `moves_data`. Cassandra itself leaves the data where it is, so reads can"
         " miss earlier writes until a repair.\n",
+        "With `cassandra`, “member changes” only holds in the simulation. A real Cassandra has"
+        " [two exceptions](../ideas/simplifications.md#cassandra). After `nodetool removenode` for a dead node, a read"
+        " at QUORUM can miss a write at QUORUM. And a former replica keeps its rows until `nodetool cleanup`, so"
+        " deleted values can come back.\n",
     ]
     for guarantee, meaning in GUARANTEES.items():
         rows = [_rule_row(rule, common) for rule in RULES if rule.guarantee == guarantee]
@@ -271,7 +275,10 @@ def _rule_row(rule: Rule, common_faults: Collection[str]) -> tuple[str, str, str
     needs = _names(rule.needs)
     if rule.is_local:
         needs += ", all coordinators in one data center"
-    return strategies, needs, _names(fault for fault in rule.faults if fault not in common_faults)
+    faults = _names(fault for fault in rule.faults if fault not in common_faults)
+    if "cassandra" in rule.strategies:
+        faults = faults.replace("member changes", "member changes (only simulated)")
+    return strategies, needs, faults
 
 
 def _names(codes: Iterable[str]) -> str:

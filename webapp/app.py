@@ -14,7 +14,6 @@ from webapp.histories.views import feature as histories
 from webapp.incidents.views import feature as incidents
 from webapp.lab.views import feature as lab
 from webapp.lessons.views import feature as lessons
-from webapp.mycluster.views import feature as mycluster
 from webapp.player.views import feature as player
 from webapp.rooms.broadcast import Viewer
 from webapp.rooms.views import feature as rooms
@@ -35,7 +34,6 @@ FEATURES = (
     lab,
     challenges,
     histories,
-    mycluster,
     incidents,
     course,
     search,

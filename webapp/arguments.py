@@ -29,7 +29,6 @@ _CHOICES_FACTS = {
     "unknown_actor": "actors",
     "unknown_client": "clients",
     "unknown_latency": "profiles",
-    "unknown_level": "levels",
     "unknown_node": "nodes",
     "unknown_strategy": "strategies",
 }

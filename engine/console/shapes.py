@@ -6,9 +6,9 @@ For other lines, we name what the console lacks, or offer a similar one. We neve
 import re
 from itertools import pairwise
 
+from engine.console.tokens import CQL_TOKEN
 from engine.model.changes import Fact, LineShape
 from engine.model.commands import LINE_LENGTH_MAX
-from engine.model.cql import CQL_TOKEN, Token
 
 # These match an *outline*: the tokens in lowercase, with one space between them, and $0 for the first string.
 _TABLE = r"(?P<table>(?:shop \. )?orders)"
@@ -133,16 +133,16 @@ def _outline(statement: str) -> tuple[str, dict[str, str]]:
     words: list[str] = []
     strings: dict[str, str] = {}
     for match in CQL_TOKEN.finditer(statement):
-        token = Token(match.lastgroup or "", match[0], match.start())
-        if token.kind == "string":
-            if not _PLAIN_STRING.fullmatch(token.text):
+        kind, text = match.lastgroup, match[0]
+        if kind == "string":
+            if not _PLAIN_STRING.fullmatch(text):
                 raise NotRun("limits")
             words.append(f"${len(strings)}")
-            strings[words[-1]] = token.value
-        elif token.kind != "skip":
+            strings[words[-1]] = text[1:-1].replace("''", "'")
+        elif kind != "skip":
             # In lowercase, the Kelvin sign would be a k.
-            words.append(token.text.lower() if token.text.isascii() else token.text)
-        elif not token.text.isspace() and not (";" in words and _FINAL_COMMENT.fullmatch(token.text)):
+            words.append(text.lower() if text.isascii() else text)
+        elif not text.isspace() and not (";" in words and _FINAL_COMMENT.fullmatch(text)):
             raise NotRun("comment")
     return " ".join(words), strings
 

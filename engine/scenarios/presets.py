@@ -1,6 +1,6 @@
 """The settings of well-known systems, and a cluster of each.
 
-webapp/content/words/en/mycluster.json says what we simplify.
+docs/ideas/simplifications.md says what we simplify.
 """
 
 from msgspec.structs import replace
@@ -11,7 +11,6 @@ from engine.model.scenario import Scenario
 from engine.model.settings import NEAR_ROUND_TRIP_US, far_timeout_us
 from engine.model.units import MS, SECOND
 from engine.protocols.cassandra.defaults import CASSANDRA
-from engine.scenarios import quorums
 
 DYNAMO = Configure(
     strategy="coordinator",
@@ -31,29 +30,26 @@ DYNAMO = Configure(
 RIAK = replace(DYNAMO, merge="crdt", timeout_us=60 * SECOND, vnodes=13)
 """Riak KV with the default properties of a new bucket type. Five nodes share the 64 partitions of its default ring."""
 
-_SIMPLIFIED = " To see what we simplify, open “Check my cluster” in the menu."
-
 _CASSANDRA_CLUSTER = Scenario(
     name="cassandra",
     title="Cassandra",
     claim="Each of three racks has one copy, so QUORUM works while a whole rack is down.",
     text=(
         "This cluster is yours: six nodes in three racks, and a keyspace with three copies. Quorums are strict,"
-        " the last write wins, and a read repairs before it answers." + _SIMPLIFIED
+        " the last write wins, and a read repairs before it answers."
     ),
     nodes=6,
     settings=replace(CASSANDRA, latency="LNKD-SSD", datacenters=lay_out({"datacenter1": 3}, nodes=[6], racks=3)),
 )
 
 PRESETS: dict[str, Scenario] = {
-    "essay": quorums.FIVE_NODES,
     "dynamo": Scenario(
         name="dynamo",
         title="Dynamo",
         claim="Writes go on while two of a key’s three replicas are down, because other nodes fill in.",
         text=(
             "This cluster is yours, with the settings of Amazon’s paper: n = 3, w = 2, and r = 2. Quorums are sloppy,"
-            " concurrent writes become siblings, and reads repair in the background." + _SIMPLIFIED
+            " concurrent writes become siblings, and reads repair in the background."
         ),
         settings=replace(DYNAMO, latency="LNKD-SSD"),
     ),
@@ -65,12 +61,12 @@ PRESETS: dict[str, Scenario] = {
         claim="If two clients write without reading first, both values stay as siblings.",
         text=(
             "This cluster is yours, with the defaults of a new bucket type: three copies, quorums of two, and"
-            " siblings. Riak follows Dynamo closely, so fallback nodes count for a quorum." + _SIMPLIFIED
+            " siblings. Riak follows Dynamo closely, so fallback nodes count for a quorum."
         ),
         settings=replace(RIAK, latency="LNKD-SSD"),
     ),
 }
-"""Clusters with their real timeouts, by the names that “Check my cluster” has for them."""
+"""Clusters with their real timeouts, by name."""
 
 
 def for_watching(scenario: Scenario) -> Scenario:

@@ -214,24 +214,6 @@ export interface AskQuestion {
 }
 
 /**
- * An assessment, the `cql` that it's about, and the `packed` log of a sandbox with that cluster.
- */
-export interface AssessedCluster {
-  readonly scenario: Scenario;
-  readonly settings: ClusterState;
-  readonly promises: NamedRow[];
-  readonly failures: Failure[];
-  readonly reads: Latency | null;
-  readonly writes: Latency | null;
-  readonly report: Record<string, Section>;
-  readonly database: "cassandra" | "dynamo" | "riak" | "scylladb" | null;
-  readonly datacenters: string[];
-  readonly procedures: Procedure[];
-  readonly cql: string;
-  readonly packed: string | null;
-}
-
-/**
  * Assign a chapter, or change its assignment.
  *
  * - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
@@ -384,17 +366,6 @@ export interface Bookmark {
   readonly place: number;
   readonly step: string | null;
   readonly at_ms: number;
-}
-
-/**
- * A test for a field: a number from `min` to `max`, and not `other_than` (`not` in JSON and YAML).
- *
- * All three are optional. An empty field counts as different from any value.
- */
-export interface Bounds {
-  readonly min: number | number;
-  readonly max: number | number;
-  readonly not: boolean | number | number | string | null;
 }
 
 /**
@@ -844,16 +815,6 @@ export interface ComparedWrite {
 }
 
 /**
- * A state of the cluster: from `at_least` to `at_most` entities of one kind pass the tests in `where`.
- */
-export interface Condition {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
-  readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
-  readonly at_least?: number;
-  readonly at_most?: number | null;
-}
-
-/**
  * Change any of the cluster's settings. The others stay the same.
  *
  * Operations in progress keep the old settings. `versions`, `datatype`, `merge`, and `vnodes` can only be set
@@ -1170,20 +1131,6 @@ export interface EditMember {
 }
 
 /**
- * Something that a change makes better or worse.
- *
- * Attributes:
- *     row: The short name of a guarantee, a kind of failure, or "costs".
- *     labels: What it's about, unless its states say that.
- *     states: The old and the new one, or none if the labels say it all.
- */
-export interface Effect {
-  readonly row: string;
-  readonly labels: Sentence[];
-  readonly states: Sentence[];
-}
-
-/**
  * The last line of an embedded run. `packed` is the log for a copy, or null if it's a built-in scenario.
  */
 export interface EmbedEnd {
@@ -1300,19 +1247,6 @@ export interface ExerciseItem {
 }
 
 /**
- * Whether reads and writes of every key still work if any one node or zone is down, or this `datacenter`.
- *
- * With the kind "now", only the nodes are down that the status lists as down. "depends" means that the input leaves
- * the answer open.
- */
-export interface Failure {
-  readonly kind: "datacenter" | "node" | "now" | "zone";
-  readonly datacenter: string;
-  readonly reads: "failover" | "maybe" | "no" | "yes" | "depends";
-  readonly writes: "failover" | "maybe" | "no" | "yes" | "depends";
-}
-
-/**
  * Event `fork`: create a branch of the current room, and join it.
  *
  * - `at_us`: Where the branch starts. It cannot be later than now.
@@ -1399,20 +1333,6 @@ export interface GoToItem {
 export interface GoToStep {
   readonly type: "go_to_step";
   readonly step: string;
-}
-
-/**
- * A goal that is met when `at_least` entities count, and then stays met.
- */
-export interface Goal {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
-  readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
-  readonly after?: string | null;
-  readonly until?: string | null;
-  readonly together?: boolean;
-  readonly while?: readonly Condition[];
-  readonly id: string;
-  readonly at_least?: number;
 }
 
 /**
@@ -1767,14 +1687,6 @@ export interface LabRuntime {
 }
 
 /**
- * How long an operation takes for its client while all nodes are up: the median, and the 99th percentile.
- */
-export interface Latency {
-  readonly p50_ms: number;
-  readonly p99_ms: number;
-}
-
-/**
  * A chapter of a lecture. Its `number` and `due_ms` are as in `ChapterSummary`.
  */
 export interface LectureChapter {
@@ -1998,26 +1910,6 @@ export interface MapCells {
 }
 
 /**
- * A number: how many entities count, or a statistic of their field `of`.
- *
- * `last` is the value of the latest entity, and may be text. `list` has the different texts of all entities,
- * sorted, with spaces between them. `share` is the ratio of entities that match `where` to those that match
- * `among`, from 0 to 1.
- */
-export interface Measure {
-  readonly kind: "acceptor" | "broken_guarantee" | "client" | "cluster" | "console" | "coordination" | "hint" | "line" | "link" | "message" | "node" | "note" | "operation" | "partition" | "read_report" | "record" | "session" | "stale_read" | "verdict" | "workload";
-  readonly where?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds>;
-  readonly after?: string | null;
-  readonly until?: string | null;
-  readonly together?: boolean;
-  readonly while?: readonly Condition[];
-  readonly id: string;
-  readonly what: "count" | "last" | "list" | "max" | "mean" | "min" | "share" | "sum";
-  readonly of?: string | null;
-  readonly among?: Record<string, boolean | number | number | string | null | readonly (boolean | number | number | string | null)[] | Bounds> | null;
-}
-
-/**
  * A result that the scenario measures, with the measure's id. `value` is null if there is nothing to measure.
  *
  * `count` is the number of entities measured. Fractions have at most six decimals.
@@ -2109,22 +2001,6 @@ export interface MishandleCommand {
   readonly type: "mishandle";
   readonly message: string;
   readonly mistake: "hide_record" | "overwrite" | "skip_write";
-}
-
-/**
- * A row of the guarantees card with a short `name`, which the Python API promises to keep.
- *
- * Unless it holds, `advice` explains why. If one of the procedures helps, `procedure` is its number, from 1.
- */
-export interface NamedRow {
-  readonly guarantee: "availability" | "changes_count_once" | "convergence" | "fresh_reads" | "linearizability" | "monotonic_reads" | "no_inversions" | "no_lost_writes" | "one_winner" | "read_your_writes" | "stays_deleted";
-  readonly holds: "no" | "unproven" | "yes";
-  readonly reason: string;
-  readonly count: number;
-  readonly caveats: readonly string[];
-  readonly name: string;
-  readonly advice: Sentence[];
-  readonly procedure: number | null;
 }
 
 /**
@@ -2434,26 +2310,6 @@ export interface PollView {
   readonly tally: VoteCounts | null;
   readonly why: Sentence | null;
   readonly possible: readonly Sentence[];
-}
-
-/**
- * A change, what gets `better` and `worse`, what must hold `first`, and what's unsafe `meanwhile`.
- */
-export interface Procedure {
-  readonly title: Sentence[];
-  readonly better: Effect[];
-  readonly worse: Effect[];
-  readonly first: Sentence[];
-  readonly steps: ProcedureStep[];
-  readonly meanwhile: Sentence[];
-}
-
-/**
- * What to do and where, and the exact `commands`. It has none if they depend on the driver or the platform.
- */
-export interface ProcedureStep {
-  readonly text: Sentence;
-  readonly commands: string[];
 }
 
 /**
@@ -2966,37 +2822,6 @@ export interface Saved {
 }
 
 /**
- * A cluster and what happens to it.
- *
- * `settings` has the settings that differ from the defaults. By default, every node stores every key, and w and r
- * are a majority of n. `claim` is the one thing that the scenario shows, and `text` is a paragraph about it. On
- * the command line, a run stops at `ends_us` by default. `goals` and `measures` only observe a run and don't
- * affect it. If it `has_console`, it accepts `EnterLine`, and needs the cluster of the scenario `console`.
- */
-export interface Scenario {
-  readonly name: string;
-  readonly title: string;
-  readonly claim: string;
-  readonly text?: string;
-  readonly nodes?: number;
-  readonly clients?: readonly string[];
-  readonly settings?: ConfigureCommand;
-  readonly script?: readonly Scripted[];
-  readonly ends_us?: number;
-  readonly goals?: readonly Goal[];
-  readonly measures?: readonly Measure[];
-  readonly has_console?: boolean;
-}
-
-/**
- * A command that the scenario runs at a given time. It is skipped if the cluster refuses it.
- */
-export interface Scripted {
-  readonly at_us: number;
-  readonly command: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | WorkloadCommand | AddClientCommand | CrashCommand | RestartCommand | RestartAllCommand | WipeCommand | FreezeCommand | ThawCommand | SlowCommand | SkewCommand | PartitionCommand | LinkCommand | HealCommand | HoldCommand | ReleaseCommand | DropCommand | DuplicateCommand | DeliverCommand | MishandleCommand | GossipCommand | RepairCommand | CompactCommand | SkipTimeCommand | PromoteCommand | AddNodeCommand | RemoveNodeCommand | ConfigureCommand | EnterLineCommand;
-}
-
-/**
  * The last line of a search. If it has found a run, it has its `faults`, `verdict`, and `packed` log.
  */
 export interface SearchEnd {
@@ -3033,14 +2858,6 @@ export interface SearchSpace {
   readonly old_value?: string | null;
   readonly faults?: readonly ("crash" | "delay" | "link_delay" | "loss" | "node_delay" | "partition" | "reroute" | "skew" | "wipe")[];
   readonly seed?: number;
-}
-
-/**
- * A part of the report. The first row of its `table` has the headings.
- */
-export interface Section {
-  readonly lines: Sentence[];
-  readonly table: Sentence[][];
 }
 
 /**
@@ -3506,13 +3323,6 @@ export interface Unreadable {
 }
 
 /**
- * The facts about a mistake in the CQL, such as its `line` and `column`.
- */
-export interface UnreadableCql {
-  readonly problem: Record<string, string | number>;
-}
-
-/**
  * What a chapter needs to know about a teacher's own lesson.
  */
 export interface UsableLesson {
@@ -3783,7 +3593,6 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/find` ? FoundClass :
   Request extends `POST classes/mine` ? (ListedClass | ErrorAnswer)[] :
   Request extends `POST linearizability/check` ? (CheckedText & { readonly done: true }) :
-  Request extends `POST my-cluster/assess` ? ((AssessedCluster | UnreadableCql) & { readonly done: true }) :
   Request extends `DELETE classes/${string}` ? Deleted :
   Request extends `GET classes/${string}` ? ClassSummary :
   Request extends `GET guarantees` ? GuaranteeTable :

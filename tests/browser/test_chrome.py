@@ -100,7 +100,7 @@ def test_at_200_percent_a_lesson_shows_its_text_next_to_the_stage(server: Server
     assert page.evaluate("document.documentElement.scrollWidth") <= ZOOMED["width"]
 
 
-@pytest.mark.parametrize("path", ["sandbox", "lab/one-node", "linearizability", "my-cluster", "teach", "join"])
+@pytest.mark.parametrize("path", ["sandbox", "lab/one-node", "linearizability", "teach", "join"])
 def test_no_field_is_so_small_that_an_iphone_zooms_in_on_it(server: Server, browser: Browser, path: str) -> None:
     with browser.new_context(viewport=PHONE, has_touch=True) as context:
         page = context.new_page()

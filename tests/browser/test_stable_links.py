@@ -12,7 +12,7 @@ from tests.support.browser.pages import Open, shown_text
 from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
-from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database, lines, samples
+from tests.support.stability import KEEP_ALL, MY_CLUSTER_INPUTS, TERM, TERM_SITE, create_database, lines, samples
 from webapp import __version__
 
 pytestmark = pytest.mark.browser
@@ -26,6 +26,16 @@ LINKS = [line for file in samples("links.txt") for line in lines(file)]
 def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: str) -> None:
     link, text = line.split(" ", 1)
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))
+
+
+@pytest.mark.parametrize(("site", "language"), [("server", ""), ("below_path", "es/")])
+def test_a_link_to_check_my_cluster_opens_cassandra(
+    request: pytest.FixtureRequest, open_page: Open, site: str, language: str
+) -> None:
+    home = request.getfixturevalue(site).address + language
+    page = open_page(f"{home}my-cluster{MY_CLUSTER_INPUTS}")
+    assert page.url.startswith(home)
+    assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
 
 
 def has_note(page: Page) -> None:

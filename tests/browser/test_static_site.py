@@ -47,6 +47,7 @@ from tests.support.browser.snapshots import (
 from tests.support.browser.webkit import WebKit
 from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
+from tests.support.stability import MY_CLUSTER_INPUTS
 from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
 from webapp.course.question_kinds import draw
@@ -426,8 +427,6 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     # This needs another worker, and modules that rooms don't.
     edn = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}"
     assert fetch_lines(copy, "linearizability/check", edn)[-1].get("done")
-    keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}"
-    assert fetch_lines(copy, "my-cluster/assess", keyspace)[-1]["report"]["simplified"]["lines"]
     copy.close()
 
     learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)
@@ -722,6 +721,11 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
         f"{host.address}incidents/old-tombstone/fix/", ready=lambda page: page.wait_for_url(f"**/{DELETED_ROW}/")
     )
     watch_a_deleted_value_return(page, is_patient=False)
+
+
+def test_a_link_to_check_my_cluster_opens_cassandra(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}my-cluster/{MY_CLUSTER_INPUTS}")
+    assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
 
 
 @pytest.mark.release("real-time")

@@ -27,9 +27,6 @@ If a story leaves no choice, every seed of the engine must agree. Once it matter
 **With concurrent clients** and lost messages, our checker passes transactions with SERIAL reads, and finds a violation
 at ONE.
 
-**Each procedure** of *Check my cluster* runs as printed on seven nodes. It must keep every row, and then survive the
-promised failure.
-
 Cassandra's code is unchanged, but stories shift its clocks, and say when hints go out. Their clean stops only cut a
 node off and mark it as down.
 
@@ -47,7 +44,8 @@ These object stores run with n = 3, w = 2, and r = 2. A crash is SIGKILL, and a 
 We also recorded a new-old inversion on Garage, while its nodes froze for up to 30 ms at a time. In four runs with 7,346
 reads, none missed an acknowledged write, but one client read 253 and then 252.
 
-No real database has confirmed our leaders, sessions, siblings, random gossip, or joining and leaving nodes.
+No real database has confirmed our leaders, sessions, siblings, random gossip, or joining and leaving nodes. When nodes
+join or leave, Cassandra is [less safe than the engine](simplifications.md#cassandra).
 
 ## Run it yourself
 

@@ -56,12 +56,18 @@ REWRITTEN = {
     ),
 }
 
+# What 4.0 has removed (docs/reference/stability.md).
+REMOVED_NAMES = {"Assessment", "assess"}
+
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 @each_sample("api.txt")
 def test_every_call_of_the_python_api_still_works(sample: Path) -> None:
     for line in lines(sample):
         name = line.partition("(")[0]
+        if name in REMOVED_NAMES:
+            assert not hasattr(quorumscope, name)
+            continue
         thing = attrgetter(name)(quorumscope)
         old = REWRITTEN.get(line, line)
         if "(" in old:

@@ -26,6 +26,9 @@ TERM_SITE = json.loads((TERM / "site.json").read_bytes())
 CONNECTED_TERM = VERSION_3 / "term"
 CONNECTED_SITE = json.loads((CONNECTED_TERM / "site.json").read_bytes())
 
+# A link to the page “Check my cluster”, which 4.0 has removed. The static edition's had a slash before the query.
+MY_CLUSTER_INPUTS = "?from=chat#preset=cassandra&keyspace=CREATE+KEYSPACE+shop%3B&write_level=ONE&nodes=6"
+
 UPGRADES = [
     "database",
     "backup",

@@ -12,7 +12,7 @@ _ALL = {translation.language.code: translation for translation in read_all(TRANS
 TRANSLATED = {code: translation.language for code, translation in _ALL.items()}
 
 # These texts have English words on purpose: for the search, or from code.
-_MIXED = re.compile(r"faq\.|search\.(fillers|synonyms|untaught)|exercise|check\.|history\.|mycluster\.|refused\.")
+_MIXED = re.compile(r"faq\.|search\.(fillers|synonyms|untaught)|exercise|check\.|history\.|refused\.")
 _NOT_SHOWN = re.compile(r'<q-value>.*?</q-value>|<i lang="en">.*?</i>|<[^>]*>|\{\w+\}')
 
 

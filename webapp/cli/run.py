@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 from string import ascii_uppercase
-from typing import IO, Any, get_args
+from typing import get_args
 
 import click
 import msgspec
@@ -43,14 +43,11 @@ from engine.model.changes import (
     VerdictState,
     operations_in,
 )
-from engine.model.commands import Configure, OperationCommand, combined
+from engine.model.commands import Configure, OperationCommand
 from engine.model.guarantees import SearchableGuarantee
 from engine.model.outcomes import Refused
 from engine.model.settings import NODES_MAX, named
 from engine.model.spelling import nearest
-from engine.model.values import ReadLevel, WriteLevel
-from engine.scenarios.presets import PRESETS
-from webapp.arguments import checked_fields
 from webapp.cli.console import (
     OneOf,
     ProgressBar,
@@ -69,14 +66,9 @@ from webapp.cli.options import (
     takes_settings,
 )
 from webapp.cli.status import Status, status_help
-from webapp.guarantees.remedies import Database, remedies
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, violation_sentence
 from webapp.i18n.catalog import ENGLISH, counted, narrate, sentence
-from webapp.mycluster.assessment import Assessment, assess
-from webapp.mycluster.cluster import Choices, set_up
-from webapp.mycluster.cql import BYTES_MAX
-from webapp.mycluster.status import REAL_NODES_MAX
 from webapp.player import images
 from webapp.player.files import standalone_page
 from webapp.player.options import PlayerOptions
@@ -84,7 +76,7 @@ from webapp.player.standalone import Playable, ShownVerdict, shown_counterexampl
 from webapp.runs import replay
 from webapp.runs.operation_rows import run_rows
 from webapp.runs.run import Run
-from webapp.runs.scenarios import log_of, row_of, text_of, with_settings
+from webapp.runs.scenarios import log_of, row_of, text_of
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -267,9 +259,6 @@ def scenarios(as_json: bool) -> None:
         click.echo(f"{scenario.name:{width}}  {scenario.claim}")
 
 
-REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
-
-
 @click.command(
     epilog=status_help(
         ok="no run of this search violates the guarantee",
@@ -279,15 +268,6 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
     )
 )
 @takes_settings
-@click.option("--keyspace", type=click.File("rb"), help="A file with CQL and `nodetool status`. - is standard input.")
-@click.option("--preset", type=OneOf(list(PRESETS)), help="Start with the settings of a well-known system.")
-@click.option("--write-level", type=OneOf(get_args(WriteLevel)), metavar="LEVEL", help="Such as ONE. [default: QUORUM]")
-@click.option(
-    "--read-level", type=OneOf(get_args(ReadLevel)), metavar="LEVEL", help="Such as LOCAL_QUORUM. [default: QUORUM]"
-)
-@click.option("--zones", type=REAL_COUNT, help="The racks or zones in each data center. [default: unknown]")
-@click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
-@click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
 @click.option("--guarantee", type=OneOf(get_args(SearchableGuarantee)), default="linearizability", show_default=True)
 @click.option("--operations", help='Such as "Ada writes apple, Ben reads". [default: a few short sequences]')
 @click.option(
@@ -312,7 +292,6 @@ REAL_COUNT = click.IntRange(1, REAL_NODES_MAX)
 @loads_protocols
 def find(
     nodes: int | None,
-    keyspace: IO[bytes] | None,
     settings: Configure,
     guarantee: SearchableGuarantee,
     operations: str | None,
@@ -325,7 +304,6 @@ def find(
     output: Path | None,
     player: PlayerOptions,
     as_json: bool,
-    **options: Any,
 ) -> None:
     """Find a run that violates a guarantee.
 
@@ -345,36 +323,21 @@ def find(
       skew        a clock is 10 s ahead
       wipe        a node loses its disk after an operation
 
-    By default, there are three nodes, n is all of them, and w and r are majorities. For a real cluster, --nodes counts
-    those in each data center. `quorumscope run --help` explains --set.
+    By default, there are three nodes, n is all of them, and w and r are majorities.
+    `quorumscope run --help` explains --set.
 
     In --operations, a client reads, writes VALUE, or deletes. For a compare-and-set, it claims VALUE if there is none,
     or swaps OLD for NEW. With a counter, it increments. With a set, it adds ITEM, removes ITEM, or clears.
 
     Finding nothing doesn't prove that the settings are safe. For the exact limits, see /docs/guides/python/.
 
-    With --keyspace, --preset, or a level, this first prints the cluster's guarantees, which failures it survives, and
-    what reads and writes cost. Many answers depend on your racks, so add the output of `nodetool status`.
-
     \b
-      quorumscope find --keyspace shop.cql --write-level LOCAL_QUORUM --read-level LOCAL_ONE
-      (cqlsh -e 'DESCRIBE KEYSPACE shop'; nodetool status) | quorumscope find --keyspace -
       quorumscope find --n 3 --w 1 --r 1 --log stale.jsonl
       quorumscope find --set versions=clock --guarantee no_lost_writes
       quorumscope find --fault loss --fault wipe
     """
-    # The other options describe a real cluster.
-    choices = {name: value for name, value in options.items() if value is not None}
-    assessment = _assessed(choices | {"nodes": nodes}, keyspace, settings) if choices or keyspace else None
-    if assessment:
-        # Any latency allows the same orders of messages. With the default times, a run is easy to watch.
-        plain = structs.replace(assessment.scenario.settings, latency=None, far_us=None, timeout_us=None)
-        nodes = assessment.scenario.nodes
-        settings = combined(plain, named(settings))
-        if not as_json:
-            click.echo(f"{assessment}\n")
-    elif nodes and nodes > NODES_MAX:
-        fail(f"--nodes: without --keyspace or --preset, the limit is {NODES_MAX}.")
+    if nodes and nodes > NODES_MAX:
+        fail(f"--nodes: The limit is {NODES_MAX}.")
     space = SearchSpace(
         nodes=nodes or settings.n or 3,
         settings=settings,
@@ -385,7 +348,7 @@ def find(
     )
     site = settings_or_fail().address
     result = _search_or_fail(space, max_faults, max_runs)
-    _print_result(space, result, site, assessment, as_json)
+    _print_result(space, result, site, as_json)
     if result.counterexample and log:
         _save_log(result.counterexample, log)
     if result.counterexample:
@@ -404,30 +367,24 @@ def _search_or_fail(space: SearchSpace, max_faults: int | None, max_runs: int) -
         fail(refusal_of_option(refused))
 
 
-def _print_result(
-    space: SearchSpace, result: SearchResult, site: str, assessment: Assessment | None, as_json: bool
-) -> None:
+def _print_result(space: SearchSpace, result: SearchResult, site: str, as_json: bool) -> None:
     """Print what the search found. A counterexample comes with its run, and a link that plays it on the ``site``."""
     counterexample = result.counterexample
-    database = assessment.database if assessment else None
     link = None
     if counterexample:
         link = f"{site}/run#{replay.pack(*log_of(counterexample.scenario, counterexample.seed))}"
 
     if as_json:
-        output = structs.asdict(result) | {"link": link}
-        if assessment:
-            output["cluster"] = assessment
-        click.echo(msgspec.json.encode(output))
+        click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link}))
     elif counterexample:
         print_run(replay.stream(*log_of(counterexample.scenario, counterexample.seed)))
         click.echo(f"\n{violation_sentence(counterexample.verdict)}\n")
         _print_search(space, result)
-        _print_needs(space, database)
+        _print_needs(space)
         click.echo(f"\nTo watch it, start `quorumscope serve` and open this link:\n{link}")
     else:
         _print_search(space, result)
-        _print_needs(space, database)
+        _print_needs(space)
 
 
 def _save_log(counterexample: Counterexample, path: Path) -> None:
@@ -463,16 +420,6 @@ def _save_run(path: Path, playable: Playable, player: PlayerOptions, verdict: Sh
 def _page_of(playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None) -> str:
     part = playable.record_with(verdict, player)
     return standalone_page(part, playable.until_us, verdict, part.table(), player)
-
-
-def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:
-    """Assess a preset or a keyspace, with these settings on top. If that's refused, exit with an error message."""
-    try:
-        cql = keyspace.read(BYTES_MAX + 1).decode(errors="replace") if keyspace else None
-        cluster = set_up(checked_fields(Choices(**choices)), cql)
-        return assess(structs.replace(cluster, scenario=with_settings(cluster.scenario, settings)))
-    except Refused as refused:
-        fail(refusal_of_option(refused))
 
 
 # What follows a client's name in --operations. Each {field} is one word.
@@ -552,15 +499,12 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         click.echo(f"  Operations: {', '.join(map(_phrase, program))}")
 
 
-def _print_needs(space: SearchSpace, database: Database | None) -> None:
-    """Print what the guarantee takes. A real database doesn't have all of our settings, so it gets its own remedies."""
+def _print_needs(space: SearchSpace) -> None:
+    """Print what the guarantee takes."""
     settings = first_settings(space.scenario(space.programs[0]))
     rule = rules_for(settings).get(space.guarantee)
     needs = missing(rule, settings) if rule else ()
-    if needs and database:
-        for remedy in remedies(database, space.guarantee, settings):
-            click.echo(f"\n{sentence(remedy.code)}")
-    elif needs:
+    if needs:
         click.echo("\nTo get this guarantee, change the settings so that the following is true:")
         for need in needs:
             click.echo(f"  {NEEDS[need].meaning}")

@@ -112,11 +112,12 @@ chapters:
     reading:
       "Cassandra: A Decentralized Structured Storage System": Lakshman and Malik, 2010
 
-# Addresses of version 1.0, and where they lead now.
+# Addresses of earlier versions, and where they lead now.
 moved:
   lessons: course
   lessons/quiz: course
   incidents: course?q=incidents
+  my-cluster: scenario/cassandra
 
   challenges/two_against_four: lessons/read-by-majority
   challenges/one_spare: lessons/tune-w-r-n
@@ -148,7 +149,7 @@ moved:
   incidents/two-zones: incidents/two-copies
   incidents/two-zones/fix: incidents/two-copies
 
-  scenario/smallest-quorums: my-cluster
+  scenario/smallest-quorums: lessons/tune-w-r-n
   scenario/slow-node: lessons/tune-w-r-n
   scenario/wiped-node: lessons/how-many-may-fail
   scenario/same-write-again: lessons/fail-is-not-undone

@@ -1,6 +1,6 @@
 """What helps against a ⚠ in a real database: only the settings that it has, in its own words, or why none does.
 
-Steps for a cluster that has data belong to webapp/mycluster/procedures.py, where a real Cassandra tests them.
+These fixes are for an empty cluster. We give no steps for one that has data.
 
 Sources: the documentation of Cassandra (“Read repair”, “Tombstones”), ScyllaDB (“Tombstones GC options”), and Riak KV
 (“Replication properties”), and DeCandia et al. 2007, section 4.
@@ -38,14 +38,15 @@ _SPELLINGS: dict[Database, dict[str | tuple[str, Any], str]] = {
 # The guarantees that a wrong clock breaks.
 _NEED_CLOCKS = ("linearizability", "read_your_writes", "fresh_reads", "no_lost_writes")
 # The fewest copies with which a majority can spare one.
-ENOUGH_COPIES = 3
+_ENOUGH_COPIES = 3
 
 
 def database_of(scenario: str, settings: ClusterState) -> Database | None:
     """Return the database that a cluster stands for, or None if its settings match none.
 
     Args:
-        scenario: The name of its scenario, such as riak or my-riak. Only Cassandra is recognized without it.
+        scenario: The name of its scenario, such as riak, or my-riak in a run that 3.x saved. Only Cassandra is
+            recognized without it.
     """
     database: Database = next((name for name in _SPELLINGS if name == scenario.removeprefix("my-")), "cassandra")
     preset = PRESETS[database].settings
@@ -67,10 +68,10 @@ def _has(database: Database, fix: Fix, settings: ClusterState) -> bool:
     if fix.settings.get("tombstone_gc") == "repair" and fix.settings.get("n", settings.n) == 1:
         return False
     has_settings = all(_spelling(database, name, value) for name, value in fix.settings.items())
-    return has_settings and has_read_level(database, fix.settings.get("read_level"))
+    return has_settings and _has_read_level(database, fix.settings.get("read_level"))
 
 
-def has_read_level(database: str, level: str | None) -> bool:
+def _has_read_level(database: str, level: str | None) -> bool:
     """Return False for EACH_QUORUM in ScyllaDB, which only has it for writes (scylladb/scylladb#1117)."""
     return (database, level) != ("scylladb", "EACH_QUORUM")
 
@@ -106,4 +107,4 @@ def remedies(database: Database, guarantee: Guarantee, settings: ClusterState) -
 
 def _has_few_copies(settings: ClusterState) -> bool:
     copies = [datacenter.n for datacenter in settings.datacenters] or [settings.n]
-    return min(copies) < ENOUGH_COPIES
+    return min(copies) < _ENOUGH_COPIES

@@ -27,7 +27,7 @@ import { changeSettings } from "../rooms/settings/more_settings.js";
 import { sentenceText } from "./walkthrough.js";
 
 export class CounterexampleDialog {
-  /** @param {App | null} app without a room, a fix can only be watched */
+  /** @param {App} app */
   constructor(app) {
     this.app = app;
     this.styles = document.querySelector(".frame") ? null : loadStyles("frame");
@@ -96,10 +96,10 @@ export class CounterexampleDialog {
   /** Return what the last step's button does: take over the fix if that's allowed, and close. @param {ShownFix | null} fix */
   ending(fix) {
     const { app, dialog } = this;
-    const canUse = fix && app?.can("arrange") && !app.boot.lesson;
+    const canUse = fix && app.can("arrange") && !app.boot.lesson;
     const finish = () => {
       dialog.close();
-      if (canUse && app) void changeSettings(app, fix.settings);
+      if (canUse) void changeSettings(app, fix.settings);
     };
     return { nextLabel: t(canUse ? "guarantees.use" : "dialog.close"), finish };
   }

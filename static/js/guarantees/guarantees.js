@@ -19,7 +19,7 @@ const SIGNS = { yes: "✓", no: "⚠", unproven: "?", broken: "⚠", was_broken:
 
 export class GuaranteesCard {
   /**
-   * @param {App | null} app null on a page without a room
+   * @param {App} app
    * @param {{ name: string }[]} settings all settings of a cluster
    */
   constructor(app, settings) {
@@ -40,8 +40,6 @@ export class GuaranteesCard {
     this.search = null;
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
-    /** Without a room, the name of the cluster's scenario. Its database decides which fixes are offered. */
-    this.scenario = "";
     /** Whether the card is hidden, because it would give away an answer. */
     this.isWithheld = false;
     /** Whether the run has had a compare-and-set, which adds the row `winner`. */
@@ -49,12 +47,12 @@ export class GuaranteesCard {
     this.hasTtl = false;
     /** The rows that the run has broken, up to the moment on screen. @type {Map<string, BrokenGuaranteeState>} */
     this.broken = new Map();
-    app?.classroom?.on(["class"], () => app.redraw());
+    app.classroom?.on(["class"], () => app.redraw());
   }
 
   /** Show the guarantees of these settings. @param {ClusterState} cluster */
   update(cluster) {
-    const isWithheld = this.app !== null && wouldSpoil(this.app);
+    const isWithheld = wouldSpoil(this.app);
     const query = queryOf(this.settings, cluster);
     this.followRun();
     if (query === this.query && isWithheld === this.isWithheld) return;
@@ -67,7 +65,7 @@ export class GuaranteesCard {
 
   /** Show which rows the run has broken. Add what's about compare-and-set or TTLs once the run has had one. */
   followRun() {
-    const view = this.app?.view;
+    const view = this.app.view;
     const operations = view?.scene.operations ?? [];
     const showsWinner = this.showsWinner || operations.some(([, { type }]) => typeOf(type).compares);
     const hasTtl = this.hasTtl || operations.some(([, { ttl_us }]) => ttl_us);
@@ -84,16 +82,6 @@ export class GuaranteesCard {
     if (query !== this.query) return;
     this.shown = { ...answer, cluster };
     this.render();
-  }
-
-  /**
-   * Show rows that the caller has from the server.
-   * @param {readonly CardRow[]} rows @param {ClusterState} cluster @param {string} scenario
-   */
-  showRows(rows, cluster, scenario) {
-    this.shown = { rows: [...rows], cluster };
-    this.scenario = scenario;
-    this.cancel();
   }
 
   cancel() {
@@ -121,7 +109,7 @@ export class GuaranteesCard {
       const { CounterexampleDialog } = await import("./counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
       const query = `guarantee=${row.guarantee}${caveat && `&caveat=${caveat}`}&${queryOf(this.settings, cluster)}`;
-      const scenario = encodeURIComponent(this.app?.joined?.scenario ?? this.scenario);
+      const scenario = encodeURIComponent(this.app.joined?.scenario ?? "");
       let last;
       for await (last of lines(`guarantees/counterexample?${query}&scenario=${scenario}`, { signal: stop.signal })) {
         if (last.runs) report(t("guarantees.searching", {}, last.runs));
@@ -138,7 +126,7 @@ export class GuaranteesCard {
 
   render() {
     show(this.isWithheld ? html`<p class="soft">${t("guarantees.withheld")}</p>` : this.content(), this.root);
-    if (this.app) show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
+    show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
   }
 
   /** Say whether the quorums have to overlap. */
@@ -167,7 +155,11 @@ export class GuaranteesCard {
 
     const shownRows = this.showsWinner && winner ? [winner, ...rows] : rows;
     const hasSharedCounter = cluster.versions === "counter" && uses(cluster, "versions");
-    const finePrint = [hasSharedCounter && t("guarantees.shared_counter"), t("guarantees.fine_print")];
+    const finePrint = [
+      hasSharedCounter && t("guarantees.shared_counter"),
+      t("guarantees.fine_print"),
+      hasLevels(cluster) && t("guarantees.real_members"),
+    ];
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft reason">${t("guarantees.leader")}</p>` : nothing}
       <ul class="guarantee-rows" aria-label=${t("guarantees.title")}>${shownRows.map((row) => this.row(row, cluster))}</ul>
       <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${joinSentences(finePrint)}</details>`;
@@ -219,8 +211,8 @@ export class GuaranteesCard {
     const sentences = had_other_settings
       ? [t("guarantees.breach.earlier"), what]
       : [what, ...causes.map((cause) => t(`guarantees.cause.${cause}`))];
-    const isInTimeline = this.app?.view?.timeline.at("operation", String(operation), Infinity);
-    const explain = () => this.app?.selection.select("operation", String(operation));
+    const isInTimeline = this.app.view?.timeline.at("operation", String(operation), Infinity);
+    const explain = () => this.app.selection.select("operation", String(operation));
     const why = html`<button class="button link-button to" type="button" aria-describedby="guarantee-${name}" @click=${explain}>${t("why.title")}</button>`;
     return signedRow(
       name,
@@ -255,8 +247,6 @@ export class GuaranteesCard {
    * @param {CardRow} row @param {ClusterState} cluster
    */
   searchButton(row, cluster, caveat = "") {
-    // The simulated cluster doesn't have the real layout, so no run can show this.
-    if (row.reason === "layout" || row.reason === "now") return nothing;
     const { search } = this;
     const isSearching = search?.stop && search.name === row.guarantee && search.caveat === caveat;
     const startCode = row.holds === "unproven" ? "guarantees.search" : "guarantees.show";

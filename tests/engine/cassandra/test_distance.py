@@ -7,13 +7,11 @@ import pytest
 
 from engine import SCENARIOS
 from engine.model.datacenters import lay_out
-from engine.scenarios.presets import for_watching
+from engine.scenarios.presets import PRESETS, for_watching
 from quorumscope import MS, SECOND, CompareAndSet, Configure, Read, Simulation, Write
-from webapp.mycluster.cluster import DISTANCE_MAX_MS, Choices, set_up
 from webapp.runs.scenarios import with_settings
 
 TWO = lay_out({"near": 3, "far": 3})
-KEYSPACE = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 3, 'far': 3}"
 
 
 def configured(*changes: dict[str, Any]) -> Simulation:
@@ -30,9 +28,8 @@ CLUSTERS: dict[str, Callable[[], Simulation]] = {
     "a command": lambda: configured({"datacenters": TWO}),
     "more distance": lambda: configured({"datacenters": TWO}, {"far_us": 150 * MS}),
     "the sandbox": lambda: Simulation("data-centers", versions="clock", read_repair="blocking"),
-    "a paste": lambda: Simulation(set_up(Choices(), KEYSPACE).scenario),
-    "a paste to watch": lambda: Simulation(
-        for_watching(set_up(Choices(distance_ms=DISTANCE_MAX_MS), KEYSPACE).scenario)
+    "far, and slowed down": lambda: Simulation(
+        for_watching(with_settings(PRESETS["cassandra"], Configure(datacenters=TWO, far_us=200 * MS)))
     ),
 }
 

@@ -149,3 +149,9 @@ test("if clocks decide, the card says so, and a row that the run breaks shows wh
   await room.press(`${FRESH} button`, "Why?");
   await room.shows("#why", "plum was written later and got OK, but it’s lost.");
 });
+
+test("with Cassandra, the fine print says that a real one is less safe when nodes join or leave", async () => {
+  const cassandra = await openPage("scenario/cassandra");
+  await cassandra.shows("#guarantees .fine-print", "A real Cassandra is less safe when nodes join or leave.");
+  assert.doesNotMatch(page.one("#guarantees .fine-print").textContent, /Cassandra/);
+});

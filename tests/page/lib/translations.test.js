@@ -52,7 +52,6 @@ test("the text of every page is translated", async () => {
     "incidents/missed-write",
     "incidents/missed-write/fix",
     "linearizability",
-    "my-cluster",
     "privacy",
     "course/consistency",
     "course/replication/questions",

@@ -124,7 +124,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["run", "rumor", "--latency", "ssd"], "Did you mean LNKD-SSD"),
         (["find", "--w", "1", "--set", "w=2"], "contradicts"),
         (["find", "--faults", "crash"], "Did you mean --fault?"),
-        (["find", "--preset", "riak", "--nodes", "9999"], "--nodes: Expected a whole number from 1 to 5,000"),
+        (["find", "--nodes", "9999"], "--nodes: The limit is 50."),
         (["find", "--write-quorum", "1"], "Did you mean --w?"),
         (["run", "rumor", "--replicas", "3"], "Did you mean --n?"),
         (["check", "--model", "register"], "Did you mean --guarantee?"),
@@ -143,7 +143,7 @@ def test_staleness_repeats_its_arguments() -> None:
         (["find", "-W", "1"], "Did you mean --w?"),
         (["find", "w=1"], "Did you mean --set w=1?"),
         (["find", "--read-repair", "off"], "Did you mean --set read_repair=VALUE?"),
-        (["find", "--preset", "casandra"], "Did you mean cassandra? Choose from"),
+        (["find", "--guarantee", "convergance"], "Did you mean convergence? Choose from"),
     ],
 )
 def test_invalid_input_is_a_one_line_error_with_exit_code_2(

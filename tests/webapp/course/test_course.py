@@ -5,7 +5,7 @@ import re
 import pytest
 from lxml import html
 
-from tests.support.http_client import fetch
+from tests.support.http_client import boot, fetch
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.course.decisions import DECISIONS
@@ -85,3 +85,8 @@ def test_the_lists_of_version_1_lead_to_the_course(server: Server) -> None:
     for path in ("/lessons", "/lessons/quiz?seed=5&beat=7", "/incidents"):
         assert 'class="card chapter-row"' in fetch(server, path).text, path
     assert fetch(server, "/course/none").status == fetch(server, "/course/none/questions").status == 404
+
+
+def test_check_my_cluster_leads_to_the_sandbox_with_cassandra(server: Server) -> None:
+    for path in ("/my-cluster", "/my-cluster?preset=riak&seed=none", "/es/my-cluster"):
+        assert boot(fetch(server, path).text)["scenario"] == "cassandra", path

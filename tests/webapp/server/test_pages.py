@@ -266,13 +266,12 @@ def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Ser
     python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
     picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
     assert "check" in picked
-    about_runs = picked - {"challenges", "question", "mycluster"}
+    about_runs = picked - {"challenges", "question"}
     pages = {
         "/sandbox": about_runs,
         "/lessons/five-masters": about_runs,
         "/challenges": about_runs | {"challenges"},
         "/course/scale/questions": {"question"},
-        "/my-cluster": about_runs | {"mycluster"},
         # The lab's own engine picks these.
         "/lab": {"check", "exercise"},
     }

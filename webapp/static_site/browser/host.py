@@ -199,11 +199,9 @@ def routes() -> Iterator[Route]:
     from webapp.challenges import endpoints as challenges
     from webapp.course import endpoints as course
     from webapp.histories import endpoints as histories
-    from webapp.mycluster import endpoints as my_cluster
 
     yield from challenges.endpoints.routes
     yield from histories.endpoints.routes
-    yield from my_cluster.endpoints.routes
     yield from course.endpoints.routes
 
 

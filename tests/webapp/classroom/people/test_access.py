@@ -199,12 +199,12 @@ PUBLIC = routes("GET", """
     / /challenges /challenges/<slug> /course /course/<name> /course/<name>/questions /course/rules /docs/
     /docs/<path:path> /doctor /embed /embed/quorum-scope.js /embed/scenario/<name> /examples /glossary /guarantees
     /guarantees/counterexample /healthz /incidents/<name> /incidents/<name>/fix /join /lab /lab/<name> /linearizability
-    /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
+    /metrics /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password
     /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console /lti/proof /lti/register
 """) | routes("POST", """
-    /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
+    /challenges/attack /challenges/design /embed-history /history /linearizability/check /search
     /lti/login /ticket
 """) | {"GET /account/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_form>"}  # fmt: skip
 

@@ -29,7 +29,6 @@ PAGES = (
     "linearizability",
     "privacy",
     "examples",
-    "my-cluster",
     "console",
     "incidents/missed-write/fix",
     "course/scale/questions",
