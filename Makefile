@@ -11,6 +11,7 @@ PYTHON ?= $(shell for python in /usr/bin/python3 python3 $(addprefix python,$(TE
 # Only the command line sets these. Some systems have a NAME in their environment.
 NAME := engine checker search
 ARGS :=
+JOBS :=
 # Builds the container image. podman works, too.
 ENGINE ?= docker
 
@@ -34,10 +35,6 @@ BUILD_LAB := $(BIN)/python -m webapp.static_site.runtime
 LOCK := $(UV) pip compile --quiet --universal --python-version $(OLDEST_PYTHON) --generate-hashes \
   --no-header --no-annotate
 LOCK_PART := $(LOCK) --constraints requirements/test.txt
-# These browser tests also run against a site without a server.
-SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
-# These share a cluster with real timeouts, so they run in one process.
-CASSANDRA_TESTS := tests/real_databases/cassandra
 BENCHMARKS := browser checker engine first_click first_run goal hall hints lab lab_start large_class large_rooms load search votes
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
@@ -55,7 +52,7 @@ help:
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo
 	@echo "make install      install everything that the tests need. Then: . .venv/bin/activate; pytest"
-	@echo "make test-release run what needs other people's software or much time"
+	@echo "make test-release run what needs other people's software or much time, for hours. Only some: JOBS='wine orca'. All names: ARGS=--list"
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
 	@echo "make generate     update the files that are made from the code, write dist/messages.pot, and check all translations"
@@ -87,10 +84,10 @@ test: $(TEST_READY) $(NODE_READY)
 	$(PYTEST) $(ARGS)
 
 test-release: $(TEST_READY) $(NODE_READY)
-	@$(PROVIDE) browser firefox webkit fonts services containers wine orca latex java librsvg libreoffice open-edx
+	@$(PROVIDE) browser
 	$(BUILD_DOCS)
 	$(BUILD_LAB)
-	$(PYTEST) -m release -o faulthandler_timeout=3600 $(ARGS)
+	@$(BIN)/python -m tests.release $(JOBS) $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)
 	$(BIN)/ruff check

@@ -15,6 +15,7 @@ from flask import Flask
 from hypothesis import settings
 from jinja2 import FileSystemBytecodeCache
 
+from tests.release.jobs import JOBS
 from tests.support import pseudo
 from tests.support.server import UNLIMITED, Server
 from tools import chromium, programs
@@ -36,11 +37,17 @@ WORKERS_MAX = 8
 QUICK_TESTS = "not (slow or release)"
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--job", choices=JOBS, metavar="JOB", help="run the tests of one job of `make test-release`")
+
+
 def pytest_configure(config: pytest.Config) -> None:
     """Also run the slow tests of someone who asks for certain files or names, unless they chose markers with ``-m``."""
     has_chosen_markers = "-m" in config.invocation_params.args or config.option.markexpr != QUICK_TESTS
     names_files = all(argument.partition("::")[0].endswith(".py") for argument in config.args)
-    if (names_files or config.option.keyword) and not has_chosen_markers:
+    if config.option.job:
+        config.option.markexpr = "release"
+    elif (names_files or config.option.keyword) and not has_chosen_markers:
         config.option.markexpr = "not release"
 
 
@@ -49,6 +56,25 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     workers_per_core = 1 if config.option.markexpr == QUICK_TESTS else 2
     return min(workers_per_core * cores, WORKERS_MAX)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem() -> Generator[None, object, object]:
+    """Refuse a release test that no job would run."""
+    made = yield
+    for item in made if isinstance(made, list) else [made]:
+        for marker in item.iter_markers("release") if isinstance(item, pytest.Item) else ():
+            if len(marker.args) != 1 or marker.args[0] not in JOBS:
+                raise pytest.Collector.CollectError(
+                    f"{item.name}: release(...) needs the name of one job in tests/release/jobs.py"
+                )
+    return made
+
+
+def job_of(item: pytest.Item) -> str | None:
+    """Return a test's only job. Of several markers, its function's wins, then its case's, then its file's."""
+    marker = item.get_closest_marker("release")
+    return marker.args[0] if marker else None
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
@@ -70,6 +96,13 @@ def pytest_itemcollected(item: pytest.Function) -> None:
 # Last, because the parts are only equal if no tests are removed or moved afterward.
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    if job := config.option.job:
+        config.hook.pytest_deselected(items=[item for item in items if job_of(item) != job])
+        items[:] = [item for item in items if job_of(item) == job]
+    order_for_workers(config, items)
+
+
+def order_for_workers(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Let each worker begin with what takes long, so that all end at the same time.
 
     Workers get equal parts of the list, and later take tests from the end of another's part.

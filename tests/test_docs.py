@@ -117,7 +117,7 @@ def test_make_has_few_targets_and_the_docs_name_only_these() -> None:
 def test_the_workflows_are_valid_and_test_the_oldest_and_the_newest_python() -> None:
     file = ROOT / ".github" / "workflows" / "tests.yml"
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows"]
-    subprocess.run([*command, file, file.with_name("pages.yml")], check=True)
+    subprocess.run([*command, *file.parent.glob("*.yml")], check=True)
     versions = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text())
     assert f'python: ["{versions[0]}", "{versions[-1]}"]' in file.read_text()
 

@@ -77,7 +77,7 @@ def test_a_class_name_has_one_meaning() -> None:
 
 def test_only_deployment_tests_and_benchmarks_assume_linux() -> None:
     linux = re.compile(r"/proc/|select\.epoll|os\.pidfd|prlimit|sched_[gs]etaffinity|127\.0\.0\.\{")
-    is_deliberate = re.compile(r'mark\.deploy|hasattr\(os, "sched_')
+    is_deliberate = re.compile(r'mark\.release|needs_linux|hasattr\(os, "sched_')
     tests = [path for path in (ROOT / "tests").rglob("*.py") if path.parent.name not in ("bench", "deployment")]
     modules = [path for path in PYTHON if path.parent.name != "system"]
     texts = {path: path.read_text() for path in (*modules, *tests) if path != Path(__file__)}

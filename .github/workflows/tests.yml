@@ -30,7 +30,8 @@ jobs:
       # Once a week, find out whether the locks can be upgraded.
       - if: github.event_name == 'schedule'
         run: make lock PYTHON=python ARGS=--upgrade
-      - run: make test PYTHON=python ARGS="-m 'not release'"
+      # With the slow tests. The deployment needs services, which only the job `ci` installs.
+      - run: make test PYTHON=python ARGS="-m 'not release' --ignore tests/deployment/test_two_workers.py"
 
   # What the README tells a teacher to do, in the system's own shell.
   laptop:
@@ -56,15 +57,14 @@ jobs:
       - run: ${{ matrix.programs }}/python -P tests/deployment/smoke.py
 
   # As root, the tests install the services that they need. A runner is thrown away afterward.
-  deploy:
-    name: make test-deploy
+  ci:
+    name: .ci/run
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - run: sudo CI=true make test-deploy
-      - run: sudo .venv/bin/python -m tests.engine.properties.guarantees 500
-      - run: sudo .venv/bin/python -m tests.engine.properties.verdicts 3000
+      - run: sudo git config --system --add safe.directory '*'
+      - run: sudo .ci/run
 
   audit:
     name: Known vulnerabilities
@@ -74,16 +74,3 @@ jobs:
       - uses: actions/checkout@v5
       - run: pipx run pip-audit --disable-pip --requirement requirements/test.txt
       - run: npm audit
-
-  long:
-    name: make test-long
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
-    timeout-minutes: 360
-    steps:
-      - uses: actions/checkout@v5
-      # One test sets up a Debian machine, and clones this checkout into it.
-      - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
-      - run: sudo git config --system --add safe.directory '*'
-      - run: sudo CI=true make test-long
-      - run: sudo .venv/bin/python -m tests.deployment.faults --rounds 10

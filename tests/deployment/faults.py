@@ -147,10 +147,10 @@ class Drill:
             return check_rooms(store, self.visitors)
 
 
-def main() -> None:
+def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=10)
-    rounds = parser.parse_args().rounds
+    rounds = parser.parse_args(arguments).rounds
     with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running(with_redis=True) as site:
         drill = Drill(site, rooms=5)
         for number in range(1, rounds + 1):

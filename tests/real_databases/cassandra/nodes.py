@@ -55,13 +55,13 @@ class CommandFailed(Exception):
 
 @cache
 def install() -> None:
-    """Download the jars if any is missing, check their hashes, and compile Node.java. Or else fail the test."""
+    """Download the jars if any is missing, check their hashes, and compile Node.java. Without Java, skip the test."""
     if missing := [name for name in programs.GROUPS["java"] if not programs.find(name)]:
-        pytest.fail(f"{programs.MISSING}{missing[0]}. Cassandra needs a JDK 17 and Maven.", pytrace=False)
+        pytest.skip(f"{programs.MISSING}{missing[0]}. Cassandra needs a JDK 17 and Maven")
     if not (version := run("javac", "--version").strip()).startswith("javac 17"):
-        pytest.fail(f"Cassandra needs a JDK 17 first in PATH, but there's {version}.", pytrace=False)
+        pytest.skip(f"{programs.MISSING}JDK 17 first in PATH, but {version}. Cassandra needs that one")
     if not importlib.util.find_spec("cassandra"):
-        pytest.fail(f"{programs.MISSING}driver for Cassandra. It needs Linux, and Python 3.14 or older.", pytrace=False)
+        pytest.skip(f"{programs.MISSING}driver for Cassandra. It needs Linux, and Python 3.14 or older")
 
     # Only one process installs at a time.
     with (HERE / "jars.sha256").open() as lock:

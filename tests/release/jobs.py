@@ -1,0 +1,99 @@
+"""The jobs of `make test-release`. A test joins one with ``@pytest.mark.release("NAME")``.
+
+A job should take at most 40 minutes on two cores. If it grows beyond that, split it.
+"""
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+
+class Job(NamedTuple):
+    """One run of pytest.
+
+    Attributes:
+        about: What it tests, for the list of jobs.
+        programs: The groups in tools/programs.py that it needs.
+        is_serial: Its tests measure real time or share a cluster, so only one of them runs at a time.
+        prepare: The arguments of a Python command that runs first.
+        selection: The arguments that tell pytest which tests to run. By default, those with the job's marker.
+        environment: More environment variables for pytest.
+    """
+
+    about: str
+    programs: tuple[str, ...] = ()
+    is_serial: bool = False
+    prepare: tuple[str, ...] = ()
+    selection: tuple[str, ...] = ()
+    environment: Mapping[str, str] = {}
+
+
+_SITE = "dist/site"
+_PAGES_OF_THE_SITE = (
+    *("branches", "challenges", "contents", "embed", "essay", "guarantees", "inspector", "lesson_page"),
+    *("linearizability", "page", "panel", "present", "questions", "share", "spacetime", "stage", "staleness"),
+    *("story", "time"),
+)
+
+
+def _without_a_server(about: str, *names: str, programs: tuple[str, ...] = ()) -> Job:
+    """Return a job that runs all tests in some files of tests/browser again, on the static site."""
+    return Job(
+        about,
+        programs,
+        prepare=("-m", "quorumscope", "build-site", _SITE),
+        selection=("-m", "", *(f"tests/browser/test_{name}.py" for name in names)),
+        environment={"TEST_SITE": _SITE},
+    )
+
+
+ATTACK_JOBS = ("attacks-1", "attacks-2", "attacks-3", "attacks-4")
+
+JOBS = {
+    # What's made once for a release
+    "translations": Job("Spanish and Chinese are complete, and fit", ("fonts",)),
+    "pictures": Job("the previews, stills, and screenshots are current"),
+    # More cases of what CI samples
+    "engine": Job("the checkers, the lab's runner, and staleness, with large inputs"),
+    "random-runs": Job("the guarantees, in many random runs"),
+    "card": Job("the guarantees card, for many settings"),
+    "counterexamples": Job("the search for counterexamples, for every rule"),
+    "cassandra-model": Job("our model of Cassandra, in many random runs"),
+    "course": Job("every goal, question, challenge, and incident, without a browser"),
+    "server": Job("the server with large inputs, and on gevent"),
+    "captions": Job("the page's long tests in Node.js, such as those of captions"),
+    "lessons": Job("all lessons on all screens"),
+    "goals": Job("all goals, in a browser"),
+    "keyboard": Job("the tab stops of all lessons"),
+    "layout": Job("all pages in all windows", ("fonts",)),
+    "long-words": Job("all lessons in a language with long words"),
+    "pages": Job("the other pages on more screens"),
+    "monkey": Job("random presses on each page"),
+    "lab": Job("the lab, with Python in the browser"),
+    # The site without a server
+    "static-site": Job("building it, its downloads, and offline use"),
+    "static-pages": _without_a_server("its pages", *_PAGES_OF_THE_SITE, programs=("firefox", "webkit")),
+    "static-lessons": _without_a_server("its lessons on all screens", "lessons"),
+    # Other people's software
+    "firefox": Job("the essay, the sandbox, and the lab in Firefox", ("firefox",)),
+    "webkit": Job("the main pages in WebKit", ("webkit",)),
+    "orca": Job("what a screen reader says", ("orca",)),
+    "libreoffice": Job("exported images in LibreOffice and librsvg", ("libreoffice", "librsvg")),
+    "notebooks": Job("JupyterLab, slides, and PDFs", ("latex",)),
+    "open-edx": Job("LTI, with the code of Open edX", ("open-edx", "services")),
+    "postgresql": Job("the store and its backups on PostgreSQL", ("open-edx", "services")),
+    "cassandra": Job("the written stories and the console on a real Cassandra", ("java",), is_serial=True),
+    "cassandra-stories": Job("500 new random stories on a real Cassandra", ("java",), is_serial=True),
+    "garage-swift": Job("the written stories on a real Garage and Swift"),
+    # Installing and operating
+    "install": Job("the first start, the wheel, and the locks"),
+    "wine": Job("the wheel on Python for Windows", ("wine",)),
+    "systemd": Job("the recipes for a service and a container", ("containers", "services")),
+    "proxies": Job("one process behind Caddy and nginx", ("services",)),
+    "workers": Job("two workers under faults, and at a deadline", ("services",)),
+    "faults": Job("ten rounds of stopping each part of a site", ("services",), is_serial=True),
+    "root": Job("full disks, file owners, and a local network. It needs root", ("services",)),
+    # Time and memory
+    "real-time": Job("the lab's time limits, and a sample of the attacks", is_serial=True),
+    **{name: Job("a quarter of the attacks on the server's limits", is_serial=True) for name in ATTACK_JOBS},
+    "benchmarks": Job("a short run of the benchmarks. The log has their figures", is_serial=True),
+}
