@@ -301,14 +301,6 @@ export interface AssignmentSheet {
 }
 
 /**
- * A student has to wait. They repeat their request with the `ticket`, and the teacher sees the `number`.
- */
-export interface AtTheDoor {
-  readonly ticket: string;
-  readonly number: number;
-}
-
-/**
  * The whole run with the learner's faults. `score` is their number, and `feedback` explains `won`.
  *
  * `ends_us` is when the result is certain. After that, delayed messages would only hide the reason.
@@ -330,6 +322,14 @@ export interface Availability {
   readonly kind: "availability";
   readonly operation: "add_item" | "cas" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly crashes: number;
+}
+
+/**
+ * A student has to wait. They repeat their request with the `ticket`, and the teacher sees the `number`.
+ */
+export interface AwaitingAdmission {
+  readonly ticket: string;
+  readonly number: number;
 }
 
 /**
@@ -3290,7 +3290,7 @@ export interface TicketsItem {
 /**
  * The person that a token lets into the class with this `title`. Only a student has a `name`.
  */
-export interface TokenHolder {
+export interface TokenIdentity {
   readonly title: string;
   readonly role: "student" | "teacher" | "viewer";
   readonly name: string;
@@ -3570,7 +3570,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :
   Request extends `GET classes/${string}/gradebook` ? GradebookReport :
   Request extends `GET classes/${string}/item` ? LiveItem :
-  Request extends `GET classes/${string}/me` ? TokenHolder :
+  Request extends `GET classes/${string}/me` ? TokenIdentity :
   Request extends `GET classes/${string}/results` ? ClassResults :
   Request extends `GET r/${string}/history` ? HistoryPart | (HistoryEnd & { readonly done: true }) :
   Request extends `GET r/${string}/inspect` ? Inspection :
@@ -3581,7 +3581,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/commands` ? Done :
   Request extends `POST classes/${string}/gradebook` ? GradebookReport :
   Request extends `POST classes/${string}/lesson` ? CheckedLesson :
-  Request extends `POST classes/${string}/members` ? Admitted | AtTheDoor :
+  Request extends `POST classes/${string}/members` ? Admitted | AwaitingAdmission :
   Request extends `POST classes/${string}/question` ? AnswerKey :
   Request extends `POST classes/${string}/sandbox` ? PackedSandbox :
   Request extends `GET account/classes` ? AccountClasses :

@@ -28,7 +28,7 @@ from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.classroom.registry import Classes
 from webapp.course.on_call import STREAK, Lines, TicketView, WorkTicket
 from webapp.lessons.puzzle import puzzle_of
-from webapp.lessons.ways import as_proof
+from webapp.lessons.solutions import as_proof
 from webapp.server.jobs import Answer, Job
 
 # In characters.
@@ -138,7 +138,7 @@ class HandIns:
         item = self.item(access, chapter, key)
         if not isinstance(item, chapters.TicketsItem):
             raise Refused("wrong_proof", "type")
-        open_number = len(self.earlier(access, chapter, item.drills_key)) + 1
+        open_number = len(self.earlier(access, chapter, item.ticket_outcomes_key)) + 1
         number = work.number or open_number
         if number > open_number:
             raise Refused("not_now")
@@ -149,24 +149,24 @@ class HandIns:
         self.classes.preload(access.class_id)
         if work.runs_drill:
             outcome = "solved" if view["verdict"] == "closed" else "wrong"
-            drill = HandedIn(access.author, chapter, item.drills_key, at_ms, _new_receipt(), outcome)
-            self._store_drill(access, item, number, drill)
-        drills = self.earlier(access, chapter, item.drills_key)
-        return AssignedTicket(cast(TicketView, view), number, _streak(drills), max(0, TICKETS_MAX - len(drills)))
+            attempt = HandedIn(access.author, chapter, item.ticket_outcomes_key, at_ms, _new_receipt(), outcome)
+            self._record_ticket_outcome(access, item, number, attempt)
+        outcomes = self.earlier(access, chapter, item.ticket_outcomes_key)
+        return AssignedTicket(cast(TicketView, view), number, _streak(outcomes), max(0, TICKETS_MAX - len(outcomes)))
 
-    def _store_drill(self, access: Access, item: Item, number: int, drill: HandedIn) -> None:
+    def _record_ticket_outcome(self, access: Access, item: Item, number: int, attempt: HandedIn) -> None:
         """Record the outcome of a ticket that's still open, and the item's hand-in if that decides it."""
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
-            drills = [*self.earlier(access, drill.chapter, drill.key), drill]
-            is_open = number == len(drills)
-            if not is_open or self.earlier(access, drill.chapter, item.key):
+            outcomes = [*self.earlier(access, attempt.chapter, attempt.key), attempt]
+            is_open = number == len(outcomes)
+            if not is_open or self.earlier(access, attempt.chapter, item.key):
                 return
-            new: list[events.Event] = [drill]
-            is_passed = _streak(drills) >= STREAK
+            new: list[events.Event] = [attempt]
+            is_passed = _streak(outcomes) >= STREAK
             if is_passed or number >= TICKETS_MAX:
                 outcome = "solved" if is_passed else "wrong"
-                new.append(structs.replace(drill, key=item.key, receipt=_new_receipt(), outcome=outcome))
+                new.append(structs.replace(attempt, key=item.key, receipt=_new_receipt(), outcome=outcome))
             self.classes.record(access.class_id, access.actor, new)
 
     def hand_in(self, access: Access, chapter: str, key: str, proof: Proof) -> HandedIn | None:
@@ -219,7 +219,7 @@ class HandIns:
                 last = self.classes.with_code(access.class_id, earlier[-1]) if earlier else None
                 if last and _repeats(new, last) and last.outcome == outcome:
                     return last
-                self._check_room_for(access, new)
+                self._check_code_limit(access, new)
             else:
                 for hand_in in earlier:
                     if _repeats(new, hand_in):
@@ -229,7 +229,7 @@ class HandIns:
             self.classes.record(access.class_id, access.actor, [new])
         return new
 
-    def _check_room_for(self, access: Access, new: HandedIn) -> None:
+    def _check_code_limit(self, access: Access, new: HandedIn) -> None:
         """Raise Refused("too_much_code") if new code would take a student over their limit."""
         member = self.classes.state(access.class_id).people.members[access.actor]
         hand_ins = chain(*member.hand_ins.values())
@@ -266,7 +266,7 @@ class HandIns:
         if isinstance(proof, SolutionProof):
             solution = json.encode(proof.solution).decode()
         else:
-            solution = as_proof(verdict["way"])
+            solution = as_proof(verdict["solution"])
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
             is_at_same_step = self.classes.state(access.class_id).live is live and live.step == step_at_arrival
@@ -317,8 +317,8 @@ def _new_receipt() -> str:
     return "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
 
 
-def _streak(drills: list[HandedIn]) -> int:
-    return len(list(takewhile(lambda drill: drill.outcome == "solved", reversed(drills))))
+def _streak(outcomes: list[HandedIn]) -> int:
+    return len(list(takewhile(lambda attempt: attempt.outcome == "solved", reversed(outcomes))))
 
 
 def _repeats(new: HandedIn, earlier: HandedIn) -> bool:

@@ -29,7 +29,7 @@ class ListedClass(Struct, frozen=True):
     members: int
 
 
-class TokenHolder(Struct, frozen=True):
+class TokenIdentity(Struct, frozen=True):
     """The person that a token lets into the class with this ``title``. Only a student has a ``name``."""
 
     title: str
@@ -145,7 +145,7 @@ class Admitted(Struct, frozen=True):
     token: str
 
 
-class AtTheDoor(Struct, frozen=True):
+class AwaitingAdmission(Struct, frozen=True):
     """A student has to wait. They repeat their request with the ``ticket``, and the teacher sees the ``number``."""
 
     ticket: str

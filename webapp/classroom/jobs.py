@@ -23,7 +23,7 @@ from webapp.lessons.experiment import Experiment
 from webapp.lessons.lesson import Player
 from webapp.lessons.puzzle import Puzzle
 from webapp.lessons.question import ask_next
-from webapp.lessons.ways import Way, rehearse
+from webapp.lessons.solutions import Moves, rehearse
 from webapp.runs.replay import replay, replay_strictly, unpack
 from webapp.runs.scenarios import scenario_of
 from webapp.server.jobs import Answer, Emit, Job
@@ -55,7 +55,7 @@ class ReadExercise(Job, frozen=True):
 
 
 class JudgePuzzle(Job, frozen=True):
-    """Return whether a room's log has ``won`` a lesson's puzzle. Its ``score`` is the length of its ``way``."""
+    """Return whether a room's log has ``won`` a lesson's puzzle. Its ``score`` is the length of its ``solution``."""
 
     puzzle: Puzzle
     log: str
@@ -65,20 +65,20 @@ class JudgePuzzle(Job, frozen=True):
             attempt = self.puzzle.judge(*read_log(io.BytesIO(self.log.encode()), "log"))
         except LogFileError as error:
             raise Refused("bad_log", "log", line=error.line, reason=error.reason) from None
-        return {"won": attempt.is_solved, "score": attempt.actions, "way": attempt.moves}
+        return {"won": attempt.is_solved, "score": attempt.actions, "solution": attempt.moves}
 
 
-class PickWay(Job, frozen=True):
-    """Return the ``moves`` of the first way that a class can watch, and the position of its ``start``.
+class PickSolution(Job, frozen=True):
+    """Return the ``moves`` of the first solution that a class can watch, and the position of its ``start``.
 
-    There are no moves if each way depends on its timing. At a goal that can't be reached, any try will do, if none is
-    the closest. ``starts`` has the logs of the clusters that students may have begun with.
+    There are no moves if each solution depends on its timing. At a goal that can't be reached, any try will do, if none
+    is the closest. ``starts`` has the logs of the clusters that students may have begun with.
     """
 
     experiment: Experiment
     step: str
     starts: list[tuple[RoomRow, list[Entry]]]
-    ways: list[Way]
+    solutions: list[Moves]
 
     def run(self, emit: Emit) -> Answer:
         part, place = self.experiment.part_of(self.step)
@@ -86,8 +86,8 @@ class PickWay(Job, frozen=True):
         players = [Player(replay(*log), part) for log in self.starts]
         tasks = [task.id for task in step.tasks]
         demands = [tasks, []] if step.impossible else [tasks]
-        for demanded, (start, player), way in product(demands, enumerate(players), self.ways):
-            if moves := rehearse(player, step, way, demanded):
+        for demanded, (start, player), solution in product(demands, enumerate(players), self.solutions):
+            if moves := rehearse(player, step, solution, demanded):
                 return {"start": start, "moves": moves}
         return {"start": 0, "moves": []}
 

@@ -66,8 +66,8 @@ class ClassPolicy:
     def page_of(self, realm: str) -> str:
         return url_for("classroom.attend", class_id=realm)
 
-    def holder(self, token: object) -> str:
-        return self._site[Classes].tokens.holder(token)
+    def principal(self, token: object) -> str:
+        return self._site[Classes].tokens.principal(token)
 
 
 def request_access(classes: Classes, token: str) -> Access:

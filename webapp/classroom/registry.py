@@ -23,7 +23,7 @@ from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.classroom import handlers
 from webapp.classroom.classroom import Classroom
-from webapp.classroom.lecture.live import Teaching
+from webapp.classroom.lecture.live import LiveClasses
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.chapters import ClassChapter, LessonItem
 from webapp.classroom.model.commands import TITLE_MAX, ClassCommand
@@ -128,7 +128,7 @@ class Classes:
         self._scanning = LocksByKey()
         # However much long work there is, a hand-in waits for one step of it.
         self._stepping = threading.Lock()
-        self.teaching = Teaching(
+        self.live_classes = LiveClasses(
             self.rooms,
             lambda class_id: self._own(class_id).state,
             handlers.decide,
@@ -421,7 +421,7 @@ class Classes:
             for class_id, classroom in list(self.loaded.items()):
                 try:
                     with suppress(Refused):  # Try again next time.
-                        due = [*classroom.due(wall_s, self.wall_ms()), *self.teaching.due(classroom.state)]
+                        due = [*classroom.due(wall_s, self.wall_ms()), *self.live_classes.due(classroom.state)]
                         self.record(class_id, "class", due)
                     if moved := classroom.tick(wall_s):
                         self.on_moved(moved)
@@ -461,12 +461,12 @@ class Classes:
             self.rooms.owned.forget(room_ids)
             self._uncache(class_id)
             self.loaded.forget([class_id])
-            self.teaching.forget_copies()
+            self.live_classes.forget_copies()
         self.store.delete_class(class_id, self.step)
 
     def reload(self, class_id: str) -> None:
         """Read the class and its rooms again, because their logs were rewritten. Everyone reconnects."""
-        self.teaching.forget_copies()
+        self.live_classes.forget_copies()
         with self.rooms.lock:
             self._reconnect(self.loaded.forget([class_id]))
         self.rooms.unload_lost()
@@ -511,7 +511,7 @@ class Classes:
                     self.record(access.class_id, access.actor, admission.replace_links(classroom.state, member))
             case _:
                 with storage_allowance(f"{access.class_id}/rooms"):
-                    self.teaching.do(access, command)
+                    self.live_classes.do(access, command)
                 self.record(access.class_id, "class", classroom.newly_shown())
         return None
 

@@ -39,7 +39,7 @@ class ClassSockets:
         viewer.check_shard(access.class_id)
         # A viewer can watch an old cluster, too.
         if access.role != "viewer":
-            self._classes.teaching.renew_stage(access.class_id)
+            self._classes.live_classes.renew_stage(access.class_id)
         # Hold the lock, so that access can't be revoked between the check and entering.
         with self._rooms.lock:
             access = current(access, self._classes.state(access.class_id))
@@ -52,7 +52,7 @@ class ClassSockets:
             viewer.actor = access.actor
             viewer.realm = access.class_id
             viewer.role = access.role
-            viewer.socket.count_for(access.holder)
+            viewer.socket.count_for(access.principal)
             for audience in _audiences(access):
                 self._site.socketio.server.enter_room(viewer.sid, audience)
             self._classes.arrive(access, viewer.sid)
@@ -70,7 +70,7 @@ class ClassSockets:
 
     def _on_move(self, viewer: Viewer, room: str, is_new: bool) -> None:
         if access := self.access.get(viewer.sid):
-            self._classes.teaching.moved(access, viewer.room, room, is_new=is_new)
+            self._classes.live_classes.moved(access, viewer.room, room, is_new=is_new)
             # The class's log refers to its earlier clusters, such as the one that the students' copies come from.
             if access.role == "teacher":
                 viewer.replaceable = None

@@ -277,7 +277,7 @@ def refused(error: Refused) -> Any:
 
 @feature.errorhandler(MustWait)
 def waiting(wait: MustWait) -> tuple[Response, int]:
-    return JsonResponse(answers.AtTheDoor(wait.ticket, wait.number)), 202
+    return JsonResponse(answers.AwaitingAdmission(wait.ticket, wait.number)), 202
 
 
 def allowed(class_id: str, action: str) -> Access:
@@ -493,12 +493,12 @@ def exchange_cookies() -> JsonResponse[list[cookies.KeptToken]]:
 
 
 @feature.get("/classes/<class_id>/me")
-def identify(class_id: str) -> JsonResponse[answers.TokenHolder]:
+def identify(class_id: str) -> JsonResponse[answers.TokenIdentity]:
     """Return whose token the request has."""
     access = allowed(class_id, "identify")
     state = site()[Classes].state(class_id)
     name = state.people.members[access.member].name if access.member else ""
-    return JsonResponse(answers.TokenHolder(state.title, access.role, name))
+    return JsonResponse(answers.TokenIdentity(state.title, access.role, name))
 
 
 @feature.get("/classes/<class_id>")
@@ -628,7 +628,7 @@ def _class_with(code: str) -> str:
 
 @feature.post("/classes/<class_id>/members")
 @costs(Cost.OWN_LIMIT)
-def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AtTheDoor]:
+def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AwaitingAdmission]:
     """Join the class. If the student has to wait, the error handler ``waiting`` answers instead."""
     limits = site()[JoinLimits]
     classes = site()[Classes]

@@ -104,7 +104,7 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None, on_rep
         row, entries = read_log(log, name)
     except LogFileError as error:
         return error.line, HistoryError("not_a_log", "", reason=error.reason)
-    with replay.blaming_lines(entries) as numbered:
+    with replay.numbering_refusals(entries) as numbered:
         run = Run(row)
         batches = replay.run_of(row, numbered, run=run, work_max=work_max)
         evidence = [change for changes, _ in batches for change in changes if is_evidence(change)]

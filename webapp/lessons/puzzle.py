@@ -12,7 +12,7 @@ from engine.model.settings import named
 from engine.model.units import SECOND, Us
 from webapp.lessons.lesson import PATIENCE_S, Lesson
 from webapp.runs.commands import COMMAND_DECODER
-from webapp.runs.replay import blaming_lines
+from webapp.runs.replay import numbering_refusals
 from webapp.runs.run import WORK_MAX, Run
 from webapp.runs.scenarios import is_from_other_engine, scenario_of, setup_of, text_of
 from webapp.store.log_store import NOBODY, Entry, RoomRow
@@ -116,7 +116,7 @@ def _cluster(scenario: Scenario) -> object:
 
 def moves_in(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
     """Yield the commands to the cluster. Those of another engine end before the first that this one doesn't know."""
-    with blaming_lines(entries) as lines:
+    with numbering_refusals(entries) as lines:
         for entry in lines:
             try:
                 command = COMMAND_DECODER.decode(entry.command)

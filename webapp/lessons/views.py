@@ -103,7 +103,7 @@ def glossary() -> str:
 def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     summary = lesson_summary(lesson)
-    bystanders = _bystanders(lesson.experiment.story)
+    bystanders = _idle_clients(lesson.experiment.story)
     steps = [_step(lesson.experiment, place, bystanders) for place in range(len(lesson.experiment.steps))]
     picture = {
         "hides_quorums": lesson.experiment.hides_quorums,
@@ -170,7 +170,7 @@ def _commands(experiment: Experiment) -> list[Command]:
     return scripted + [command for step in experiment.steps if step.kind != "puzzle" for command in step.commands]
 
 
-def _bystanders(story: Experiment) -> list[str]:
+def _idle_clients(story: Experiment) -> list[str]:
     """Return the clients that no step of a story uses, unless it uses none. A workload uses them all."""
     commands = _commands(story)
     if _first_workload(commands):

@@ -127,12 +127,12 @@ def _follow(state: ClassState, member: Member, user: User) -> list[Event]:
         return []
 
     edited = events.MemberEdited(member.id, new_name, new_id, by="platform")
-    holder = state.people.with_id(new_id)
-    if holder is None or holder is member:
+    id_owner = state.people.with_id(new_id)
+    if id_owner is None or id_owner is member:
         return [edited]
     # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher decides
     # whether to merge the two.
-    return [events.MemberEdited(holder.id, holder.name, "", by="platform"), edited]
+    return [events.MemberEdited(id_owner.id, id_owner.name, "", by="platform"), edited]
 
 
 def _new_name(state: ClassState, member: Member, user: User) -> str:
@@ -151,8 +151,8 @@ def _new_id(state: ClassState, member: Member, user: User) -> str:
         return member.student_id  # An ID that we can't store is no reason to keep a student out.
     if member.has_id_from_teacher or wanted == member.student_id:
         return member.student_id
-    holder = state.people.with_id(wanted)
-    if holder and holder is not member and (holder.has_id_from_teacher or _users(state, holder)):
+    id_owner = state.people.with_id(wanted)
+    if id_owner and id_owner is not member and (id_owner.has_id_from_teacher or _users(state, id_owner)):
         return member.student_id
     return wanted
 

@@ -70,23 +70,23 @@ def _serve(bundles: Path, route: Route) -> None:
         route.abort()
 
 
-def _answer_orders(page: Page) -> None:
-    """The first line has the folder of the bundles, and the texts. Each later one orders an image."""
+def _answer_requests(page: Page) -> None:
+    """The first line has the folder of the bundles, and the texts. Each later one requests an image."""
     setup = json.loads(sys.stdin.readline())
     page.set_default_timeout(_TIMEOUT_MS)
     page.route("**/*", lambda route: _serve(Path(setup["bundles"]), route))
     page.goto(_SITE)
     page.evaluate(_CALL, ["setUp", json.dumps(setup["words"])])
-    while order := sys.stdin.readline().strip():
+    while request := sys.stdin.readline().strip():
         # Unlike evaluate, this has a time limit.
-        image = page.wait_for_function(_CALL, arg=["drawImage", order])
+        image = page.wait_for_function(_CALL, arg=["drawImage", request])
         print(json.dumps(image.json_value()), flush=True)
 
 
 def main() -> None:
     with sync_playwright() as playwright, _launch(playwright.chromium) as browser:
         try:
-            _answer_orders(browser.new_page(locale="en-US"))
+            _answer_requests(browser.new_page(locale="en-US"))
         except Error as error:
             sys.exit(f"The browser couldn't draw the image: {error.message.splitlines()[0]}")
 

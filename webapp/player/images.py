@@ -64,7 +64,7 @@ def save_image(path: Path, playable: Playable, verdict: ShownVerdict | None, opt
     """
     part = _part_up_to_moment(playable, verdict, options)
     with closing(_HiddenBrowser()) as browser:
-        image = browser.draw(_order(path.suffix.casefold().removeprefix("."), part, verdict, options))
+        image = browser.draw(_image_request(path.suffix.casefold().removeprefix("."), part, verdict, options))
     path.write_bytes(base64.b64decode(image.in_base64))
     if image.from_us <= options.range_us(playable.until_us)[0]:
         return ""
@@ -84,7 +84,7 @@ def _part_up_to_moment(playable: Playable, verdict: ShownVerdict | None, options
     return part
 
 
-def _order(kind: str, part: RunPart, verdict: ShownVerdict | None, options: PlayerOptions) -> dict[str, Any]:
+def _image_request(kind: str, part: RunPart, verdict: ShownVerdict | None, options: PlayerOptions) -> dict[str, Any]:
     """Return what the page needs to draw the end of a part. A verdict about a later moment stays secret."""
     return {
         "format": kind,
@@ -103,9 +103,9 @@ class _HiddenBrowser:
         self._process: subprocess.Popen[bytes] | None = None
         self._cleanup = ExitStack()
 
-    def draw(self, order: dict[str, Any]) -> DrawnImage:
+    def draw(self, request: dict[str, Any]) -> DrawnImage:
         """Return the image. Raises CannotDraw."""
-        lines = [order]
+        lines = [request]
         if self._process is None:
             self._process = self._start()
             lines.insert(0, {"bundles": str(bundles_of(STATIC)), "words": all_words(ENGLISH)})
@@ -168,12 +168,12 @@ class _NotebookStills:
         """Return a still, or None if this computer can't draw one."""
         if self._has_just_failed or not find_spec("playwright"):
             return None
-        order = _still_order(playable, verdict, options)
+        request = _still_request(playable, verdict, options)
         with self._lock:
             if self._closer:
                 self._closer.cancel()
             try:
-                still = self._browser.draw(order)
+                still = self._browser.draw(request)
             except (CannotDraw, OSError) as error:
                 self._warn_once(error)
                 still = None
@@ -195,15 +195,15 @@ class _NotebookStills:
             self._has_just_failed = False
 
 
-def _still_order(playable: Playable, verdict: ShownVerdict | None, options: PlayerOptions) -> dict[str, Any]:
+def _still_request(playable: Playable, verdict: ShownVerdict | None, options: PlayerOptions) -> dict[str, Any]:
     if verdict or options.to_ms is not None:
-        return _order("notebook", _part_up_to_moment(playable, verdict, options), verdict, options)
+        return _image_request("notebook", _part_up_to_moment(playable, verdict, options), verdict, options)
     # Stop where the player does. To get to the end of a long run, the cell would take twice as long.
     part = playable.record_with(None, options)
-    order = _order("notebook", part, None, options)
+    request = _image_request("notebook", part, None, options)
     if part.to_us < playable.until_us:
-        order["note"] = f"This is {part.to_us / MS:,.0f} ms into a run of {playable.until_us / MS:,.0f} ms."
-    return order
+        request["note"] = f"This is {part.to_us / MS:,.0f} ms into a run of {playable.until_us / MS:,.0f} ms."
+    return request
 
 
 notebook_still = _NotebookStills().draw

@@ -8,7 +8,7 @@ from msgspec import structs
 from webapp.player.embed import EmbedOptions, EmbedRequest, embed_log, for_this_engine, parse_options
 from webapp.player.options import PlayerOptions
 from webapp.runs.jobs import HistoryEnd, HistoryPart, emit_history
-from webapp.runs.replay import blaming_lines, pack
+from webapp.runs.replay import numbering_refusals, pack
 from webapp.runs.run import WORK_MAX, Run
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_store import Entry, RoomRow
@@ -29,7 +29,7 @@ class StreamEmbed(Job, frozen=True):
     def run(self, emit: Emit[HistoryPart]) -> EmbedEnd:
         options, notes = for_this_engine(parse_options(self.request.options))
         row, entries = embed_log(options, self.request.moves)
-        with blaming_lines(entries) as numbered:
+        with numbering_refusals(entries) as numbered:
             ending = emit_history(row, numbered, emit, WORK_MAX)
         is_built_in = row.scenario == options.scenario and not entries
         packed = None if is_built_in else pack(row, entries)

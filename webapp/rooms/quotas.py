@@ -29,19 +29,19 @@ class Quotas:
             raise Refused. Don't load a room in there: another request may be loading it, and waiting for this turn.
         address: Returns the network that the current request comes from.
         sleep: Waits for a number of seconds, and lets other tasks run.
-        holder: Returns the owner of its access token, or "".
+        principal: Returns the owner of its access token, or "".
     """
 
     turn: Callable[..., AbstractContextManager[None]] = lambda **_options: nullcontext()
     address: Callable[[], str] = str
-    holder: Callable[[], str] = str
+    principal: Callable[[], str] = str
     memory: Memory = field(default_factory=Memory)
     sleep: Callable[[float], object] = lambda _seconds: None
 
     def reservation(self, realm: str | None) -> Reservation:
         """Return an empty reservation for a room that the current request needs."""
-        holder = self.holder()
-        return Reservation(self.memory, CLASS_ROOM if realm and holder else ROOM, self.address(), holder)
+        principal = self.principal()
+        return Reservation(self.memory, CLASS_ROOM if realm and principal else ROOM, self.address(), principal)
 
     def wait_for_memory(self, realm: str | None) -> None:
         """If no other room can run now, wait a while for some to rest. Call this without the lock.
@@ -58,7 +58,7 @@ class Quotas:
         self.check(NEW_ROOM_BYTES, realm)
 
     @contextmanager
-    def making_room(self, realm: str | None, *, is_new: bool) -> Iterator[None]:
+    def reserving_memory(self, realm: str | None, *, is_new: bool) -> Iterator[None]:
         """Hold memory for a room that's about to be loaded. This waits and raises like ``wait_for_memory``."""
         if realm and is_new:
             # A class creates its rooms one by one, so all would wait. Its pages try again instead.

@@ -104,7 +104,7 @@ class Rooms:
         """
         seed = secrets.randbits(53) if seed is None else seed
         row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
-        with self.quotas.making_room(realm, is_new=True):
+        with self.quotas.reserving_memory(realm, is_new=True):
             self.create(row)
         return row.id
 
@@ -112,7 +112,7 @@ class Rooms:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         row, entries = start.log()
         row = msgspec.structs.replace(row, id=new_id(realm or shard), realm=realm)
-        with self.quotas.making_room(realm, is_new=True), self.quotas.turn():
+        with self.quotas.reserving_memory(realm, is_new=True), self.quotas.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)
         return row.id
@@ -266,7 +266,7 @@ class Rooms:
         """
         with self._loading[room_id]:
             if room_id not in self.owned:
-                with self.quotas.making_room(self.row(room_id).realm, is_new=False):
+                with self.quotas.reserving_memory(self.row(room_id).realm, is_new=False):
                     self._add(self._claim(room_id))
 
     def _add(self, room: Room) -> None:
@@ -285,7 +285,7 @@ class Rooms:
         if room.is_evictable:
             reservation.offer(room.run.memory_bytes)
         else:
-            reservation.move(reservation.network, room.holder)
+            reservation.move(reservation.network, room.principal)
             reservation.record(room.run.memory_bytes)
 
     def unload_evicted(self) -> None:
@@ -317,7 +317,7 @@ class Rooms:
             run = self._replay_with_prefix(row, entries)
         else:
             run = replay_stored(row, entries, self.yield_control)
-        # ``making_room`` has already reserved enough for a small room.
+        # ``reserving_memory`` has already reserved enough for a small room.
         if run.memory_bytes > NEW_ROOM_BYTES:
             self.quotas.check(run.memory_bytes, row.realm)
         return Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm))
@@ -357,7 +357,7 @@ class Rooms:
         room = self.owned.get(room_id)
         if room is None:
             return None
-        room.reservation.move(room.reservation.network, room.holder)
+        room.reservation.move(room.reservation.network, room.principal)
         room.reservation.keep()
         if room.idle_until_s:
             room.sync_clock(self.clock())
@@ -433,8 +433,8 @@ class Rooms:
             joined = self.resync(room_id, enter)
             if room.viewers == 0:
                 room.anchor(self.clock())  # The clock didn't run without viewers.
-                room.holder = self.quotas.holder()
-                room.reservation.move(self.quotas.address(), room.holder)
+                room.principal = self.quotas.principal()
+                room.reservation.move(self.quotas.address(), room.principal)
             room.viewers += 1
             return joined
 

@@ -59,7 +59,7 @@ class Room(Loaded):
     The speed never changes what happens, only when you see it. An outdated room stops, and accepts no commands.
 
     Attributes:
-        holder: The allowance that it uses while it's watched.
+        principal: The allowance that it uses while it's watched.
         saved_us: The time that this process has last saved in the store.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
@@ -72,7 +72,7 @@ class Room(Loaded):
         self.row = row
         self.run = run
         self.reservation = reservation
-        self.holder = reservation.holder
+        self.principal = reservation.principal
         self.tenant: Tenant = reservation.network, row.realm is not None
         self.viewers = 0
         self.idle_since_s = wall_s

@@ -33,7 +33,7 @@ from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import SERVERLESS, page
 from webapp.server.limits.retention import RetentionRule
-from webapp.server.limits.scheduling import visitor_address, visitor_holder
+from webapp.server.limits.scheduling import visitor_address, visitor_principal
 from webapp.server.site import Site, arguments, site
 from webapp.settings import ServerSettings
 from webapp.store.sql_store import SqlLogStore
@@ -57,7 +57,7 @@ def _set_up(site: Site) -> None:
         clock=time.monotonic,
         yield_control=site.long_work.yield_control,
         yield_now=site.time_slice.yield_now,
-        quotas=Quotas(site.long_work.turn, visitor_address, visitor_holder, site.memory, site.socketio.sleep),
+        quotas=Quotas(site.long_work.turn, visitor_address, visitor_principal, site.memory, site.socketio.sleep),
         lock=site.lock,
     )
     site.add(rooms)

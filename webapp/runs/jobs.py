@@ -13,7 +13,7 @@ from engine.model.units import Us
 from engine.pbs import QuorumStaleness, cells, checked, staleness
 from webapp.runs import replay
 from webapp.runs.commands import Pace
-from webapp.runs.replay import blaming_lines, unpack
+from webapp.runs.replay import numbering_refusals, unpack
 from webapp.runs.run import WORK_MAX, Run
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_store import Entry, RoomRow
@@ -98,7 +98,7 @@ class StreamPackedHistory(Job, frozen=True):
 
     def run(self, emit: Emit[HistoryPart]) -> HistoryEnd:
         row, entries = unpack(self.packed)
-        with blaming_lines(entries) as numbered:
+        with numbering_refusals(entries) as numbered:
             return emit_history(row, numbered, emit, WORK_MAX)
 
 

@@ -411,12 +411,12 @@ def replay_strictly(
     Raises:
         Refused: bad_log with the line, too_long, or unknown_scenario.
     """
-    with blaming_lines(entries) as numbered:
+    with numbering_refusals(entries) as numbered:
         return replay(room, numbered, until_us=until_us, yield_control=yield_control, work_max=WORK_MAX)
 
 
 @contextmanager
-def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
+def numbering_refusals(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
     """Provide the entries for a replay inside this context. Refusals then name the line, as in ``replay_strictly``."""
     line = 1
 

@@ -66,7 +66,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     signals = _receive_signals()
     connections = Connections(settings, min(CONNECTIONS_MAX, open_files_max) - OTHER_FILES, site.memory)
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
-    requests = RequestTracker(app, connections, settings.proxies, site.sockets.holder_of)
+    requests = RequestTracker(app, connections, settings.proxies, site.sockets.principal_of)
     stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)
     host, port = listener.getsockname()[:2]
     announce(f"{local_origin(host, port)}{settings.path}/")

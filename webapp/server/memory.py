@@ -4,10 +4,12 @@ Everything that a visitor can make large or numerous has a ``Reservation``. It's
 connection, an unread answer, or a room that its log can bring back. If a network needs room, its oldest evictable
 things go. Only if that isn't enough, something new is refused.
 
-Strangers must not push out a class at the same address. So each *holder* of an access token has an allowance, as with
-the rate limits. Allowances make the network's share smaller, and can go a little beyond it. They can't go further,
-because anyone can create a class and make up its students. Only the work of classes comes on top, with its own limits:
-a real lecture hall needs more for that than the whole share.
+Strangers must not push out a class at the same address. So each *principal*, the person whom an access token
+identifies, has an allowance, as with the rate limits.
+
+Allowances make the network's share smaller, and can go a little beyond it. They can't go further, because anyone
+can create a class and make up its students. Only the work of classes comes on top, with its own limits: a real lecture
+hall needs more for that than the whole share.
 """
 
 import gc
@@ -58,8 +60,8 @@ class Purpose(Struct, frozen=True, eq=False):
     Attributes:
         ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
             share, there's still room for the purposes with a higher ceiling.
-        allowance: How many bytes each holder has for this.
-        reserve: How many bytes each group of holders can have in use, even if others have taken the allowances.
+        allowance: How many bytes each principal has for this.
+        reserve: How many bytes each group of principals can have in use, even if others have taken the allowances.
         leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
         has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
@@ -74,7 +76,7 @@ class Purpose(Struct, frozen=True, eq=False):
 
 
 ROOM = Purpose(0.74)
-# These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a holder's allowance.
+# These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a principal's allowance.
 # A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
 CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000, has_cycles=False)
 # The classes of a network that many students work in share one allowance. It's enough for the largest term.
@@ -86,7 +88,7 @@ BODY = Purpose(0.9, allowance=500_000, reserve=200_000, is_transfer=True)
 MESSAGE = Purpose(0.9, allowance=200_000, leaves_garbage=False, is_transfer=True)
 REQUEST = Purpose(0.9, allowance=300_000, reserve=120_000, leaves_garbage=False, is_transfer=True)
 
-# A network, and whether this is about the allowances of its holders.
+# A network, and whether this is about the allowances of its principals.
 _AccountKey: TypeAlias = tuple[str, bool]
 
 
@@ -115,7 +117,7 @@ class Memory:
         self._held_max = COUNTED * self._limit
         self.full_share = SHARE * self._limit
         self._accounts: dict[_AccountKey, _MemoryAccount] = {}
-        # By holder, by group, and by network.
+        # By principal, by group, and by network.
         self._allowances_used: Counter[tuple[str, Purpose]] = Counter()
         self._in_use = 0
         self._evictable = 0
@@ -145,12 +147,12 @@ class Memory:
         return self._account((network, True)).in_use - on_top
 
     def _fits_allowance(self, reservation: "Reservation", size: int, *, is_in_use: bool, margin: float = 0.0) -> bool:
-        if not reservation.holder or not reservation.purpose.allowance:
+        if not reservation.principal or not reservation.purpose.allowance:
             return False
         network = reservation.network
         purpose = reservation.purpose
         growth = size - reservation.size if reservation.uses_allowance else size
-        is_within_own = self._allowances_used[reservation.holder, purpose] + growth <= purpose.allowance
+        is_within_own = self._allowances_used[reservation.principal, purpose] + growth <= purpose.allowance
         if self.is_full and self._account((network, True)).in_use > self.full_share:
             return False
         if is_in_use and self._allowances_used[reservation.group, purpose] + growth <= purpose.reserve:
@@ -189,13 +191,13 @@ class Memory:
         if account.held == 0:
             del self._accounts[key]
         if reservation.uses_allowance:
-            for name in {reservation.holder, reservation.group, reservation.network}:
+            for name in {reservation.principal, reservation.group, reservation.network}:
                 allowance = name, reservation.purpose
                 self._allowances_used[allowance] += change
                 if self._allowances_used[allowance] == 0:
                     del self._allowances_used[allowance]
 
-    def _make_room(self, newcomer: "Reservation") -> None:
+    def _evict_for(self, newcomer: "Reservation") -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account((newcomer.network, False))
         while newcomer.purpose is ROOM and account.idle_rooms > IDLE_ROOMS_MAX * self.full_share:
@@ -253,18 +255,18 @@ class Reservation:
     """The memory of one thing, in bytes. In the end, ``release`` it.
 
     Attributes:
-        holder: The name of its allowance, or "". That's usually the owner of an access token: "group/person".
+        principal: The name of its allowance, or "". That's usually the owner of an access token: "group/person".
         is_evicted: Whether it has been told to go.
     """
 
-    __slots__ = ("_memory", "_on_evict", "holder", "is_evicted", "network", "purpose", "size", "uses_allowance")
+    __slots__ = ("_memory", "_on_evict", "is_evicted", "network", "principal", "purpose", "size", "uses_allowance")
 
-    def __init__(self, memory: Memory, purpose: Purpose, network: str, holder: str = "") -> None:
+    def __init__(self, memory: Memory, purpose: Purpose, network: str, principal: str = "") -> None:
         self._memory = memory
         self._on_evict: Callable[[], object] | None = None
         self.purpose = purpose
         self.network = network
-        self.holder = holder
+        self.principal = principal
         self.size = 0
         self.is_evicted = False
         self.uses_allowance = False
@@ -272,7 +274,7 @@ class Reservation:
     @property
     def group(self) -> str:
         """The name of its reserve. For example, the students of a class share one."""
-        return self.holder.partition("/")[0]
+        return self.principal.partition("/")[0]
 
     @property
     def is_in_use(self) -> bool:
@@ -286,7 +288,7 @@ class Reservation:
     @property
     def _needs_allowance(self) -> bool:
         """Whether it can't move to the share. Otherwise, each room that moved would let the others keep growing."""
-        return self.purpose is CLASS_ROOM and bool(self.holder)
+        return self.purpose is CLASS_ROOM and bool(self.principal)
 
     def fits(self, size: int, margin: float = 0.0) -> bool:
         """Return True if this many bytes can be in use, and a ``margin`` of the share is still left for others."""
@@ -325,7 +327,7 @@ class Reservation:
             memory._add_garbage(self.network, -growth, self.purpose)
         self._update(size, on_evict)
         if growth > 0:
-            memory._make_room(self)
+            memory._evict_for(self)
             memory._collect_garbage_of(self.network)
 
     def offer(self, size: int) -> None:
@@ -338,13 +340,13 @@ class Reservation:
         if self._on_evict is not None:
             self._update(self.size, None)
 
-    def move(self, network: str, holder: str) -> None:
+    def move(self, network: str, principal: str) -> None:
         """Count it for someone else from now on."""
-        if (network, holder) != (self.network, self.holder):
+        if (network, principal) != (self.network, self.principal):
             size = self.size
             self._update(0, self._on_evict)
             self.network = network
-            self.holder = holder
+            self.principal = principal
             self._update(size, self._on_evict)
 
     def release(self) -> None:

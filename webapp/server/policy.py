@@ -36,7 +36,7 @@ class Policy(Protocol[C_contra]):
         """Return the URL of the page that shows a realm's rooms, or None for the sandbox's page."""
         return None
 
-    def holder(self, token: object) -> str:
+    def principal(self, token: object) -> str:
         """Return who has an access token, and so their own rate limit. Return "" if the token is invalid."""
         return ""
 

@@ -143,9 +143,9 @@ export class ClassDialogs {
     const { summary, students, removed } = this.page;
     const { other_account: name, platform: title } = summary;
     const hasStudents = students.length + removed.length > 0;
-    const wayBack = t(title ? "results.leak.students_about" : "results.leak.students_rejoin");
+    const snapshotContent = t(title ? "results.leak.students_about" : "results.leak.students_rejoin");
     const options = [
-      hasStudents && checkbox("students", t("results.leak.students"), wayBack),
+      hasStudents && checkbox("students", t("results.leak.students"), snapshotContent),
       name && checkbox("account", t("results.leak.account", { name }), t("results.leak.account_about"), true),
       title && checkbox("platform", t("results.leak.platform", { title }), t("results.leak.platform_about")),
     ].filter(Boolean);

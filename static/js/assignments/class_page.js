@@ -53,7 +53,7 @@ class ClassPage {
   /** @param {boolean} [isEager] whether the teacher is waiting for a change */
   async load(isEager = true) {
     const { token } = this.requests;
-    if (!token) return showWayIn();
+    if (!token) return showSignInHelp();
     const summary = await this.requests.ask();
     // This page has replaced the link in the meantime.
     if (token !== this.requests.token) return;
@@ -284,7 +284,7 @@ class ClassPage {
 }
 
 /** This is normal after signing out, so it doesn't look like an error. */
-function showWayIn() {
+function showSignInHelp() {
   byId("class-problem").className = "lead";
   setText(byId("class-problem"), t("class.no_token"));
   show(

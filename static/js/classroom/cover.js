@@ -43,7 +43,7 @@ export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum
 export function cover(classroom, showsCode, onReplay = null) {
   const { classView: view, item } = classroom;
   if (!view) return null;
-  if (view.ended) return farewell(view.ended);
+  if (view.ended) return endScreen(view.ended);
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
   if (view.item?.kind === "question" || (view.poll && isVoting(view.poll))) return questionCover(classroom);
@@ -52,7 +52,7 @@ export function cover(classroom, showsCode, onReplay = null) {
 }
 
 /** @param {EndedLecture} lecture */
-function farewell({ deadlines_ms }) {
+function endScreen({ deadlines_ms }) {
   const [due_ms] = deadlines_ms;
   return html`<div class="cover-text"><h2>${t("lecture.farewell")}</h2><p>${t("lecture.farewell_about")}</p>
     ${due_ms ? html`<p><b>${t("lecture.farewell_due", { at: moment(due_ms) })}</b></p>` : nothing}</div>`;

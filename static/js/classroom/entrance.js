@@ -8,7 +8,7 @@
  *
  * @typedef {object} Dialogs see sign_in.js
  * @property {(person: Person, offer: Offer) => Promise<Choices | null>} askToContinue null: they don't want to
- * @property {(other: SignIn) => Promise<unknown>} askIfAlso whether they're also this student of another class
+ * @property {(other: SignIn) => Promise<unknown>} askIfSamePerson whether they're also this student of another class
  */
 import {
   adoptSolutions,
@@ -66,13 +66,13 @@ export class Entrance {
 
   /** @param {string} id @param {Role} role @param {string} token */
   async openLink(id, role, token) {
-    const holder = await identify({ id, token });
+    const identity = await identify({ id, token });
     // Without an answer, a reload tries again.
-    if (!mayRetry(holder, 1)) history.replaceState(null, "", location.pathname + location.search);
-    if ("error" in holder) return toast(reasonOf(holder));
-    if (holder.role !== role) return toast(t("refused.bad_token"));
+    if (!mayRetry(identity, 1)) history.replaceState(null, "", location.pathname + location.search);
+    if ("error" in identity) return toast(reasonOf(identity));
+    if (identity.role !== role) return toast(t("refused.bad_token"));
 
-    const person = { ...holder, id, token };
+    const person = { ...identity, id, token };
     const current = currentIn(id, role);
     // All teachers of a class are the same to us, so one who's in stays as they are.
     const isIn = current && (role === "student" ? current.token === token : !("error" in (await identify(current))));
@@ -114,7 +114,7 @@ export class Entrance {
       expectStudent(person.name);
       if (claimsWork) claimSolutions(person.name);
       else disclaimSolutions(person.name);
-      await this.sortOutOtherClasses(person);
+      await this.checkOtherSignIns(person);
       adoptSolutions(person, person.name);
     }
     const lasts = remember ? "remembered" : "session";
@@ -122,12 +122,12 @@ export class Entrance {
   }
 
   /** A solution goes to all of the browser's classes, so it must be the same person in each. @param {Person} person */
-  async sortOutOtherClasses({ id, name }) {
+  async checkOtherSignIns({ id, name }) {
     const elsewhere = () => signIns().filter((other) => other.role === "student" && other.id !== id);
     const working = await updateNames();
     for (const other of elsewhere()) {
       if (!other.isCurrent || isSameName(other.name, name)) continue;
-      const isThem = working.has(other.token) && (await this.dialogs.askIfAlso(other));
+      const isThem = working.has(other.token) && (await this.dialogs.askIfSamePerson(other));
       if (!isThem) updateSignIn(other, { isCurrent: false });
     }
     for (const other of elsewhere())

@@ -85,7 +85,7 @@ export class Dialog {
    * @param {string} title @param {string} text @param {(fields: FormData) => unknown} act @param {unknown} [options] fields
    */
   confirm(title, text, act, options = nothing) {
-    const cancel = this.box.open ? this.wayBack() : () => this.box.close();
+    const cancel = this.box.open ? this.snapshotContent() : () => this.box.close();
     const go = () => act(new FormData(byId("class-dialog-options", HTMLFormElement)));
     this.open(
       title,
@@ -117,7 +117,7 @@ export class Dialog {
   }
 
   /** Return a function that shows the current content again, with the values of its fields. */
-  wayBack() {
+  snapshotContent() {
     const { content } = this;
     const title = byId("class-dialog-title").textContent ?? "";
     const inputs = () => [...this.box.querySelectorAll("input")];

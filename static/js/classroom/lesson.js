@@ -1,6 +1,6 @@
 /**
  * A lesson in a live class. Everyone is at the teacher's step, and its prediction is the class's question.
- * Students try each goal first. Then the teacher plays one student's way, or the lesson's.
+ * Students try each goal first. Then the teacher plays one student's solution, or the lesson's.
  *
  * @import { App, LessonPlan, Part } from "../app.js"
  * @import { CoachView } from "../lessons/coach_view.js"
@@ -226,8 +226,8 @@ export class LiveLesson {
     const { step, place } = this.course;
     const onward = this.toStep(place + 1);
     // The closest try follows the vote on the reason.
-    const ours = step.impossible.length > 0 ? [onward] : [this.lessonsWay(coach), onward];
-    return [this.studentsWay, ...ours].filter(Boolean);
+    const ours = step.impossible.length > 0 ? [onward] : [this.lessonsSolution(coach), onward];
+    return [this.studentsSolution, ...ours].filter(Boolean);
   }
 
   /** Return the actions at a goal, while students watch. @param {CoachView} coach */
@@ -237,8 +237,8 @@ export class LiveLesson {
     const isArriving = coach.state.room !== stage || "id" in coach.state.phase;
     if (isArriving) return [this.waiting(false)];
 
-    const unseenWay = run === null ? this.studentsWay : undefined;
-    const other = course.shownMoves ? this.lessonsWay(coach) : unseenWay;
+    const unseenSolution = run === null ? this.studentsSolution : undefined;
+    const other = course.shownMoves ? this.lessonsSolution(coach) : unseenSolution;
     if (course.isDone) return [this.toStep(course.place + 1), other];
     if (coach.state.phase.name === "showing") return [this.waiting(app.playhead.isPaused)];
 
@@ -246,7 +246,7 @@ export class LiveLesson {
     // A question in the teacher's own words only interrupts the students' turn.
     const isInterrupted = here && has_tried && poll?.step === null && run === null && coach.moveCount === 0;
     if (isInterrupted) return [handOver];
-    if (course.step.kind === "puzzle" && !course.shownMoves) return [this.lessonsWay(coach), other];
+    if (course.step.kind === "puzzle" && !course.shownMoves) return [this.lessonsSolution(coach), other];
 
     const move = this.nextMove(coach);
     const isStudentsTurn = here && !has_tried && coach.moveCount === 0 && coach.advice.type !== "wait";
@@ -264,7 +264,7 @@ export class LiveLesson {
   }
 
   /** @returns {TeacherAction | undefined} undefined: no one has solved the goal */
-  get studentsWay() {
+  get studentsSolution() {
     const { classroom, course } = this;
     if (!classroom.classView || solvedCount(classroom.classView) === 0) return undefined;
     const label = t(course.step.impossible.length > 0 ? "live.show_students_try" : "live.show_students_way");
@@ -272,7 +272,7 @@ export class LiveLesson {
   }
 
   /** @param {CoachView} coach @returns {TeacherAction} */
-  lessonsWay(coach) {
+  lessonsSolution(coach) {
     const { classroom, course } = this;
     const isPuzzle = course.step.kind === "puzzle";
     const startsOver = isPuzzle || course.isDone || course.shownMoves;

@@ -13,7 +13,7 @@ import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
 import { Following } from "./shared_view.js";
 
 /** Explain why the projector has nothing to show. @param {string} why */
-export function showOut(why) {
+export function showWhyEmpty(why) {
   byId("link").hidden = true;
   byId("projector-main").hidden = true;
   setText(byId("projector-why"), why);

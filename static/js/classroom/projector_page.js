@@ -8,7 +8,7 @@ import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { Stages } from "../rooms/views.js";
 import { openClass } from "./classroom.js";
 import { passKeysToTeacher } from "./presenter_keys.js";
-import { ProjectorStage, showOut, startScreen } from "./projector.js";
+import { ProjectorStage, showWhyEmpty, startScreen } from "./projector.js";
 import { ProjectorText } from "./projector_text.js";
 
 /** @type {import("../app.js").Boot} */
@@ -24,5 +24,5 @@ if (opened) {
   passKeysToTeacher(classroom.id);
 } else {
   startHeader();
-  showOut(t("projector.no_token"));
+  showWhyEmpty(t("projector.no_token"));
 }

@@ -18,7 +18,7 @@ import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { codeLine } from "./door.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
-import { showOut } from "./projector.js";
+import { showWhyEmpty } from "./projector.js";
 
 /** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
 const FITTING = [1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
@@ -44,7 +44,7 @@ export class ProjectorText {
     classroom.on(["class", "item", "teacher_view"], () => this.show());
     document.addEventListener("network", () => this.show());
     classroom.on(["access_ended"], () => {
-      showOut(classroom.accessError?.sentence ?? "");
+      showWhyEmpty(classroom.accessError?.sentence ?? "");
     });
   }
 

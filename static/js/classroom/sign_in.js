@@ -13,7 +13,7 @@ import { t } from "../lib/words.js";
 import { Entrance } from "./entrance.js";
 import { button, checkbox, Dialog } from "./forms.js";
 
-export const entrance = new Entrance({ askToContinue, askIfAlso });
+export const entrance = new Entrance({ askToContinue, askIfSamePerson });
 
 /** @param {Person} person @param {Offer} offer */
 async function askToContinue({ role, name, title }, { known, isAnother, wasRemembered }) {
@@ -44,7 +44,7 @@ export function workField(name) {
 export const choicesIn = (fields) => ({ remember: fields.get("remember") === "on", claimsWork: fields.has("work") });
 
 /** @param {SignIn} other */
-function askIfAlso({ name, title }) {
+function askIfSamePerson({ name, title }) {
   const labels = { yes: t("sign_in.also_yes"), no: t("assignment.claim_no"), prefersNo: true };
   return new Dialog().ask(
     t("sign_in.also", { name }),

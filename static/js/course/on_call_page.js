@@ -158,7 +158,7 @@ function turnPage(move) {
 }
 
 /** Return the label of the main button, and what it does. @returns {[string, () => unknown]} */
-function wayForward() {
+function mainButton() {
   if (!ticket) return [t("question.again"), () => open(step)];
   if (step !== "tickets") return [t("lesson.next"), () => open(STEPS[STEPS.indexOf(step) + 1] ?? step)];
   if (!ticket.view.verdict) return [t("ticket.drill"), () => replay({ lines, runs_drill: true })];
@@ -197,7 +197,7 @@ function draw() {
   show(isTicket ? ticketText() : introductionText(), byId("ticket"));
   byId("undo").setAttribute("aria-disabled", String(!canUndo() && !isMissed()));
   setLabel(byId("undo"), t(isMissed() ? "question.again" : "frame.undo"));
-  setLabel(byId("go"), wayForward()[0]);
+  setLabel(byId("go"), mainButton()[0]);
 }
 
 function canUndo() {
@@ -259,8 +259,8 @@ onClick("undo", () => {
 });
 onClick("go", (event) => {
   // A second press must not skip a verdict, or run the next ticket's drill.
-  const [label] = wayForward();
-  if (event.detail <= 1) turnPage(() => wayForward()[0] === label && wayForward()[1]());
+  const [label] = mainButton();
+  if (event.detail <= 1) turnPage(() => mainButton()[0] === label && mainButton()[1]());
 });
 byId("go").addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
 onClick("again", () =>

@@ -200,12 +200,12 @@ export function drawFoot(columns, box, radius) {
   const width = box.width / visible.length;
   const drawn = visible.map((column, i) => drawColumn(column, { ...box, x: box.x + i * width, width }));
   const dividers = visible.slice(1).map((_, i) => `M${px(box.x + (i + 1) * width)} ${px(box.y)}v${px(box.height)}`);
-  return svg`<g class="foot"><path class="foot-ground" d=${groundOf(box, radius)}></path>
+  return svg`<g class="foot"><path class="foot-ground" d=${footShapeOf(box, radius)}></path>
     ${dividers.length ? svg`<path class="divider" d=${dividers.join("")}></path>` : nothing}${drawn}</g>`;
 }
 
 /** Return the shape of a foot, inside the outline of its node. @param {Box} box @param {number} nodeRadius */
-function groundOf({ x, y, width, height }, nodeRadius) {
+function footShapeOf({ x, y, width, height }, nodeRadius) {
   const radius = px(Math.max(0, Math.min(nodeRadius, width / 3, height) - 1));
   const corner = `a${radius} ${radius} 0 0 1`;
   return `M${px(x + 1)} ${px(y)}H${px(x + width - 1)}V${px(y + height - 1 - Number(radius))}${corner} -${radius} ${radius}H${px(x + 1 + Number(radius))}${corner} -${radius} -${radius}z`;

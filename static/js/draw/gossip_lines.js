@@ -156,9 +156,9 @@ function tracksOf(exchanges, layout) {
   });
 
   const first = tracks.filter(({ exchange }) => exchange.began_us === exchange.round_us);
-  if (hasLane) relieveArches(first, levelsMax);
-  for (const band of ["arches", "lane"]) nest(inBand(first, band));
-  for (let i = first.length; i < tracks.length; i++) fitIn(tracks[i], inBand(tracks.slice(0, i), tracks[i].band));
+  if (hasLane) moveArchesToLane(first, levelsMax);
+  for (const band of ["arches", "lane"]) assignDepths(inBand(first, band));
+  for (let i = first.length; i < tracks.length; i++) placeRetry(tracks[i], inBand(tracks.slice(0, i), tracks[i].band));
   return tracks;
 }
 
@@ -166,7 +166,7 @@ function tracksOf(exchanges, layout) {
 const inBand = (tracks, band) => tracks.filter((track) => track.band === band);
 
 /** Move tracks to the lane if the arches are full, or if they cross fewer there. @param {Track[]} tracks @param {number} levelsMax */
-function relieveArches(tracks, levelsMax) {
+function moveArchesToLane(tracks, levelsMax) {
   const inLane = (/** @type {Track} */ track) => crossings(track, inBand(tracks, "lane"));
   const worstFirst = inBand(tracks, "arches").sort((a, b) => inLane(b) - inLane(a) || spanOf(b) - spanOf(a));
   /** @type {Track[]} */
@@ -190,7 +190,7 @@ function levelsOf(tracks) {
 }
 
 /** Give the tracks of one band their depths and ports. @param {Track[]} tracks */
-function nest(tracks) {
+function assignDepths(tracks) {
   const levels = levelsOf(tracks);
   const deepest = Math.max(...levels.values());
   for (const [track, level] of levels) {
@@ -209,19 +209,19 @@ function nest(tracks) {
 }
 
 /** Give a second try the depth and the ports that are farthest from those taken. @param {Track} track @param {Track[]} others */
-function fitIn(track, others) {
+function placeRetry(track, others) {
   const depths = others.filter((other) => shareSpan(track, other)).map(({ depth }) => depth);
-  track.depth = freest(LATE.depths[spanOf(track) > 1 ? "long" : "short"], depths);
+  track.depth = farthestChoice(LATE.depths[spanOf(track) > 1 ? "long" : "short"], depths);
   for (const node of [track.left, track.right]) {
     const inward = node === track.left ? 1 : -1;
     const choices = LATE.ports[track.depth > 0.6 ? "deep" : "shallow"].map((port) => port * inward);
     const taken = others.flatMap(({ ports }) => ports[node] ?? []);
-    track.ports[node] = freest(choices, taken);
+    track.ports[node] = farthestChoice(choices, taken);
   }
 }
 
 /** @param {number[]} choices @param {number[]} taken */
-function freest(choices, taken) {
+function farthestChoice(choices, taken) {
   const roomAt = (/** @type {number} */ choice) =>
     Math.min(LATE.distance, ...taken.map((other) => Math.abs(other - choice)));
   return choices.toSorted((a, b) => roomAt(b) - roomAt(a))[0];

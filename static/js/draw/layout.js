@@ -153,7 +153,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
   const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
 
   const laneMin = clientIds.length ? LANE_MIN + bands.socket / 2 : 0;
-  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, rowPlan);
+  const extras = distributeSpareHeight(spareHeight, { ...bands, laneMin }, card.width, rowPlan);
   const buttonRows = mayHaveButtons ? extras.buttonRows : 0;
   const pathsHeight = spareHeight - extras.height;
   const archShare = clientIds.length ? Math.max(archShareOf(plan), archShareOf(plan.neighbor ?? plan)) : 0.8;
@@ -237,7 +237,7 @@ function bandsFor(density, detail, height, { foot, hasTable }) {
  * @param {number} spareHeight @param {typeof BANDS.roomy & { laneMin: number }} bands @param {number} cardWidth
  * @param {Plan} plan
  */
-function shareOut(spareHeight, bands, cardWidth, { actionCount = 0, namesLevels, foot, hasTallNodes }) {
+function distributeSpareHeight(spareHeight, bands, cardWidth, { actionCount = 0, namesLevels, foot, hasTallNodes }) {
   let rest = spareHeight;
   /** Take a height if that leaves enough. @param {number} wanted @param {number} kept */
   const take = (wanted, kept) => {

@@ -108,7 +108,7 @@ const LABEL_GAP = 5;
 const PAUSE = { radius: 7, overhang: 11 };
 const MARGIN = 4;
 /** How often labels give way to each other in a frame. */
-const LEAN_ROUNDS = 24;
+const SEPARATION_ROUNDS = 24;
 /** How far a gossip label may slide along its line if leaning isn't enough, as parts of that line. */
 const SLIDES = [0.03, 0.06, 0.1, 0.15, 0.2, 0.26, 0.33].flatMap((part) => [-part, part]);
 /** Each label in a rumor's circle needs this much of its height. */
@@ -535,7 +535,7 @@ function labelOf(placement, at, layout) {
 function showWordsThatFit(placements, drawing, isMoving) {
   const { layout } = drawing;
   const labels = placements.flatMap(({ label }) => label ?? []);
-  lean(labels, layout.width);
+  separateLabels(labels, layout.width);
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
@@ -600,9 +600,9 @@ function routingOf({ cut, picture }) {
  * Move labels that overlap away from each other. Each stays on its message, and small steps keep that smooth.
  * @param {DotLabel[]} labels @param {number} stageWidth
  */
-function lean(labels, stageWidth) {
+function separateLabels(labels, stageWidth) {
   for (const label of labels) nudge(label, 0, 0, stageWidth);
-  for (let round = 0; round < LEAN_ROUNDS; round++) {
+  for (let round = 0; round < SEPARATION_ROUNDS; round++) {
     if (!pushApart(labels, stageWidth)) return;
   }
 }

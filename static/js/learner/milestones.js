@@ -32,7 +32,7 @@ export function markMilestones(progress, handedIn = new Map()) {
 }
 
 /** If a wrong answer has led to this lesson, let its title row and its ending lead back to the questions. */
-export function offerWayBack() {
+export function offerReturnLink() {
   const link = document.getElementById("to-questions");
   if (!(link instanceof HTMLAnchorElement) || !new URLSearchParams(location.search).has("review")) return;
   link.hidden = false;

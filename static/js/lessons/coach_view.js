@@ -156,7 +156,7 @@ export class CoachView {
       isOver: turns.isOver,
       hasMetTasks: step.tasks.every((task) => isMet(timeline, task)),
       shown: course.shownMoves,
-      wayFrom: maps.has(step) ? (at_us) => maps.wayFrom(step, at_us) : null,
+      pathFrom: maps.has(step) ? (at_us) => maps.pathFrom(step, at_us) : null,
     });
   }
 
@@ -312,8 +312,8 @@ export class CoachView {
       isForward: place > from,
       isFromPuzzle,
       isAhead: hasMetTask || hasRunToResult || hasLaterResult,
-      isOffMap: steps[from]?.kind === "goal" && this.maps.wayFrom(steps[from]) === null,
-      isAtEnding: steps[from]?.takes_any_line && this.maps.wayFrom(steps[from])?.distance === 0,
+      isOffMap: steps[from]?.kind === "goal" && this.maps.pathFrom(steps[from]) === null,
+      isAtEnding: steps[from]?.takes_any_line && this.maps.pathFrom(steps[from])?.distance === 0,
     });
   }
 

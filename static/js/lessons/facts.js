@@ -74,7 +74,7 @@ function guidance({ app, course: { step }, turns, maps }, task, sentForTask, at_
   const scripted = step.moves[task] ?? [];
   const types = new Set(scripted.flat().map(({ type }) => type));
   const alternatives = step.allowed.flat().filter(({ type }) => types.has(type));
-  const best = alternatives.length > 0 ? (maps.wayFrom(step, at_us)?.moves ?? []) : [];
+  const best = alternatives.length > 0 ? (maps.pathFrom(step, at_us)?.moves ?? []) : [];
   if (best.length > 0) return { movesLeft: [best.slice(0, 1)], best, unchecked: [] };
   // The map only knows the cluster at rest, and the script may be about other nodes.
   const awaitsRest = alternatives.length > 0 && maps.has(step) && at_us === Infinity && !turns.isSettled;
@@ -84,15 +84,15 @@ function guidance({ app, course: { step }, turns, maps }, task, sentForTask, at_
 
 /**
  * Return what leads to the closest try at an impossible goal, if the step waits for that: the next move, "wait", or
- * "script" if the way from this run is unknown.
+ * "script" if the path from this run is unknown.
  * @param {Page} page
  */
 function closestTryOf({ app, course, turns, maps }) {
   const claimed = claimedBefore(course.steps, course.place);
   if (!claimed || isMet(app.run.timeline, course.step.awaits)) return null;
   if (maps.isLoading || !turns.isSettled || app.run.waiting) return "wait";
-  const way = maps.wayFrom(claimed);
-  return way?.distance === 0 ? "wait" : (way?.moves[0] ?? "script");
+  const path = maps.pathFrom(claimed);
+  return path?.distance === 0 ? "wait" : (path?.moves[0] ?? "script");
 }
 
 /**
@@ -129,7 +129,7 @@ export function factsOf(page, sent, at_us = Infinity) {
     operation?.outcome === "pending" && operation.client === lastCommand?.client && movesLeft.length === 0;
   const { running, stops_left } = app.playhead.pace;
   const stopsAhead = story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length;
-  const isDeadEnd = step.kind === "goal" && maps.wayFrom(step)?.distance === Infinity;
+  const isDeadEnd = step.kind === "goal" && maps.pathFrom(step)?.distance === Infinity;
   const awaitsFirstMove = step.stopped && sent.length === 0 && step.tasks.every(isOpen);
   return {
     room,

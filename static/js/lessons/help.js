@@ -108,8 +108,8 @@ export class Help {
     if (advice.type === "undo") {
       const move = labelOf([advice.command]);
       if (request === "claim") return t(advice.isDeadEnd ? "advice.claim_at_dead_end" : "advice.wrong_claim", { move });
-      const hadWay = advice.isDeadEnd && this.course.step.impossible.length === 0;
-      return this.withPurpose(t(hadWay ? "advice.dead_end" : "advice.go_back", { move }));
+      const hadPath = advice.isDeadEnd && this.course.step.impossible.length === 0;
+      return this.withPurpose(t(hadPath ? "advice.dead_end" : "advice.go_back", { move }));
     }
     if (request === "claim") return t("advice.wrong_claim");
     if (advice.type === "closest") return this.written[this.course.place].last?.textContent ?? t("advice.closest");

@@ -2,7 +2,7 @@
 
 import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
-import { offerWayBack } from "../learner/milestones.js";
+import { offerReturnLink } from "../learner/milestones.js";
 import { Progress } from "../learner/progress.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
@@ -23,7 +23,7 @@ const boot = readBoot();
 const isFirstVisit = !readStored(CLASSES) && !readStored(PROGRESS) && !location.search && !location.hash;
 const opening = openAssignment(new AssignmentLink());
 if (!isFirstVisit) await opening;
-offerWayBack();
+offerReturnLink();
 
 const course = new Course(boot.lesson, Progress.load());
 const lastVisit = course.known;

@@ -6,7 +6,7 @@
  * @import { LessonCommand } from "./moves.js"
  * @import { Features } from "./situation.js"
  * @typedef {{ features: Features, commands: LessonCommand[], situations: Record<string, number[]> }} StepMap
- * @typedef {{ distance: number, moves: LessonCommand[] }} Way how many moves it takes, and the best first ones.
+ * @typedef {{ distance: number, moves: LessonCommand[] }} GoalPath how many moves it takes, and the best first ones.
  *   0: no more moves are needed; Infinity: a dead end
  */
 import { situationOf } from "./situation.js";
@@ -44,8 +44,8 @@ export class Maps {
     return Object.hasOwn(this.steps, step.id);
   }
 
-  /** Return the way from a moment's situation; null: it isn't on the map. @param {LessonStep} step @returns {Way | null} */
-  wayFrom(step, at_us = Infinity) {
+  /** Return the path from a moment's situation; null: it isn't on the map. @param {LessonStep} step @returns {GoalPath | null} */
+  pathFrom(step, at_us = Infinity) {
     if (!this.has(step)) return null;
     const { features, commands, situations } = this.steps[step.id];
     const { timeline, comparison } = this.app.run;

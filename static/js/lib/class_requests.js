@@ -80,9 +80,9 @@ export const identify = ({ id, token }) => new ClassRequests(id, token).ask("me"
 export async function updateNames(isWanted = ({ role }) => role === "student") {
   const working = new Set();
   const update = async (/** @type {SignIn} */ signIn) => {
-    const holder = await identify(signIn);
-    if ("error" in holder) return;
-    updateSignIn(signIn, { name: holder.name, title: holder.title });
+    const identity = await identify(signIn);
+    if ("error" in identity) return;
+    updateSignIn(signIn, { name: identity.name, title: identity.title });
     working.add(signIn.token);
   };
   await Promise.all(signIns().filter(isWanted).map(update));

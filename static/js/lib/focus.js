@@ -48,11 +48,11 @@ const isGone = (element) =>
 function restore() {
   if (!kept) return;
   const { control, substitute } = kept;
-  const holder = substitute ?? control;
-  if (document.activeElement !== holder && document.activeElement !== document.body) return forget();
+  const focused = substitute ?? control;
+  if (document.activeElement !== focused && document.activeElement !== document.body) return forget();
   // A control comes back after a reconnection, or in the next room.
   if (substitute && !isGone(control)) return control.focus({ preventScroll: true });
-  if (!isGone(holder)) return;
+  if (!isGone(focused)) return;
   kept.substitute = substituteFor(kept);
   if (!kept.substitute) return forget();
   if (!kept.substitute.hasAttribute("tabindex")) kept.substitute.tabIndex = 0;

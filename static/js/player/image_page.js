@@ -6,7 +6,7 @@
  * @import { Protocol } from "../lib/protocols.js"
  * @import { RunPart, ShownVerdict } from "../model/saved_run.js"
  *
- * @typedef {object} ImageOrder
+ * @typedef {object} ImageRequest
  * @property {"svg" | "png" | "gif" | "notebook"} format
  * @property {RunPart} part a still shows its end
  * @property {ShownVerdict | null} verdict
@@ -41,19 +41,19 @@ export async function setUp(words) {
 
 /**
  * Return the image as a data URL. A notebook also gets a small copy, and a GIF says where it starts.
- * @param {ImageOrder} order
+ * @param {ImageRequest} request
  */
-export async function drawImage(order) {
-  const { format, part, options } = order;
-  useProtocols(order.protocols);
+export async function drawImage(request) {
+  const { format, part, options } = request;
+  useProtocols(request.protocols);
   document.documentElement.dataset.theme = options.theme === "dark" ? "dark" : "light";
   const timeline = new Timeline();
   timeline.begin(part.keyframe, part.from_us);
   timeline.append(part.changes);
-  const stage = new OffscreenStage(timeline, keyOfResult(timeline, order.verdict), STAGE_SIZE, new Selection());
+  const stage = new OffscreenStage(timeline, keyOfResult(timeline, request.verdict), STAGE_SIZE, new Selection());
   try {
-    if (format === "gif") return await drawGif(stage, order);
-    const figure = resized(withText(await viewsAt(stage, order, part.to_us, false), paragraphsOf(order)), options);
+    if (format === "gif") return await drawGif(stage, request);
+    const figure = resized(withText(await viewsAt(stage, request, part.to_us, false), paragraphsOf(request)), options);
     if (format === "svg") return { url: await dataUrl(new Blob([figure.text])) };
     if (format === "png") {
       const canvas = await raster(figure, options.width || options.height ? 1 : PNG_SCALE);
@@ -66,20 +66,20 @@ export async function drawImage(order) {
   }
 }
 
-/** @param {OffscreenStage} stage @param {ImageOrder} order */
-async function drawGif(stage, order) {
-  const frames = framesOf(stage.timeline, order.part.to_us);
+/** @param {OffscreenStage} stage @param {ImageRequest} request */
+async function drawGif(stage, request) {
+  const frames = framesOf(stage.timeline, request.part.to_us);
   // All frames have the size of the last, but only that gives away the verdict.
-  const last = withText(await viewsAt(stage, order, order.part.to_us, false), paragraphsOf(order));
+  const last = withText(await viewsAt(stage, request, request.part.to_us, false), paragraphsOf(request));
   const blob = await animation(frames, async (frame) => {
-    if (frame === frames.at(-1)) return resized(last, order.options);
-    const views = await viewsAt(stage, order, frame.at_us, !frame.isStill);
-    return resized(padded(views, last), order.options);
+    if (frame === frames.at(-1)) return resized(last, request.options);
+    const views = await viewsAt(stage, request, frame.at_us, !frame.isStill);
+    return resized(padded(views, last), request.options);
   });
   return { url: await dataUrl(/** @type {Blob} */ (blob)), from_us: frames[0].at_us };
 }
 
-/** @param {OffscreenStage} stage @param {ImageOrder} order @param {number} at_us @param {boolean} isMoving @returns {Promise<SvgImage>} */
+/** @param {OffscreenStage} stage @param {ImageRequest} request @param {number} at_us @param {boolean} isMoving @returns {Promise<SvgImage>} */
 async function viewsAt(stage, { options, verdict }, at_us, isMoving) {
   if (options.view === "stage") return stage.at(at_us, isMoving);
   const shown = stage.shownAt(at_us, isMoving);
@@ -88,7 +88,7 @@ async function viewsAt(stage, { options, verdict }, at_us, isMoving) {
   return spacetimePicture(shown, verdict ? captionOf(pictureOf(shown)) : undefined);
 }
 
-/** @param {ImageOrder} order @returns {Paragraph[]} */
+/** @param {ImageRequest} request @returns {Paragraph[]} */
 function paragraphsOf({ verdict, note }) {
   const reason = verdict ? t(verdict.sentence.code, withClientNames(verdict.sentence.facts)) : "";
   return [

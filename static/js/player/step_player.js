@@ -60,7 +60,7 @@ export class StepPlayer {
     const timeline = Timeline.of(changes, until_us);
     const from_us = place < this.place ? until_us : step.from_us;
     this.place = place;
-    this.playback.app.bystanders = bystandersIn(changes);
+    this.playback.app.bystanders = idleClientsIn(changes);
     this.playback.show({ timeline }, { to_us: until_us }, from_us);
     this.playback.play({ operation, within_ms: STEP_MAX_MS });
     this.frame.showSteps({ place, count: this.steps.length, go: (chosen) => this.go(chosen) });
@@ -81,7 +81,7 @@ export class StepPlayer {
 }
 
 /** Return the clients that have no operation in a whole run. @param {readonly Change[]} changes */
-function bystandersIn(changes) {
+function idleClientsIn(changes) {
   const active = changes.flatMap(({ fields }) => (fields?.kind === "operation" ? [fields.client] : []));
   return changes.filter(({ kind, id }) => kind === "client" && !active.includes(id)).map(({ id }) => id);
 }

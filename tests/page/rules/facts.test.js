@@ -25,7 +25,7 @@ function factsAt(steps, { place = 0, changes = [], sent = [], at_us, way, pace, 
     },
     course,
     turns: { isSettled: flags.isSettled ?? true },
-    maps: { has, wayFrom: (step) => (has(step) ? way : null), isLoading: flags.isLoading },
+    maps: { has, pathFrom: (step) => (has(step) ? way : null), isLoading: flags.isLoading },
     leads: () => true,
   };
   return factsOf(page, sent, at_us);

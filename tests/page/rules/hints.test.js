@@ -23,11 +23,11 @@ const undo = (command, isDeadEnd) => ({ type: "undo", command, isDeadEnd });
 /** The learner has crashed n1, n2, and so on. `distances` has the map's entry at the start, and after each move. */
 function adviceOnMap(distances, actions = 0) {
   const sent = distances.slice(1).map((_, i) => ({ command: crash(`n${i + 1}`), at_us: 10 * (i + 1) }));
-  const wayFrom = (at_us = Infinity) => {
+  const pathFrom = (at_us = Infinity) => {
     const distance = distances[sent.filter((entry) => entry.at_us <= at_us).length];
     return distance === null ? null : { distance, moves: distance > 0 && distance < Infinity ? [READ, WRITE] : [] };
   };
-  return adviceFor({ step: { actions }, sent, isSettled: true, wayFrom });
+  return adviceFor({ step: { actions }, sent, isSettled: true, pathFrom });
 }
 
 test("on a map, the advice is the best move, until none is needed", () => {
@@ -50,7 +50,7 @@ test("the wrong turn is the last move before which there was a way", () => {
 
 function adviceByScript(commands, position) {
   const sent = commands.map((command) => ({ command }));
-  return adviceFor({ step: { solution: [N1, READ] }, sent, isSettled: true, wayFrom: null, ...position });
+  return adviceFor({ step: { solution: [N1, READ] }, sent, isSettled: true, pathFrom: null, ...position });
 }
 
 test("without a map, the advice leads back to the script, and along it", () => {
@@ -103,12 +103,12 @@ inBrowser("a map has the way from each moment's situation", async (browser) => {
   const situations = { [nameOf(node("up"))]: [2, 1, 0], [nameOf(node("down"))]: [], [ofBoth]: [0] };
   browser.routes["GET maps"] = { goal: { features: FEATURES, commands: [READ, WRITE], situations } };
   await maps.load();
-  assert.deepEqual(maps.wayFrom({ id: "goal" }, 9), { distance: 2, moves: [WRITE, READ] });
-  assert.deepEqual(maps.wayFrom({ id: "goal" }, 10), { distance: Infinity, moves: [] });
-  assert.equal(maps.wayFrom({ id: "goal" }), null);
-  assert.equal(maps.wayFrom({ id: "constructor" }), null);
+  assert.deepEqual(maps.pathFrom({ id: "goal" }, 9), { distance: 2, moves: [WRITE, READ] });
+  assert.deepEqual(maps.pathFrom({ id: "goal" }, 10), { distance: Infinity, moves: [] });
+  assert.equal(maps.pathFrom({ id: "goal" }), null);
+  assert.equal(maps.pathFrom({ id: "constructor" }), null);
   run.comparison = run.timeline;
-  assert.deepEqual(maps.wayFrom({ id: "goal" }, 0), { distance: 0, moves: [] });
+  assert.deepEqual(maps.pathFrom({ id: "goal" }, 0), { distance: 0, moves: [] });
 });
 
 inBrowser("maps are requested one at a time, until they have arrived", async (browser) => {

@@ -30,7 +30,7 @@ function visitor(browser, choices = null, otherNames = []) {
   const asked = [];
   const entrance = new Entrance({
     askToContinue: async ({ name }, offer) => offers.push({ name, ...offer }) && choices,
-    askIfAlso: async ({ name }) => asked.push(name) && otherNames.includes(name),
+    askIfSamePerson: async ({ name }) => asked.push(name) && otherNames.includes(name),
   });
   const open = async ({ id, role, token }) => {
     browser.goTo(`class/${id}?tab=1#${role}=${token}`);

@@ -73,7 +73,7 @@ def test_only_the_address_with_too_much_memory_waits(site: Site, realm: str) -> 
         with pytest.raises(Refused, match="memory_full"):
             request()
 
-    site.rooms.quotas.holder = lambda: "student"
+    site.rooms.quotas.principal = lambda: "student"
     in_class = busy_rooms(site, "greedy", 1, realm)
     site.pass_time(0.1)
     assert work(site, in_class)[0] > 1_500, "a class at the same address goes on"
@@ -103,7 +103,7 @@ def test_a_hall_with_more_rooms_than_memory_takes_turns(site: Site, realm: str, 
     quotas.memory = memory = Memory(megabytes=20)
     quotas.sleep = lambda seconds: site.pass_time(seconds, tick_s=1)
     students = itertools.count()
-    quotas.holder = lambda: f"students/{next(students)}" if is_class else ""
+    quotas.principal = lambda: f"students/{next(students)}" if is_class else ""
     rooms = []
     for seed in range(100):
         rooms.append(room := site.rooms.open("five-nodes", seed, realm if is_class else None))
@@ -132,7 +132,7 @@ def test_a_cluster_that_a_class_watches_is_never_evicted(site: Site, realm: str)
 def test_the_rooms_of_a_class_only_compete_with_each_other(site: Site, realm: str) -> None:
     quotas = site.rooms.quotas
     quotas.memory = memory = Memory(megabytes=40)
-    quotas.holder = lambda: "students/Mia"
+    quotas.principal = lambda: "students/Mia"
     Reservation(memory, SOCKET, "").record(int(memory.full_share))
     with pytest.raises(Refused, match="memory_full"):
         site.rooms.open("five-nodes", 1)

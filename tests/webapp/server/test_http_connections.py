@@ -22,14 +22,14 @@ TOO_LARGE = bytes(600_000)
 class TrackedExchange:
     """One request to an app that answers with ``parts``."""
 
-    def __init__(self, *parts: bytes | memoryview, proxies: int = 0, holder: str = "") -> None:
+    def __init__(self, *parts: bytes | memoryview, proxies: int = 0, principal: str = "") -> None:
         def app(_environ: object, start_response: Any) -> Any:
             start_response("200 OK", [])
             return parts
 
         self.memory = Memory(megabytes=4)
         self.connection = new_connection(self.memory)
-        self.tracker = RequestTracker(app, Connections(SETTINGS, 10, self.memory), proxies, lambda _: holder)
+        self.tracker = RequestTracker(app, Connections(SETTINGS, 10, self.memory), proxies, lambda _: principal)
         self.environ: dict[str, Any] = {"REMOTE_ADDR": "10.0.0.1", "REMOTE_PORT": "1", CONNECTION: self.connection}
         self.status = ""
         self.headers: dict[str, str] = {}
@@ -45,16 +45,16 @@ class TrackedExchange:
 
 
 @pytest.mark.parametrize(("path", "copies", "in_progress"), [("/", 2, 1), (SOCKETS, 4, 0)])
-@pytest.mark.parametrize("holder", ["", "Mia"])
+@pytest.mark.parametrize("principal", ["", "Mia"])
 @pytest.mark.parametrize("size", [5, PIECE_BYTES + 5])
 def test_a_body_counts_until_the_response_is_closed(
-    size: int, holder: str, path: str, copies: int, in_progress: int
+    size: int, principal: str, path: str, copies: int, in_progress: int
 ) -> None:
-    exchange = TrackedExchange(holder=holder)
+    exchange = TrackedExchange(principal=principal)
     response = exchange.start(bytes(size), path)
     assert exchange.environ["wsgi.input"].getvalue() == bytes(size)
     assert exchange.environ[HAS_LEFT] == exchange.connection.has_left
-    assert (exchange.connection.holder, exchange.connection.was_heard) == (holder, True)
+    assert (exchange.connection.principal, exchange.connection.was_heard) == (principal, True)
     assert (exchange.memory.held, exchange.tracker.in_progress) == (BUSY + copies * size, in_progress)
     response.close()
     assert (exchange.memory.held, exchange.tracker.in_progress) == (IDLE, 0)
@@ -62,13 +62,13 @@ def test_a_body_counts_until_the_response_is_closed(
 
 
 @pytest.mark.parametrize(
-    ("holder", "size", "pauses_while_evictable"),
+    ("principal", "size", "pauses_while_evictable"),
     [("Mia", 100_000, 0), ("Mia", 8 * PIECE_BYTES, 2), ("", 2 * PIECE_BYTES, 3)],
 )
 def test_a_hand_in_is_admitted_before_others_get_a_turn(
-    monkeypatch: pytest.MonkeyPatch, holder: str, size: int, pauses_while_evictable: int
+    monkeypatch: pytest.MonkeyPatch, principal: str, size: int, pauses_while_evictable: int
 ) -> None:
-    exchange = TrackedExchange(holder=holder)
+    exchange = TrackedExchange(principal=principal)
     held_in_pauses: list[int] = []
     monkeypatch.setattr(exchange.connection, "yield_control", lambda: held_in_pauses.append(exchange.memory.held))
     exchange.start(bytes(size))

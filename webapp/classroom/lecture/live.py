@@ -20,7 +20,7 @@ from engine.model.commands import AddClient
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
 from engine.model.units import SECOND, Us
-from webapp.classroom.jobs import JudgeChallenge, PickWay, PoseChallenge, Solution
+from webapp.classroom.jobs import JudgeChallenge, PickSolution, PoseChallenge, Solution
 from webapp.classroom.lecture import polls
 from webapp.classroom.model import be_the_node, commands, events
 from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
@@ -34,7 +34,7 @@ from webapp.course.question_kinds import draw
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
-from webapp.lessons.ways import Way, as_proof, has_reached, way_from
+from webapp.lessons.solutions import Moves, as_proof, has_reached, solution_in
 from webapp.rooms.quotas import RunCache
 from webapp.rooms.registry import Rooms
 from webapp.rooms.sharing import Sharing
@@ -48,14 +48,14 @@ from webapp.server.requests import http_status
 # A run that the class only watches is sped up if it would take longer than this.
 WATCHING_S = 12
 
-# How many of the students' ways to a goal are rehearsed, to find one that the class can watch.
-WAYS_MAX = 5
+# How many of the students' solutions to a goal are rehearsed, to find one that the class can watch.
+SOLUTIONS_MAX = 5
 # No one clicks this often at a goal, and judging a longer log would keep the class waiting.
 JUDGED_ENTRIES_MAX = 2_000
 
 
 @dataclass
-class Teaching:
+class LiveClasses:
     """The live classes of this process.
 
     Its methods may copy or load rooms, so call them without the lock. The class can change in the meantime, so each
@@ -117,7 +117,7 @@ class Teaching:
                 case commands.AdvanceQuestion(phase):
                     self._advance_question(access, state, phase)
                 case commands.ShowRun(0) if state.live.step:
-                    self._show_way(access, state.live)
+                    self._show_students_solution(access, state.live)
                 case commands.HandInGoal():
                     self._judge_goal(access, state, command)
                 case commands.ShowRun(group):
@@ -176,7 +176,7 @@ class Teaching:
             live = state.live
             if not self.rooms.is_read_only(stage):
                 return
-            room, step_events = self._successor(class_id, stage, live)
+            room, step_events = self._next_class_cluster(class_id, stage, live)
             run = self.rooms.current_run(room)
             with self.rooms.lock:
                 if self.state_of(class_id).lectures.stage == stage:
@@ -184,7 +184,7 @@ class Teaching:
                     same_mode = ModeChanged(live.mode, run.now_us, run.seq)
                     self.record(class_id, "class", [changed, same_mode, *step_events])
 
-    def _successor(self, class_id: str, stage: str, live: Live) -> tuple[str, list[Event]]:
+    def _next_class_cluster(self, class_id: str, stage: str, live: Live) -> tuple[str, list[Event]]:
         """Create a room at the start of the lesson's step, or else a copy of the class cluster, or else a new one.
 
         Return it, and the events that bring the class in line with the lesson as it is now.
@@ -373,24 +373,24 @@ class Teaching:
             raise Refused("not_now")
         if access.actor in live.solutions:
             return
-        before = _basis_of_places(state)
+        before = _what_places_depend_on(state)
         run = self.rooms.current_run(copy)
         is_right = bool(step.impossible) if claim.is_impossible else has_reached(run, step)
         if not is_right or run.seq > JUDGED_ENTRIES_MAX:
             raise Refused("not_solved")
 
         log = self.rooms.log(copy)
-        ways = (way_from(start, step, *log) for start in self._starts(access.class_id, live))
-        way = next((way for way in ways if way is not None), None)
-        if way is None:
+        solutions = (solution_in(start, step, *log) for start in self._starts(access.class_id, live))
+        solution = next((solution for solution in solutions if solution is not None), None)
+        if solution is None:
             raise Refused("not_solved")
         with self._locked(access) as state:
-            if _basis_of_places(state) != before:
+            if _what_places_depend_on(state) != before:
                 raise Refused("not_now")
-            self.record(access.class_id, access.actor, [events.Solved(access.actor, len(way), as_proof(way))])
+            self.record(access.class_id, access.actor, [events.Solved(access.actor, len(solution), as_proof(solution))])
 
-    def _show_way(self, access: Access, live: Live) -> None:
-        """End the students' turn, and pick a way for the teacher to play. Its room has nothing from the student's."""
+    def _show_students_solution(self, access: Access, live: Live) -> None:
+        """End the students' turn, and pick a solution for the teacher. Its room has nothing from the student's."""
         lesson, step = self._lesson_step(live)
         if not step.is_goal:
             raise Refused("not_now")
@@ -402,9 +402,9 @@ class Teaching:
             # Giving up is allowed after just one move.
             solutions.sort(key=lambda solved: solved.score <= 1)
         proofs = list(dict.fromkeys(solved.proof for solved in solutions if solved.proof))
-        ways = [json.decode(proof, type=Way) for proof in proofs[:WAYS_MAX]]
+        solutions = [json.decode(proof, type=Moves) for proof in proofs[:SOLUTIONS_MAX]]
         logs = [(start.row, start.entries) for start in starts]
-        picked = self.run_job(PickWay(lesson.experiment, step.id, logs, ways))
+        picked = self.run_job(PickSolution(lesson.experiment, step.id, logs, solutions))
 
         room = self._sharing.open_checkpoint(starts[picked["start"]])
         shown = events.ShownSolution((), {}, tuple(picked["moves"])) if picked["moves"] else None
@@ -537,7 +537,7 @@ class Teaching:
         member = access.actor
         if state.lectures.room_of(member) is not None:
             return
-        before = _basis_of_places(state)
+        before = _what_places_depend_on(state)
         if live.mode == "solo":
             start = next(self._starts(access.class_id, live))
             placed = events.MemberPlaced(member, self._sharing.open_checkpoint(start))
@@ -545,7 +545,7 @@ class Teaching:
             placed = events.MemberPlaced(member, state.lectures.stage, self._pick_client(state, member))
         with self._locked(access) as state:
             # The class may have moved on. Then this place is no longer needed.
-            if _basis_of_places(state) == before:
+            if _what_places_depend_on(state) == before:
                 self.record(access.class_id, member, [placed])
 
     def _starts(self, class_id: str, live: Live) -> Iterator[Checkpoint]:
@@ -605,7 +605,7 @@ def _step_or_first(lesson: Lesson, step_id: str | None) -> LessonStep:
     return next((step for step in steps if step.id == step_id), steps[0])
 
 
-def _basis_of_places(state: ClassState) -> object:
+def _what_places_depend_on(state: ClassState) -> object:
     """Return what students' places depend on."""
     live = state.live
     cluster = live.origin if live.mode == "solo" else state.lectures.stage

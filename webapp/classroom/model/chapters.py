@@ -201,7 +201,7 @@ class TicketsItem(_Item, frozen=True, tag="tickets"):
         return True
 
     @property
-    def drills_key(self) -> str:
+    def ticket_outcomes_key(self) -> str:
         """What each ticket's outcome is stored under. The item itself only gets a hand-in once it's decided."""
         return f"drills-{self.key}"
 

@@ -30,7 +30,7 @@ def save(state: ClassState, class_id: str, chapter_id: str, checked: ClassChapte
     items = _with_ids(state, chapter_id, checked.items)
     chapter = structs.replace(checked, items=tuple(_with_slug(state, class_id, chapter_id, item) for item in items))
     if chapter_id not in state.coursework.chapters:
-        _check_room_for_chapter(state)
+        _check_chapter_limit(state)
         return [events.ChapterSaved(chapter_id, chapter)]
     if chapter == state.coursework.chapters[chapter_id]:
         return []
@@ -64,12 +64,12 @@ def restore_chapter(state: ClassState, chapter_id: str) -> list[Event]:
         raise Refused("unknown_chapter", "chapter")
     if chapter_id in state.coursework.chapters:
         return []
-    _check_room_for_chapter(state)
+    _check_chapter_limit(state)
     last_version = state.coursework.versions[chapter_id][-1]
     return [events.ChapterSaved(chapter_id, last_version.chapter)]
 
 
-def _check_room_for_chapter(state: ClassState) -> None:
+def _check_chapter_limit(state: ClassState) -> None:
     """Raise Refused("too_many_chapters") if the class can't have another chapter of its own."""
     if len(state.coursework.own_chapters) >= OWN_CHAPTERS_MAX:
         raise Refused("too_many_chapters", max=OWN_CHAPTERS_MAX)

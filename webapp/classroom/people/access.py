@@ -47,7 +47,7 @@ class Access(Struct, frozen=True):
         return self.member or self.role
 
     @property
-    def holder(self) -> str:
+    def principal(self) -> str:
         """An ID for counting the requests of this access. A revoked token can't use up those of its successor."""
         return f"{self.class_id} {self.role}/{self.actor}/{self.next_id or self.token_id}"
 
@@ -94,10 +94,10 @@ class Tokens:
             raise Refused("bad_token", "token") from None
         return self._serializer.make_signer().sign(payload).decode(), flags
 
-    def holder(self, token: object) -> str:
+    def principal(self, token: object) -> str:
         """Return who has a token, even if it's been revoked, or "" if it's invalid."""
         try:
-            return self.read(str(token)[:TOKEN_MAX]).holder
+            return self.read(str(token)[:TOKEN_MAX]).principal
         except Refused:
             return ""
 

@@ -83,7 +83,7 @@ class WaitingRoom:
         person = self._by_ticket.get(ticket)
         if person is None or person.request.name != name:
             self.leave(ticket)
-            self._make_room()
+            self._drop_oldest_if_full()
             numbers_in_use = {other.request.number for other in self._by_ticket.values()}
             number = secrets.choice(list(_NUMBERS - numbers_in_use))
             ticket = secrets.token_urlsafe(16)
@@ -95,7 +95,7 @@ class WaitingRoom:
         if not person.is_admitted:
             raise Refused("not_admitted")
 
-    def _make_room(self) -> None:
+    def _drop_oldest_if_full(self) -> None:
         """If too many wait, drop the oldest request of the network with the most. So a flood keeps no one else out."""
         if len(self._by_ticket) < WAITING_MAX:
             return
@@ -209,7 +209,7 @@ def _token_id(idempotency_key: str, student_name: str) -> str:
 
 def newcomer(state: ClassState, valid_name: str, token_id: str) -> MemberJoined:
     """Return the event that adds a student. Raises Refused("class_full")."""
-    check_room_for_student(state)
+    check_student_limit(state)
     return MemberJoined(_next_id(state), numbered_name(state, valid_name), token_id)
 
 
@@ -217,7 +217,7 @@ def _next_id(state: ClassState) -> str:
     return f"m{len(state.people.members) + 1}"
 
 
-def check_room_for_student(state: ClassState) -> None:
+def check_student_limit(state: ClassState) -> None:
     """Raise Refused("class_full") if the class can't take another student."""
     if len(state.people.students) >= MEMBERS_MAX:
         raise Refused("class_full", max=MEMBERS_MAX)

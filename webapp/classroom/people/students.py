@@ -56,15 +56,15 @@ def restore_member(state: ClassState, member_id: str) -> list[Event]:
         raise Refused("unknown_member", "member")
     if not member.removed:
         return []
-    admission.check_room_for_student(state)
-    id_holder = state.people.with_id(member.student_id)
+    admission.check_student_limit(state)
+    id_owner = state.people.with_id(member.student_id)
     if member.merge:
         # If the other student was merged or removed later, that has to be undone first.
         target = state.people.student(member.merge.into)
-        if id_holder is target and target.student_id == member.merge.student_id:
-            id_holder = None  # They only have the ID because of the merge.
+        if id_owner is target and target.student_id == member.merge.student_id:
+            id_owner = None  # They only have the ID because of the merge.
     name = admission.numbered_name(state, member.name)
-    student_id = "" if id_holder else member.student_id
+    student_id = "" if id_owner else member.student_id
     return [events.MemberRestored(member.id), events.MemberEdited(member.id, name, student_id)]
 
 

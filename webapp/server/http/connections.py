@@ -41,7 +41,7 @@ CLOSE_AT_ONCE = 15
 # Bodies are read and written in pieces of this size, because the servers copy each piece several times.
 PIECE_BYTES = 16_384
 # Until its body is whole, a connection is evictable, and a flood can push it out during one pause. So the server only
-# pauses in a holder's body once that and its copy can't fit into the reserve of their class anymore.
+# pauses in a principal's body once that and its copy can't fit into the reserve of their class anymore.
 _UNPAUSED_BYTES = BODY.reserve // 2
 _REFUSAL_S = 0.001
 
@@ -125,18 +125,22 @@ class RequestTracker:
     """The outermost WSGI app. It counts the memory of every request, whatever answers it.
 
     Args:
-        holder_of: Returns the owner of a request's access token, or "".
+        principal_of: Returns the owner of a request's access token, or "".
 
     Attributes:
         in_progress: The number of requests in progress, without those to the sockets.
     """
 
     def __init__(
-        self, app: WSGIApplication, connections: Connections, proxies: int, holder_of: Callable[[WSGIEnvironment], str]
+        self,
+        app: WSGIApplication,
+        connections: Connections,
+        proxies: int,
+        principal_of: Callable[[WSGIEnvironment], str],
     ) -> None:
         self._app = app
         self._proxies = proxies
-        self._holder_of = holder_of
+        self._principal_of = principal_of
         self._connections = connections
         self.in_progress = 0
         self.stopping = False
@@ -157,7 +161,7 @@ class RequestTracker:
         peer = environ["REMOTE_ADDR"], environ["REMOTE_PORT"]
         is_counted = not path.startswith(SOCKETS)
         connection: TcpConnection = environ[CONNECTION]
-        connection.move(network(self._address(environ)), self._holder_of(environ))
+        connection.move(network(self._address(environ)), self._principal_of(environ))
         environ[HAS_LEFT] = connection.has_left
 
         def done() -> None:
@@ -176,8 +180,8 @@ class RequestTracker:
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
         connection: TcpConnection = environ[CONNECTION]
-        # A stranger is evictable while waiting for the turn. A holder is admitted first, and waits afterward.
-        if not connection.holder:
+        # A stranger is evictable while waiting for the turn. A principal is admitted first, and waits afterward.
+        if not connection.principal:
             connection.yield_control()
         try:
             # The connection stays idle while the client sends the body.
@@ -193,7 +197,7 @@ class RequestTracker:
             start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
             return []
         self._connections.busy(peer)
-        if connection.holder:
+        if connection.principal:
             connection.yield_control()
         response = self._app(environ, start_response)
         return ClosingIterator(_counted(response, environ, start_response), getattr(response, "close", None))
@@ -213,7 +217,7 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
         # Hundreds of buffers that grow in turn would leave large gaps in memory.
         pieces = []
         size = 0
-        pauses_after = _UNPAUSED_BYTES if connection.holder else 0
+        pauses_after = _UNPAUSED_BYTES if connection.principal else 0
         # No endpoint accepts more than this.
         while not connection.is_closed and size <= PACKET_BYTES_MAX:
             connection.reserve_for_upload(size)

@@ -14,7 +14,7 @@ from webapp.server import HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.endpoints import Cost
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
-from webapp.server.limits.scheduling import Entrance, Sender, visitor
+from webapp.server.limits.scheduling import RequestPacer, Sender, visitor
 from webapp.server.site import Site
 
 
@@ -36,7 +36,7 @@ def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
         if path in MONITORING:
             return inner(environ, start_response)
         is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
-        limit = site.limits.holders_requests if site.sockets.holder_of(environ) else site.limits.requests
+        limit = site.limits.principals_requests if site.sockets.principal_of(environ) else site.limits.requests
         try:
             if is_polling and "sid" not in parse_qs(environ.get("QUERY_STRING", "")):
                 site.limits.count_polling(address)
@@ -52,7 +52,7 @@ def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
 
 def _apply_costs(app: Flask, site: Site) -> None:
     """Add the hooks that count each request, and make long ones take turns."""
-    entrance = Entrance(site.socketio.sleep)
+    pacer = RequestPacer(site.socketio.sleep)
 
     def cost() -> Cost:
         return getattr(app.view_functions.get(request.endpoint or ""), "cost", Cost(0))
@@ -67,10 +67,10 @@ def _apply_costs(app: Flask, site: Site) -> None:
         # Each size class is eight times as large as the one before.
         size_class = (request.content_length or 0).bit_length() // 3
         group = f"{request.path} {size_class}"
-        holder = site.sockets.holder_of(request.environ)
-        entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False), holder))
+        principal = site.sockets.principal_of(request.environ)
+        pacer.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False), principal))
         if Cost.OWN_LIMIT not in cost():
-            site.limits.count_request(address, holder)
+            site.limits.count_request(address, principal)
         if Cost.CREATES in cost():
             site.limits.count_created(address)
         if Cost.LONG in cost():

@@ -29,7 +29,7 @@ SESSION_S = 20
 
 # Everyone with an access token can send this much, whatever others at the same address do. Only the rest counts for the
 # address.
-PER_HOLDER = "5/second;150/minute"
+PER_PRINCIPAL = "5/second;150/minute"
 
 # If an address can store no more, each class still has this many megabytes for its events, and as many for its rooms.
 # So an address can't have any number of new classes.
@@ -213,7 +213,7 @@ class Limits:
         shared: Counters that all workers share, for a feature's own ``RateLimit``.
         sockets: The Socket.IO connections.
         requests: The requests in progress, including WebSockets.
-        holders_requests: The same for those with an access token, so that others at their address can't keep them out.
+        principals_requests: The same for people with an access token, so that strangers can't keep them out.
     """
 
     def __init__(self, settings: ServerSettings, clock: Callable[[], float] = time.time) -> None:
@@ -223,12 +223,12 @@ class Limits:
         self.shared = SharedCounters(settings.redis_url) if settings.redis_url else addresses
         self.sockets = OpenLimit(settings.connections)
         self.requests = OpenLimit(2 * settings.connections)
-        self.holders_requests = OpenLimit(settings.connections)
+        self.principals_requests = OpenLimit(settings.connections)
         self._bytes = RateLimit("too_much", settings.kilobytes, connections, 1_000)
         self._events = RateLimit("too_fast", settings.commands, connections)
         self._events_per_address = RateLimit("too_fast_together", settings.commands_per_address, addresses)
         self._requests = RateLimit("too_many_requests", settings.requests, addresses)
-        self._per_holder = RateLimit("holder", PER_HOLDER, addresses)
+        self._per_principal = RateLimit("principal", PER_PRINCIPAL, addresses)
         self._created = RateLimit("too_many_rooms", settings.new_rooms, self.shared)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
         self._stored_per_class = RateLimit("too_much_stored", STORED_PER_CLASS, addresses, 1_000_000)
@@ -236,11 +236,11 @@ class Limits:
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
-    def count_event(self, connection: str, address: str | None, size: int, holder: str = "") -> None:
+    def count_event(self, connection: str, address: str | None, size: int, principal: str = "") -> None:
         """Count a socket event of ``size`` bytes. Without an address, only the connection's own limits apply.
 
         Args:
-            holder: The sender, if they have an access token.
+            principal: The sender, if they have an access token.
 
         Raises:
             Refused: too_much, too_fast, or too_fast_together.
@@ -248,7 +248,7 @@ class Limits:
         self._bytes.hit(connection, size)
         self._events.hit(connection)
         # Refused requests have stopped above, so they don't count for others at the same address.
-        if address is not None and not self._counts_for(holder):
+        if address is not None and not self._counts_for(principal):
             self._events_per_address.hit(network(address))
 
     def floods(self, connection: str) -> bool:
@@ -264,13 +264,13 @@ class Limits:
         self._bytes.forget(connection)
         self._events.forget(connection)
 
-    def count_request(self, address: str, holder: str = "") -> None:
-        """Count an HTTP request, except for static files. For ``holder``, see ``count_event``.
+    def count_request(self, address: str, principal: str = "") -> None:
+        """Count an HTTP request, except for static files. For ``principal``, see ``count_event``.
 
         Raises:
             Refused: too_many_requests.
         """
-        if not self._counts_for(holder):
+        if not self._counts_for(principal):
             self._requests.hit(network(address))
 
     def count_polling(self, address: str) -> None:
@@ -302,12 +302,12 @@ class Limits:
         else:
             self._stored.count(network(address), size)
 
-    def _counts_for(self, holder: str) -> bool:
-        """Count a request for the holder of a token. Return False if there's none, or if it exceeds their allowance."""
-        if not holder:
+    def _counts_for(self, principal: str) -> bool:
+        """Count a request for a principal. Return False if there's none, or if it exceeds their allowance."""
+        if not principal:
             return False
         try:
-            self._per_holder.hit(holder)
+            self._per_principal.hit(principal)
         except Refused:
             return False
         return True

@@ -54,13 +54,13 @@ class Sender(Struct, frozen=True):
         address: The network that the request comes from.
         group: The same for similar requests. A lecture hall often has one address, so its groups take turns, too.
         has_left: Returns True if no one is waiting for the answer anymore.
-        holder: The owner of the request's access token, if it has one.
+        principal: The owner of the request's access token, if it has one.
     """
 
     address: str = ""
     group: str = ""
     has_left: Callable[[], bool] = lambda: False
-    holder: str = ""
+    principal: str = ""
 
 
 class Turn:
@@ -220,7 +220,7 @@ class FairLock:
             self._lock.release()
 
 
-class Entrance:
+class RequestPacer:
     """Lets the requests of an address begin one by one. Otherwise, a hundred short ones would run like a long one.
 
     Its groups take turns, so a request doesn't wait for the whole burst of another kind.
@@ -279,9 +279,9 @@ def visitor_address() -> str:
     return (visitor.get() or Sender()).address
 
 
-def visitor_holder() -> str:
+def visitor_principal() -> str:
     """Return the owner of the current request's access token, or ""."""
-    return (visitor.get() or Sender()).holder
+    return (visitor.get() or Sender()).principal
 
 
 class _Work(Struct):

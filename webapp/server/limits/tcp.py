@@ -77,19 +77,19 @@ class TcpConnection:
         return self._reservation.network
 
     @property
-    def holder(self) -> str:
+    def principal(self) -> str:
         """The owner of the current request's access token, or ""."""
-        return self._reservation.holder
+        return self._reservation.principal
 
-    def move(self, network: str, holder: str) -> None:
+    def move(self, network: str, principal: str) -> None:
         """Count its memory for the sender of the current request. Behind a proxy, only the headers say who that is."""
-        self._reservation.move(network, holder)
-        self._upload.move(network, holder)
+        self._reservation.move(network, principal)
+        self._upload.move(network, principal)
 
     def yield_control(self) -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""
         self.was_heard = True
-        account = self.holder or self.network
+        account = self.principal or self.network
         is_eager = time.process_time() - self._turn_began_s <= EAGER_WITHIN_S
         if is_eager or self._eager[account] > EAGER_IN_A_FLOOD:
             self._wait_for_turn(account)
@@ -172,7 +172,7 @@ class TcpConnection:
     def begin_websocket(self) -> None:
         """From now on, its session counts the connection itself, and its uploads are messages."""
         self.release()
-        self._upload = Reservation(self.memory, MESSAGE, self.network, self.holder)
+        self._upload = Reservation(self.memory, MESSAGE, self.network, self.principal)
 
     def begin_request(self) -> None:
         self._reservation.resize(self._request_bytes)

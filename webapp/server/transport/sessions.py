@@ -87,17 +87,17 @@ class Session(engineio.socket.Socket):
         self._is_admitted = True
 
     @property
-    def holder(self) -> str:
+    def principal(self) -> str:
         """The owner of its access token, or ""."""
-        return self._reservation.holder
+        return self._reservation.principal
 
-    def count_for(self, holder: str) -> None:
-        """Count its events and its memory toward the allowance of this holder, or of no one ("")."""
+    def count_for(self, principal: str) -> None:
+        """Count its events and its memory toward the allowance of this principal, or of no one ("")."""
         network = self._reservation.network
-        self._reservation.move(network, holder)
-        self._unread.move(network, holder)
+        self._reservation.move(network, principal)
+        self._unread.move(network, principal)
         if self._websocket:
-            self._websocket.move(network, holder)
+            self._websocket.move(network, principal)
 
     def _reserve(self, size: int) -> None:
         try:
@@ -165,19 +165,19 @@ class Session(engineio.socket.Socket):
             if self._limits.floods(self._key_for_others):
                 self.abort()
 
-    def count_event(self, address: str | None = None, holder: str = "") -> None:
+    def count_event(self, address: str | None = None, principal: str = "") -> None:
         """Count the event that has just arrived. Raises Refused like ``Limits.count_event``."""
         size = self._uncounted_bytes or 0
         self._uncounted_bytes = None
         try:
-            self._limits.count_event(self.sid, address, size, holder)
+            self._limits.count_event(self.sid, address, size, principal)
         except Refused as refused:
             if refused.code != "too_fast" or self._backlog_s < 1:
                 raise
             # They only arrive together because the server was slow.
             self._backlog_s -= 1
             self._limits.restart_shortest_window(self.sid)
-            self._limits.count_event(self.sid, address, 0, holder)
+            self._limits.count_event(self.sid, address, 0, principal)
 
     @property
     def floods(self) -> bool:
@@ -225,7 +225,7 @@ class Session(engineio.socket.Socket):
         if self.closed or self._is_aborted:
             return
         # A class that returns together leaves much garbage. That's no reason to drop one of its students.
-        count = self._unread.record if self.holder else self._unread.resize
+        count = self._unread.record if self.principal else self._unread.resize
         try:
             count(self._queued_bytes + self._sending_bytes + self._direct_bytes, self.abort)
         except Refused:

@@ -19,7 +19,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT, SOCKETS
 from webapp.server.limits.rates import Limits, network
-from webapp.server.limits.scheduling import Entrance, Sender, storage_allowance, visitor
+from webapp.server.limits.scheduling import RequestPacer, Sender, storage_allowance, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Handler, Policy
@@ -125,7 +125,7 @@ class Sockets:
         # create a Flask request for each event, which takes longer than most answers and needs garbage collection.
         socketio.server.on("*", self._on_any)
         # With pauses, the votes of a large class would take seconds.
-        self._entrance = Entrance(socketio.sleep, burst_pause_s=0)
+        self._pacer = RequestPacer(socketio.sleep, burst_pause_s=0)
         self._sessions: dict[str, Session] = socketio.server.eio.sockets
         self._adopt_sessions()
 
@@ -146,14 +146,14 @@ class Sockets:
     def beat_forever(self) -> None:
         beat_forever(self._sessions.values(), self.socketio.sleep)
 
-    def holder_of(self, environ: WSGIEnvironment) -> str:
+    def principal_of(self, environ: WSGIEnvironment) -> str:
         """Return the owner of a request's access token, or "". A polling client has sent it earlier."""
         if environ.get("PATH_INFO", "").startswith(SOCKETS):
             eio_sids = parse_qs(environ.get("QUERY_STRING", "")).get("sid", [""])
             session = self._sessions.get(eio_sids[0])
-            return session.holder if session else ""
+            return session.principal if session else ""
         token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer ")
-        return self._policy.holder(token) if token else ""
+        return self._policy.principal(token) if token else ""
 
     # Connect and disconnect
 
@@ -229,22 +229,22 @@ class Sockets:
         connection = self.connections.get(sid)
         if connection is not None:
             address = None if event in self.replies else connection.address
-            holder = self._holder(connection, event, args)
-            connection.socket.count_event(address, holder)
+            principal = self._principal(connection, event, args)
+            connection.socket.count_event(address, principal)
             # Otherwise, a lecture hall that's waiting to enter its class could leave no memory for loading it.
-            if connection.realm is None and holder:
-                connection.socket.count_for(holder)
+            if connection.realm is None and principal:
+                connection.socket.count_for(principal)
         if event == MALFORMED:
             raise Refused("malformed")
         if connection is None or event not in self.requests:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
         group = f"{connection.realm} {connection.role} {event}"
-        sender = Sender(network(connection.address), group, connection.has_left, connection.socket.holder)
+        sender = Sender(network(connection.address), group, connection.has_left, connection.socket.principal)
         if event in self.replies:
             visitor.set(sender)
         else:
-            self._entrance.enter(sender)
+            self._pacer.enter(sender)
         if sid not in self.connections:
             raise Refused("canceled")  # It has disconnected while it was waiting.
         handle = self._handlers[type(parsed)]
@@ -253,12 +253,12 @@ class Sockets:
         with storage_allowance(f"{connection.realm}/rooms"):
             return self._policy.answer(connection, event, parsed, handle)
 
-    def _holder(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
+    def _principal(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
         """Return whose rate limit an unchecked event counts for. If its request has a ``token``, that decides."""
         takes_token = "token" in self.requests.get(event, SocketRequest).__struct_fields__
         if takes_token and args and isinstance(args[0], dict):
-            return self._policy.holder(args[0].get("token"))
-        return connection.socket.holder
+            return self._policy.principal(args[0].get("token"))
+        return connection.socket.principal
 
 
 def _check_page_version() -> None:

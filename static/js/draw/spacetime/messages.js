@@ -64,7 +64,7 @@ export class MessageMarks {
     if (signature === this.crowdSignature) return;
     this.crowdSignature = signature;
     if (flights.length > CROWD) this.hairs.replaceChildren(...crowd(flights, viewport));
-    else if (isCrowded) this.hairs.replaceChildren(...hairs(flights, viewport));
+    else if (isCrowded) this.hairs.replaceChildren(...singlePathOf(flights, viewport));
     else this.hairs.replaceChildren();
   }
 
@@ -356,7 +356,7 @@ function endMark(points, ending, toItself) {
 }
 
 /** Draw all lines as one path. @param {Flight[]} flights @param {Viewport} viewport */
-function hairs(flights, viewport) {
+function singlePathOf(flights, viewport) {
   const lines = flights.map((flight) =>
     svgPath(pathOf(flight, viewport).points, sent(flight).source === sent(flight).target),
   );

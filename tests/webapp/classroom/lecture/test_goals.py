@@ -11,7 +11,7 @@ from webapp.classroom.model import commands as c
 from webapp.classroom.people.access import Access
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson, Player
-from webapp.lessons.ways import MOVES_MAX, Way, rehearse
+from webapp.lessons.solutions import MOVES_MAX, Moves, rehearse
 from webapp.runs.commands import RunClock
 from webapp.runs.replay import replay
 
@@ -54,16 +54,16 @@ def solve(hall: Hall, student: Access, moves: Sequence[Command], *, is_impossibl
     hall.do(student, c.HandInGoal(hall.state.live.step, is_impossible))
 
 
-def shown_way(hall: Hall) -> Way:
+def shown_solution(hall: Hall) -> Moves:
     hall.teach(c.ShowRun())
     view = hall.sees(hall.viewer)
     assert view.mode == "watch"
-    return convert(view.solution.moves, Way) if view.solution else []
+    return convert(view.solution.moves, Moves) if view.solution else []
 
 
 def start_over(hall: Hall, student: Access, step: str, *, show: bool = False) -> None:
     room = hall.site.rooms.begin(MAJORITY.opening(step, show=show), hall.id)
-    hall.classes.teaching.moved(student, None, room, is_new=True)
+    hall.classes.live_classes.moved(student, None, room, is_new=True)
 
 
 @pytest.mark.slow
@@ -79,7 +79,7 @@ def test_each_goal_is_tried_counted_and_shown_without_a_name(hall: Hall, lesson:
 
     # A real job gets the lesson as JSON.
     assert json.decode(json.encode(lesson.experiment), type=Experiment) == lesson.experiment
-    way = shown_way(hall)
+    way = shown_solution(hall)
     stage = hall.state.lectures.stage
     assert play(hall, stage, "teacher", way).has_met(*(task.id for task in step.tasks))
     public = json.encode([hall.sees(hall.viewer), hall.site.rooms.log(stage)]).decode()
@@ -94,7 +94,7 @@ def test_the_shortest_way_outlasts_a_restart_and_ends_with_its_step(hall: Hall) 
     hall.restart()
     solve(hall, fast, WAY)
     hall.restart()
-    assert shown_way(hall) == WAY
+    assert shown_solution(hall) == WAY
     hall.teach(c.GoToStep("read"))
     view = hall.sees(fast)
     assert (view.solution, view.run, view.scores, view.has_tried) == (None, None, [], False)
@@ -120,7 +120,7 @@ def test_a_way_is_shown_from_the_script_if_its_student_has_started_over(hall: Ha
     hall.teach(c.SetMode("solo"))
     start_over(hall, student, "write")
     solve(hall, student, WAY)
-    assert shown_way(hall) == WAY
+    assert shown_solution(hall) == WAY
     assert play(hall, hall.state.lectures.stage, "teacher", WAY).has_met("fewest")
 
 
@@ -133,7 +133,7 @@ def test_ways_that_are_too_long_or_depend_on_their_timing_count_but_are_not_show
         hall.site.rooms.submit(copy, sniper.actor, move)
     solve(hall, sniper, [])
     assert len(hall.sees(sniper).scores) == 2
-    assert shown_way(hall) == []
+    assert shown_solution(hall) == []
 
 
 @pytest.mark.parametrize("teachers_moves", [0, 1])
@@ -158,7 +158,7 @@ def test_the_console_shows_neither_typos_nor_a_students_own_words(hall: Hall) ->
     update = "UPDATE shop.orders SET cake = '{}' WHERE name = 'ada';"
     typed = ["Mia was here", "docker stop n3", "consistency all", update.format("Mia")]
     solve(hall, hall.join("Mia"), [EnterLine(text) for text in typed])
-    assert [line.text for line in shown_way(hall)] == ["docker stop n3", "consistency all", update.format("plum")]
+    assert [line.text for line in shown_solution(hall)] == ["docker stop n3", "consistency all", update.format("plum")]
 
 
 @pytest.mark.parametrize(
@@ -183,7 +183,7 @@ def test_the_try_at_an_impossible_goal_is_about_as_long_as_the_lessons(hall: Hal
     tries = [script[-1:], [Crash("n1"), Restart("n1")] * 5 + script, script]
     for student, moves in zip(hall.fill(3), tries, strict=True):
         solve(hall, student, moves, is_impossible=True)
-    assert shown_way(hall) == script
+    assert shown_solution(hall) == script
 
 
 def test_a_long_try_comes_before_a_single_move(hall: Hall) -> None:
@@ -192,7 +192,7 @@ def test_a_long_try_comes_before_a_single_move(hall: Hall) -> None:
     long_try = [Crash("n1"), Restart("n1")] * 5 + [read]
     for student, moves in zip(hall.fill(2), [[read], long_try], strict=True):
         solve(hall, student, moves, is_impossible=True)
-    assert shown_way(hall) == long_try
+    assert shown_solution(hall) == long_try
 
 
 def test_a_prediction_stays_open_while_students_try_the_goal_that_answers_it(hall: Hall) -> None:

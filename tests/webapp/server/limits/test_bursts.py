@@ -9,12 +9,12 @@ from tests.support import ROOT
 
 BURST = """
 import threading, time
-from webapp.server.limits.scheduling import Entrance, FairLock, Sender, visitor
+from webapp.server.limits.scheduling import RequestPacer, FairLock, Sender, visitor
 
-entrance, lock = Entrance(time.sleep), FairLock()
+pacer, lock = RequestPacer(time.sleep), FairLock()
 
 def without_waiting(group):
-    entrance.enter(Sender("campus", group))
+    pacer.enter(Sender("campus", group))
     answered.append(group)
 
 def with_database(group):
@@ -32,7 +32,7 @@ for answer in (without_waiting, with_database):
     assert answered.index("hand-in") <= 3, (answer, answered.index("hand-in"))
 
 def from_address(address, group):
-    entrance.enter(Sender(address, group))
+    pacer.enter(Sender(address, group))
     answered.append(address)
 
 answered = []

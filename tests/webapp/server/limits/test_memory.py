@@ -24,12 +24,12 @@ from webapp.server.memory import (
 MB = 1_000_000
 
 
-def fill(memory: Memory, purpose: Purpose, network: str = "here", holder: str = "") -> list[Reservation]:
+def fill(memory: Memory, purpose: Purpose, network: str = "here", principal: str = "") -> list[Reservation]:
     """Reserve 100 kB at a time until that's refused."""
     made: list[Reservation] = []
     with pytest.raises(Refused, match="memory_full"):  # noqa: PT012
         for _ in range(10_000):
-            reservation = Reservation(memory, purpose, network, holder)
+            reservation = Reservation(memory, purpose, network, principal)
             reservation.resize(100_000)
             made.append(reservation)
     return made
@@ -48,10 +48,10 @@ def test_rooms_leave_space_for_sockets_and_those_for_requests() -> None:
     assert len(fill(memory, ROOM, "elsewhere")) > 400
 
 
-def test_a_holder_has_an_allowance_and_no_more() -> None:
+def test_a_principal_has_an_allowance_and_no_more() -> None:
     memory = Memory(400)
     fill(memory, REQUEST)
-    assert [len(fill(memory, REQUEST, holder=holder)) for holder in ("Mia", "Mia", "Ben")] == [3, 0, 3]
+    assert [len(fill(memory, REQUEST, principal=principal)) for principal in ("Mia", "Mia", "Ben")] == [3, 0, 3]
 
 
 def test_the_oldest_evictable_things_of_the_same_network_make_room() -> None:
@@ -119,7 +119,7 @@ def test_made_up_students_cannot_take_more_than_a_quarter_of_the_server(classes:
     memory = Memory(400)
     for purpose in (ROOM, SOCKET, REQUEST):
         for student in range(1_000):
-            fill(memory, purpose, holder=f"{student % classes}/{student}")
+            fill(memory, purpose, principal=f"{student % classes}/{student}")
     assert 60 * MB < memory.held < 85 * MB
     assert Reservation(memory, ROOM, "elsewhere").fits(3 * MB)
 
@@ -130,7 +130,7 @@ def test_the_rooms_of_a_hall_have_a_limit_and_leave_enough_for_its_teacher_and_i
         Reservation(memory, SOCKET, "here", f"students/{student}").resize(70_000)
         Reservation(memory, CLASS_ROOM, "here", f"students/{student}").resize(170_000)
     for student in range(490):
-        fill(memory, CLASS_ROOM, holder=f"students/{student}")
+        fill(memory, CLASS_ROOM, principal=f"students/{student}")
     assert memory.held < 140 * MB
     assert Reservation(memory, CLASS_ROOM, "here", "teachers/teacher").fits(3 * MB)
     assert len(fill(memory, SOCKET)) > 30
@@ -165,11 +165,11 @@ def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
 def test_a_class_can_hand_in_when_others_have_taken_the_allowances() -> None:
     memory = Memory(400)
     for student in range(1_000):
-        fill(memory, REQUEST, holder=f"made up/{student}")
+        fill(memory, REQUEST, principal=f"made up/{student}")
         # It costs nothing to keep a request waiting, so that gets no reserve.
         stalled = Reservation(memory, REQUEST, "here", f"{student}/teacher")
         stalled.resize(100_000, stalled.release)
-    assert [len(fill(memory, REQUEST, holder=holder)) for holder in ("real/Mia", "real/Ben")] == [1, 0]
+    assert [len(fill(memory, REQUEST, principal=principal)) for principal in ("real/Mia", "real/Ben")] == [1, 0]
     assert Reservation(memory, BODY, "here", "real/Mia").fits(150_000)
 
 

@@ -38,14 +38,16 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> ManualTime:
     return clock
 
 
-def holding(memory: Memory, size: int, purpose: Purpose = ROOM, holder: str = "", network: str = "here") -> Reservation:
-    reservation = Reservation(memory, purpose, network, holder)
+def holding(
+    memory: Memory, size: int, purpose: Purpose = ROOM, principal: str = "", network: str = "here"
+) -> Reservation:
+    reservation = Reservation(memory, purpose, network, principal)
     reservation.record(size)
     return reservation
 
 
 @pytest.mark.parametrize(
-    ("purpose", "holder", "others", "margin", "most"),
+    ("purpose", "principal", "others", "margin", "most"),
     [
         (ROOM, "", [], 0, 10_360_000),
         (ROOM, "a/Mia", [(MB,)], 0.24, 6 * MB),
@@ -69,10 +71,10 @@ def holding(memory: Memory, size: int, purpose: Purpose = ROOM, holder: str = ""
     ],
 )
 def test_how_far_a_reservation_can_grow(
-    purpose: Purpose, holder: str, others: list[tuple], margin: float, most: int
+    purpose: Purpose, principal: str, others: list[tuple], margin: float, most: int
 ) -> None:
     memory = Memory(100)
-    reservation = holding(memory, 1_000, purpose, holder)
+    reservation = holding(memory, 1_000, purpose, principal)
     for other in others:
         holding(memory, *other)
     first_refused = bisect_left(range(100 * MB), 1, key=lambda size: not reservation.fits(size, margin))

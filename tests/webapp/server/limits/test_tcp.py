@@ -65,9 +65,9 @@ def test_a_sender_only_counts_until_the_end_of_the_request(connection: TcpConnec
     connection.move("there", "")
     assert connection.memory.in_use("there") == BUSY + 10
     connection.move("there", "Mia")
-    assert (connection.network, connection.holder) == ("there", "Mia")
+    assert (connection.network, connection.principal) == ("there", "Mia")
     connection.reserve_while_idle()
-    assert (connection.network, connection.holder) == ("here", "")
+    assert (connection.network, connection.principal) == ("here", "")
 
 
 @pytest.mark.parametrize(
@@ -130,18 +130,18 @@ def test_a_turn_of_tiny_chunks_closes_the_connection(connection: TcpConnection) 
     ("others", "between_s", "pauses_s"),
     [(0, 0, []), (7, 0, []), (8, 0, [0.003]), (9, 0.004, [0.006]), (100, 0.006, []), (101, 1, [0.282, 0.282])],
 )
-@pytest.mark.parametrize("holder", ["", "Mia"])
+@pytest.mark.parametrize("principal", ["", "Mia"])
 def test_eager_connections_make_each_other_pause(
-    monkeypatch: pytest.MonkeyPatch, holder: str, others: int, between_s: float, pauses_s: list[float]
+    monkeypatch: pytest.MonkeyPatch, principal: str, others: int, between_s: float, pauses_s: list[float]
 ) -> None:
     clock = ManualTime()
     waits_s: list[float] = []
     monkeypatch.setattr(tcp, "time", clock)
     monkeypatch.setattr(tcp, "threading", SimpleNamespace(Event=lambda: SimpleNamespace(wait=waits_s.append)))
-    eager = Counter([holder or "here"] * others)
+    eager = Counter([principal or "here"] * others)
     before = dict(eager)
     connection = TcpConnection(NotingSocket(), Memory(), "here", eager)
-    connection.move("here", holder)
+    connection.move("here", principal)
 
     connection.yield_control()
     clock.now_s += between_s

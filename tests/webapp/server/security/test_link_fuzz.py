@@ -27,7 +27,7 @@ from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
 from webapp.player.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.requests import Unpack
-from webapp.runs.replay import blaming_lines, pack, replay, unpack
+from webapp.runs.replay import numbering_refusals, pack, replay, unpack
 from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
 from webapp.server.jobs import Answer, Job
 from webapp.server.requests import invalid, parse
@@ -98,7 +98,7 @@ def with_holes(value: Any) -> Iterator[Any]:
 def read_link(*lines: str) -> None:
     packed = base64.urlsafe_b64encode(zlib.compress("\n".join(lines).encode(), 1)).rstrip(b"=").decode()
     row, entries = unpack(parse(Unpack, ({"packed": packed},)).packed)
-    with blaming_lines(entries) as numbered:
+    with numbering_refusals(entries) as numbered:
         replay(row, numbered, work_max=1_000)
 
 

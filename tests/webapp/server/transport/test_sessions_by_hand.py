@@ -74,7 +74,7 @@ def test_a_session_is_evictable_until_it_is_admitted(session: Session, memory: M
     session.admit()
     assert memory.in_use("here") == POLLING
     session.count_for("Mia")
-    assert (session.holder, memory.in_use("here")) == ("Mia", 0)
+    assert (session.principal, memory.in_use("here")) == ("Mia", 0)
 
 
 @pytest.mark.parametrize(("is_upgraded", "copies"), [(False, 0), (True, 3)])
@@ -101,11 +101,11 @@ def test_too_many_waiting_bytes_end_a_session(session: Session, monkeypatch: pyt
         assert session.closed == is_closed
 
 
-@pytest.mark.parametrize("holder", ["", "Mia"])
-def test_only_a_stranger_is_dropped_for_lack_of_memory(session: Session, holder: str) -> None:
-    session.count_for(holder)
+@pytest.mark.parametrize("principal", ["", "Mia"])
+def test_only_a_stranger_is_dropped_for_lack_of_memory(session: Session, principal: str) -> None:
+    session.count_for(principal)
     session.count_direct(2_000_000)
-    assert session.closed == (not holder)
+    assert session.closed == (not principal)
 
 
 @pytest.mark.parametrize(("end", "rest"), [(Session.close, ["4hello", "1"]), (Session.abort, [])])
@@ -179,7 +179,7 @@ def test_a_handled_message_is_let_go(
         return memory.held < before
 
     assert upgrade(session, connection, frees_memory) == is_upgraded
-    assert (packet.data, connection.holder) == (None, "Mia")
+    assert (packet.data, connection.principal) == (None, "Mia")
     assert connection.socket.timeouts == [None] * is_upgraded
 
 

@@ -1,7 +1,7 @@
-"""The ways that students find to a lesson's goal. Pure.
+"""Students' solutions to a lesson's goal. Pure.
 
-A *way* is a list of moves without their times. A class watches it one move at a time, each after the one before has
-finished. The lesson's later texts were checked for such runs (see maps.py).
+A *solution* is a list of moves without their times. A class watches it one move at a time, each after the one before
+has finished. The lesson's later texts were checked for such runs (see maps.py).
 """
 
 import re
@@ -23,9 +23,9 @@ from webapp.runs.replay import Checkpoint
 from webapp.runs.run import Run
 from webapp.store.log_store import Entry, RoomRow
 
-Way: TypeAlias = list[Command]
+Moves: TypeAlias = list[Command]
 
-# A longer way counts, but no class wants to watch it.
+# A longer solution counts, but no class wants to watch it.
 MOVES_MAX = 30
 BYTES_MAX = 3_000
 
@@ -39,7 +39,7 @@ def has_reached(run: Run, step: LessonStep) -> bool:
     return all(state is not None and state.done_us is not None for state in states)
 
 
-def way_from(start: Checkpoint, step: LessonStep, row: RoomRow, entries: list[Entry]) -> Way | None:
+def solution_in(start: Checkpoint, step: LessonStep, row: RoomRow, entries: list[Entry]) -> Moves | None:
     """Return the moves that a log adds to a start. None: it has another start, or a move that the step forbids."""
     if (row.scenario, row.seed) != (start.row.scenario, start.row.seed):
         return None
@@ -50,7 +50,7 @@ def way_from(start: Checkpoint, step: LessonStep, row: RoomRow, entries: list[En
 
     allowed = step.commands
     settings = settings_of(start.run)
-    way = []
+    solution = []
     for _, command in moves[len(earlier) :]:
         move = without_current(command, settings)
         if move == Configure():
@@ -59,39 +59,39 @@ def way_from(start: Checkpoint, step: LessonStep, row: RoomRow, entries: list[En
             return None
         if isinstance(move, Configure):
             settings |= named(move)
-        way.append(move)
-    return way
+        solution.append(move)
+    return solution
 
 
-def as_proof(way: Sequence[object]) -> str:
-    """Return a way as JSON, or "" if it's too long to show."""
-    encoded = json.encode(way)
-    return encoded.decode() if len(way) <= MOVES_MAX and len(encoded) <= BYTES_MAX else ""
+def as_proof(solution: Sequence[object]) -> str:
+    """Return a solution as JSON, or "" if it's too long to show."""
+    encoded = json.encode(solution)
+    return encoded.decode() if len(solution) <= MOVES_MAX and len(encoded) <= BYTES_MAX else ""
 
 
-def rehearse(start: Player, step: LessonStep, way: Way, tasks: Sequence[str]) -> Way | None:
-    """Return a way as a class would watch it, or None if it doesn't meet these tasks then.
+def rehearse(start: Player, step: LessonStep, solution: Moves, tasks: Sequence[str]) -> Moves | None:
+    """Return a solution as a class would watch it, or None if it doesn't meet these tasks then.
 
     At the console, it loses its needless lines, such as typos. A line with the student's own words could give their
     name away, so one of the lesson's takes its place.
     """
-    if not _works(start, way, tasks):
+    if not _works(start, solution, tasks):
         return None
     lesson_texts = {text for line in step.lines for text in _free_texts(line.text)}
-    for place, move in reversed(list(enumerate(way))):
+    for place, move in reversed(list(enumerate(solution))):
         if not isinstance(move, EnterLine):
             continue
         has_own_words = not lesson_texts.issuperset(_free_texts(move.text))
         # Without tasks, every line would be needless.
-        options: list[Way] = [[]] if tasks or has_own_words else []
+        options: list[Moves] = [[]] if tasks or has_own_words else []
         lines = step.lines if has_own_words else [move]
         options.extend([line] for line in lines)
-        edits = [way[:place] + option + way[place + 1 :] for option in options]
+        edits = [solution[:place] + option + solution[place + 1 :] for option in options]
         edited = next((edit for edit in edits if _works(start, edit, tasks)), None)
         if edited is None:
             return None
-        way = edited
-    return way
+        solution = edited
+    return solution
 
 
 def _free_texts(line: str) -> list[str]:
@@ -103,8 +103,8 @@ def _free_texts(line: str) -> list[str]:
     return _FREE_TEXT.findall(line)
 
 
-def _works(start: Player, way: Way, tasks: Sequence[str]) -> bool:
+def _works(start: Player, solution: Moves, tasks: Sequence[str]) -> bool:
     try:
-        return fork(start).follow(way, tasks, THINK_S)
+        return fork(start).follow(solution, tasks, THINK_S)
     except Refused:
         return False
