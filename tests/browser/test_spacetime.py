@@ -1,4 +1,4 @@
-"""The space-time diagram with a mouse and on a phone. tests/page/rooms/spacetime.test.js checks what it draws."""
+"""The space-time diagram with a mouse and on a phone. tests/page/draw/spacetime.test.js checks what it draws."""
 
 import re
 

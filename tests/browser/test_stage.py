@@ -1,4 +1,4 @@
-"""The stage with a mouse, and on screens of different sizes. tests/page/rooms/stage.test.js checks what it shows."""
+"""The stage with a mouse, and on screens of different sizes. tests/page/draw/stage.test.js checks what it shows."""
 
 import random
 import re

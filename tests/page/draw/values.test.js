@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { STYLES } from "../../../static/js/model/values.js";
+import { Palette, STYLES } from "../../../static/js/model/values.js";
 import { useDocument } from "../../support/page/runs.js";
 
 const document = useDocument();
@@ -79,4 +79,24 @@ test("each style has its own shape, and it's one without a meaning on the stage"
   const neutral = ["bowl", "circle", "clover", "diamond", "drop", "heart", "leaf", "square", "star", "triangle"];
   assert.deepEqual(Object.keys(SHAPES).sort(), neutral);
   assert.equal(new Set(Object.values(SHAPES)).size, STYLES);
+});
+
+test("values on screen differ, and keep their style while they're there", () => {
+  const palette = new Palette();
+  const styles = (texts) => {
+    palette.show(new Set(texts));
+    return texts.map((text) => palette.styleOf(text));
+  };
+  assert.deepEqual(styles(["apple", "plum", "∅"]), [0, 1, "deleted"]);
+  // These two prefer the same style. They keep theirs in another run, where they come in the other order.
+  const [nut, pear] = styles(["nut", "pear"]);
+  const next = new Palette();
+  next.show(new Set(["pear", "nut"]));
+  assert.deepEqual([next.styleOf("nut"), next.styleOf("pear")], [nut, pear]);
+  const many = Array.from({ length: 40 }, (_, i) => `w${i}`);
+  const first = styles(many.slice(0, 10));
+  assert.deepEqual(first.toSorted(), [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  const all = styles(["apple", ...many]);
+  assert.equal(new Set(all).size, 41);
+  assert.deepEqual(all.slice(1, 11), first);
 });

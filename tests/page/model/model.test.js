@@ -8,7 +8,7 @@ import { counted, requestOf } from "../../../static/js/model/quorums.js";
 import { progress, sceneAt } from "../../../static/js/model/scene.js";
 import { talliesOf } from "../../../static/js/model/statistics.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
-import { changesOf, timelineOf } from "../../support/page/runs.js";
+import { changesOf, joinedAt, timelineOf } from "../../support/page/runs.js";
 
 /** What's visible apart from past operations, which a snapshot doesn't have. */
 function visible(timeline, at_us) {
@@ -24,22 +24,8 @@ function visible(timeline, at_us) {
   };
 }
 
-/** A timeline that starts with a snapshot, like that of a viewer who joins at this moment. */
-function joinedAt(changes, at_us) {
-  const state = new Map();
-  for (const change of changes)
-    if (change.at_us <= at_us && change.kind !== "note") state.set(`${change.kind} ${change.id}`, change);
-  const timeline = new Timeline();
-  timeline.begin(
-    [...state.values()].filter(({ fields }) => fields),
-    at_us,
-  );
-  timeline.append(changes.filter((change) => change.at_us > at_us));
-  return timeline;
-}
-
-test("latecomers see what everyone else sees, and a partition stays visible until it heals", () => {
-  const changes = changesOf("partition");
+test("latecomers see what everyone else sees, and a partition stays visible until it heals", async () => {
+  const changes = await changesOf("partition");
   const all = new Timeline();
   all.append(changes);
   const [cut_us, healed_us] = all.versions("partition", "partition").map(({ at_us }) => at_us);
@@ -67,8 +53,8 @@ test("latecomers see what everyone else sees, and a partition stays visible unti
     assert.deepEqual(visible(late, at_us), visible(all, at_us));
 });
 
-test("the timeline knows what was in flight at any moment, and forgets only the past", () => {
-  const changes = changesOf("partition");
+test("the timeline knows what was in flight at any moment, and forgets only the past", async () => {
+  const changes = await changesOf("partition");
   const timeline = new Timeline();
   timeline.append(changes);
   const moments = [...new Set(timeline.moments)];
@@ -85,7 +71,7 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
     assert.equal(timeline.momentBefore(at_us), moments[i - 1] ?? null);
   }
   const middle_us = moments[moments.length >> 1];
-  const whole = timelineOf("partition");
+  const whole = await timelineOf("partition");
   timeline.forget(middle_us);
   assert.ok(timeline.size < whole.size);
   for (const at_us of moments.filter((moment) => moment >= middle_us)) {
@@ -94,11 +80,11 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
   }
 });
 
-test("answers add up to the state that the engine reports at the outcome, and a repeated one doesn't count", () => {
+test("answers add up to the state that the engine reports at the outcome, and a repeated one doesn't count", async () => {
   for (const scenario of ["partition", "coordinator-dies", "last-seat-with-paxos"]) {
     const timeline = new Timeline();
     let compared = 0;
-    for (const change of changesOf(scenario)) {
+    for (const change of await changesOf(scenario)) {
       const { kind, id, fields } = change;
       const earlier = timeline.at(kind, id, Infinity);
       if (fields?.code === "quorum_reached" && fields.have > 0 && earlier?.have === fields.have) {
@@ -182,8 +168,8 @@ test("the past plays until it's live", () => {
   assert.deepEqual([playhead.now(), playhead.isLive], [20_000, true]);
 });
 
-test("totals and quorums agree with the operations", () => {
-  const timeline = timelineOf("partition");
+test("totals and quorums agree with the operations", async () => {
+  const timeline = await timelineOf("partition");
   for (const at_us of [5000, 15_000, timeline.until_us]) {
     const operations = timeline.operationsBy(at_us, 1000);
     const tally = talliesOf(timeline).by(at_us);

@@ -15,8 +15,8 @@ test("a long wait gets no more room than a short one, and every moment can still
     assert(Math.abs(scale.momentAt(scale.positionOf(at_us)) - at_us) < 0.001);
 });
 
-test("after a minute of reading, the moves still fill most of the slider", () => {
-  const timeline = timelineOf("partition");
+test("after a minute of reading, the moves still fill most of the slider", async () => {
+  const timeline = await timelineOf("partition");
   const range = { from_us: 0, to_us: 60_000_000 };
   const scale = SliderScale.withShortWaits(range, timeline);
   assert(scale.positionOf(movesOf(timeline).at(-1) ?? 0) > range.to_us / 2);

@@ -1,11 +1,7 @@
-/** Counters and sets on the page: their buttons, their values, and what the caption says about them. */
+/** Counters and sets on the page: their buttons. ../draw/datatypes.test.js has their values. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkCaption, readStage } from "../../support/page/claims.js";
-import { incidentRun, openPage, runAt } from "../../support/page/page.js";
-
-/** The width of a letter, on a page that has no canvas to measure it. */
-const LETTER_EMS = 0.56;
+import { openPage, runAt } from "../../support/page/page.js";
 
 const CRDT_CART = [
   [0, { type: "configure", datatype: "set", latency: "EVEN" }],
@@ -15,67 +11,6 @@ const CRDT_CART = [
   [8, { type: "add_item", client: "B", key: "x", value: "plum" }],
   [12, { type: "read", client: "A", key: "x" }],
 ];
-
-for (const [run, headline, values] of [
-  [
-    () => runAt(15, [], { scenario: "cart-siblings" }),
-    "Ada reads apple plum: apple is back",
-    ["apple plum", "empty by Ada"],
-  ],
-  [() => runAt(15, CRDT_CART), "Ada reads plum", ["plum"]],
-  [() => incidentRun("counted-twice"), "Ben reads 2: an increment counted twice", ["2"]],
-  [() => incidentRun("lost-items"), "Ben reads plum: apple is missing", ["plum"]],
-])
-  test(`a run ends with “${headline}”`, async () => {
-    const page = await openPage(await run());
-    await page.reads("#caption .headline", headline);
-    const stage = readStage(page.one("#stage"));
-    assert.deepEqual(stage.nodes[0].values, values);
-    assert.deepEqual(checkCaption(page.one("#caption"), stage).wrong, []);
-  });
-
-test("an item has one color in its changes and in the set, and no sign after a verb", async () => {
-  const addGrape = { type: "add_item", client: "A", key: "x", value: "grape" };
-  const commands = [CRDT_CART[0], [0, addGrape], [4, { type: "read", client: "B", key: "x" }]];
-  const page = await openPage(await runAt(8, commands));
-  await page.shows("#stage .client[data-client=A]", /added\s*grape/);
-  const colorIn = (selector) => page.one(`#stage ${selector} .item [data-color]`).dataset.color;
-  assert.notEqual(colorIn("[data-node=n1]"), "none");
-  assert.equal(colorIn("[data-node=n1]"), colorIn(".client[data-client=B]"));
-});
-
-test("a set's items are apart, and a socket drops its check mark before a set touches its edge", async () => {
-  const page = await openPage(await runAt(15, CRDT_CART));
-  const { first: stage } = page.app.parts.find((part) => part.first);
-  const numbers = (element, ...names) => names.map((name) => Number(element.getAttribute(name)));
-  for (let width = 480; width <= 900; width += 10) {
-    stage.size = { width, height: 260 };
-    stage.refresh();
-    const [a, b] = page.all("#stage [data-node=n1] .item rect").map((box) => numbers(box, "x", "y", "width", "height"));
-    assert.ok(Math.max(b[0] - a[0] - a[2], b[1] - a[1] - a[3]) > 2.2, `the items at ${width}`);
-    const socket = page.all("#stage .socket[data-status=counted]")[0];
-    const [left, room] = numbers(socket.querySelector("rect"), "x", "width");
-    const text = socket.querySelector("text");
-    const [middle, size] = numbers(text, "x", "font-size");
-    assert.ok(middle + (text.textContent.length * LETTER_EMS * size) / 2 < left + room - 1, `the socket at ${width}`);
-  }
-});
-
-test("the requests of an increment have its color", async () => {
-  const counter = [0, { type: "configure", datatype: "counter", latency: "EVEN" }];
-  const page = await openPage(
-    await runAt(0.5, [counter, [0, { type: "increment", client: "B", key: "x", amount: 2 }]]),
-  );
-  await page.shows("#stage .client[data-client=B]", /\+2/);
-  const colorIn = (selector) => page.one(`#stage ${selector} [data-color]`).dataset.color;
-  assert.equal(colorIn("[data-message=m1] >"), colorIn(".client[data-client=B]"));
-});
-
-test("if clients write whole sets, the caption doesn't call that a change", async () => {
-  const siblings = [0, { type: "configure", datatype: "set", merge: "siblings", latency: "EVEN" }];
-  const page = await openPage(await runAt(4, [siblings, CRDT_CART[1]]));
-  await page.reads("#caption .headline", "Ada’s whole new value is OK");
-});
 
 test("a card adds an item that the set lacks, and removes one that it has", async () => {
   const page = await openPage(await runAt(15, CRDT_CART));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkCaption, readStage } from "../../support/page/claims.js";
-import { incidentRun, openPage, runAt, until } from "../../support/page/page.js";
+import { openPage, runAt, until } from "../../support/page/page.js";
 
 const STORY = { scenario: "deleted-value-returns" };
 const DAY_US = 86_400_000_000;
@@ -17,28 +17,6 @@ async function says(page, headline) {
 test("a beginner's sandbox has nothing about tombstones", async () => {
   const page = await openPage();
   assert.equal(page.all("#upkeep, #how-ttl-row, .stage-actions [data-do=delete]").length, 0);
-});
-
-test("the story shows the time left, the purge, and the value that comes back", async () => {
-  const page = await openPage(await runAt(26, [], STORY));
-  await until(() => page.app.view.timeline.from_us === 0);
-  const seek = (ms) => {
-    page.app.playhead.seek(ms * 1000);
-    page.app.redraw();
-  };
-  seek(8);
-  await page.shows("[data-node=n1]", /10 days left/);
-  seek(10);
-  await says(page, "n1 and n2 purge their tombstones");
-  assert.match(page.text("#caption .detail"), /n3 still has a value/);
-  await page.shows("[data-node=n1]", /purged/);
-  seek(14);
-  await says(page, "n3 is back");
-  assert.equal(page.text("#caption .detail"), "n1 and n2 have purged their tombstones.");
-  await page.shows("[data-node=n3]", /was deleted/);
-  seek(21);
-  await says(page, "plum v1 is back on n1 and n2");
-  await page.shows("[data-node=n2]", /was deleted/);
 });
 
 test("after a purge, the tables and the inspector say the same as the stage", async () => {
@@ -84,17 +62,6 @@ test("a value with a TTL shows its time, and expires", async () => {
   await page.command({ type: "skip_time", duration_us: DAY_US });
   await says(page, "The value expires on n1, n2, n3, n4, and n5");
   await page.shows("[data-node=n1]", /9 days left/);
-});
-
-test("a read that an old tombstone wins doesn't claim that no node had the new value", async () => {
-  const page = await openPage(await incidentRun("old-tombstone"));
-  await page.shows("#caption .headline", /which is stale/);
-  assert.match(page.text("#caption .detail"), /The later write, pear, has a lower version/);
-});
-
-test("a read of a value that came back names the purge as its cause", async () => {
-  const page = await openPage(await incidentRun("deleted-row-returns"));
-  await page.shows("#caption .detail", /^n1 and n2 had already purged the tombstone t=6/);
 });
 
 test("with Cassandra, a stale read names the replicas that left out their old tombstone", async () => {

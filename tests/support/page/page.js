@@ -6,12 +6,14 @@
  * real browser (tests/browser).
  */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
 import { Browser, PropertySymbol, Storage } from "happy-dom";
 import "./svg_style.js";
 import { closeLater } from "./closing.js";
+import { Elements, hasText, textOf } from "./elements.js";
+import { ask } from "./engine.js";
 import { drawLessOften } from "./frames.js";
+
+export { textOf };
 
 /** The server's address. It ends in a slash. */
 export const SERVER = process.env.TEST_SERVER ?? "";
@@ -79,9 +81,10 @@ export async function until(condition) {
   }
 }
 
-export class Page {
+export class Page extends Elements {
   /** @param {Page} [profile] */
   constructor(profile) {
+    super();
     /** Errors on the page. @type {string[]} */
     this.errors = [];
     /** The announcements for screen readers so far. @type {string[]} */
@@ -150,6 +153,10 @@ export class Page {
     return this.window.document;
   }
 
+  get root() {
+    return this.document;
+  }
+
   /** The page's App (static/js/app.js). */
   get app() {
     return this.window.quorumscope;
@@ -160,34 +167,10 @@ export class Page {
     return this.app.view?.scene;
   }
 
-  /** All elements that a user could see, as far as the HTML says. @param {string} selector @returns {any[]} */
-  all(selector) {
-    return [...this.document.querySelectorAll(selector)].filter(isShown);
-  }
-
-  /** The only element that a user could see. @param {string} selector @param {string} [text] a part of its text */
-  one(selector, text = "") {
-    const matches = this.all(selector).filter((element) => textOf(element).includes(text));
-    assert.equal(matches.length, 1, `${matches.length} elements match ${selector} “${text}”`);
-    return matches[0];
-  }
-
-  /** The texts of all visible elements. @param {string} selector */
-  texts(selector) {
-    return this.all(selector).map(textOf);
-  }
-
-  /** @param {string} selector */
-  text(selector) {
-    return textOf(this.one(selector));
-  }
-
   /** Wait until a visible element has a text. @param {string} selector @param {string | RegExp} text a part of it */
   async shows(selector, text) {
-    const has = (/** @type {string} */ actual) =>
-      typeof text === "string" ? actual.includes(text) : text.test(actual);
     try {
-      await until(() => this.texts(selector).some(has));
+      await until(() => this.texts(selector).some(hasText(text)));
     } catch {
       assert.fail(`${selector} never showed “${text}”, but ${JSON.stringify(this.texts(selector))}`);
     }
@@ -195,9 +178,9 @@ export class Page {
 
   /** Wait for an announcement, and return it. @param {string | RegExp} text a part of it */
   async announces(text) {
-    const has = (/** @type {string} */ actual) =>
-      typeof text === "string" ? actual.includes(text) : text.test(actual);
-    return until(() => this.announced.findLast(has)).catch(() => assert.fail(`“${text}” isn't in: ${this.announced}`));
+    return until(() => this.announced.findLast(hasText(text))).catch(() =>
+      assert.fail(`“${text}” isn't in: ${this.announced}`),
+    );
   }
 
   /** Wait until the only visible element has exactly this text. @param {string} selector @param {unknown} text */
@@ -275,14 +258,7 @@ export class Page {
  * @returns {Promise<string>}
  */
 export async function runAt(until_ms, commands = [], start = {}) {
-  if (!packing) {
-    const started = spawn(process.env.PYTHON ?? "python", ["-m", "tests.support.page.links"], {
-      stdio: ["pipe", "pipe", "inherit"],
-    });
-    packing = { requests: started.stdin, links: createInterface(started.stdout)[Symbol.asyncIterator]() };
-  }
-  packing.requests.write(`${JSON.stringify({ until_ms, commands, ...start })}\n`);
-  return (await packing.links.next()).value;
+  return `run#${await ask("link", { until_ms, commands, ...start })}`;
 }
 
 /**
@@ -290,28 +266,6 @@ export async function runAt(until_ms, commands = [], start = {}) {
  * @param {string} name
  */
 export const incidentRun = (name) => runAt(0, [], { incident: name });
-
-/**
- * The process that makes links. It ends with this one.
- * @type {{ requests: import("node:stream").Writable, links: AsyncIterator<string> } | undefined}
- */
-let packing;
-
-/** @param {any} element */
-export function textOf(element) {
-  return element.textContent.replace(/\s+/g, " ").trim();
-}
-
-/** @param {any} element */
-function isShown(element) {
-  for (let ancestor = element; ancestor; ancestor = ancestor.parentElement) {
-    if (ancestor.hidden || ancestor.hasAttribute("hidden")) return false;
-    const parent = ancestor.parentElement;
-    if (parent?.localName === "details" && !parent.open && ancestor.localName !== "summary") return false;
-    if (ancestor.localName === "dialog" && !ancestor.open) return false;
-  }
-  return true;
-}
 
 /** What happy-dom doesn't have. @param {any} window */
 function fillGaps(window) {

@@ -1,73 +1,82 @@
-/**
- * Test the page's modules directly, without a page or a server: runs of the real engine, and a document to draw in.
- *
- * @typedef {import("../../../static/js/model/timeline.js").Timeline} Timeline
- */
-import { execFileSync } from "node:child_process";
+/** Test the page's modules directly, without a page or a server: runs of the real engine, and a document to draw in. */
 import { registerHooks } from "node:module";
-import { dirname, join } from "node:path";
 import { Window } from "happy-dom";
 import "./english.js";
 import "./svg_style.js";
 import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
+import { ask } from "./engine.js";
 
-const DESCRIBE = "import json, webapp.server.jobs.plugins as p; print(json.dumps(p.described_protocols()))";
-useProtocols(
-  JSON.parse(execFileSync(process.env.PYTHON ?? ".venv/bin/python", ["-c", DESCRIBE], { encoding: "utf8" })),
-);
+useProtocols(await ask("protocols"));
 
-/** @type {Map<string, any[]>} */
+/** @type {Map<string, Promise<any[][]>>} */
 const changesByRun = new Map();
 
 /**
- * Run a scenario, and return all its changes.
- * @param {string} scenario
- * @param {...string} options of `quorumscope run`
+ * Return the changes of a run's cluster, and those of its comparison cluster.
+ * @param {{ until_ms?: number, commands?: [number, object][], scenario?: string, seed?: number, incident?: string }} run
+ *   as for `runAt` in page.js. Without `until_ms`, it's the whole of its scenario or incident
  */
-export function changesOf(scenario, ...options) {
-  const run = [scenario, ...options].join(" ");
-  if (!changesByRun.has(run)) changesByRun.set(run, runOf(scenario, options));
-  return /** @type {any[]} */ (changesByRun.get(run));
+export function changesOfBoth(run) {
+  const key = JSON.stringify(run);
+  if (!changesByRun.has(key)) changesByRun.set(key, ask("changes", { commands: [], ...run }));
+  return /** @type {Promise<any[][]>} */ (changesByRun.get(key));
 }
 
-/** @param {string} scenario @param {string[]} options */
-function runOf(scenario, options) {
-  const command = join(dirname(process.env.PYTHON ?? ".venv/bin/python"), "quorumscope");
-  const lines = execFileSync(command, ["run", scenario, "--json", ...options], {
-    encoding: "utf8",
-    maxBuffer: 2 ** 28,
-  });
-  return lines
-    .trimEnd()
-    .split("\n")
-    .map((line) => JSON.parse(line));
+/** Return all changes of a run. @param {string | Parameters<typeof changesOfBoth>[0]} run or a scenario's name */
+export async function changesOf(run) {
+  const [changes] = await changesOfBoth(typeof run === "string" ? { scenario: run } : run);
+  return changes;
 }
 
-/** @param {string} scenario @param {...string} options of `quorumscope run` */
-export function timelineOf(scenario, ...options) {
+/** @param {Parameters<typeof changesOf>[0]} run */
+export const timelineOf = async (run) => Timeline.of(await changesOf(run));
+
+/** Return the timeline of a viewer who joins at a moment, and gets a snapshot. @param {any[]} changes @param {number} at_us */
+export function joinedAt(changes, at_us) {
+  const state = new Map();
+  for (const change of changes)
+    if (change.at_us <= at_us && !["note", "answer"].includes(change.kind))
+      state.set(`${change.kind} ${change.id}`, change);
   const timeline = new Timeline();
-  timeline.append(changesOf(scenario, ...options));
+  timeline.begin(
+    [...state.values()].filter(({ fields }) => fields),
+    at_us,
+  );
+  timeline.append(changes.filter((change) => change.at_us > at_us));
   return timeline;
 }
 
-/** Let modules draw and use words. Nothing has a size. */
+/** What scripts expect to find in a window. */
+const GLOBALS = [
+  "Element",
+  "HTMLElement",
+  "KeyboardEvent",
+  "MouseEvent",
+  "MutationObserver",
+  "PointerEvent",
+  "ResizeObserver",
+];
+const LIBRARIES = ["lit", "gifenc"];
+
+/** Let modules draw. Nothing has a size. */
 export function useDocument() {
   // The files of a process share their modules, and lit keeps the first document that it sees.
   if (globalThis.document) return globalThis.document;
+
   // Only the bundler knows where the libraries are. So modules that draw can only be imported after this.
-  registerHooks({
-    resolve: (name, context, next) =>
-      next(name === "lit" ? new URL("../../../static/vendor/lit.js", import.meta.url).href : name, context),
-  });
-  const window = new Window();
+  const urlOf = (/** @type {string} */ name) => new URL(`../../../static/vendor/${name}.js`, import.meta.url).href;
+  registerHooks({ resolve: (name, context, next) => next(LIBRARIES.includes(name) ? urlOf(name) : name, context) });
+  const window = /** @type {any} */ (new Window());
   Object.assign(globalThis, {
+    ...Object.fromEntries(GLOBALS.map((name) => [name, window[name]])),
     window,
     document: window.document,
-    getComputedStyle: window.getComputedStyle.bind(window),
+    // Without style sheets, this is the same, but a hundred times as fast.
+    getComputedStyle: (/** @type {HTMLElement} */ { style }) => style,
     matchMedia: window.matchMedia.bind(window),
+    addEventListener: window.addEventListener.bind(window),
   });
-  Object.assign(globalThis, { Element: window.Element, ResizeObserver: window.ResizeObserver });
   window.document.documentElement.lang = "en";
   return window.document;
 }
