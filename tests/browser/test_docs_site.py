@@ -9,6 +9,8 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.pages import Open, laid_out
 from tests.support.server import Server
+from tests.support.vocabulary import TRANSLATED
+from webapp.i18n.catalog import ENGLISH, Language
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -17,10 +19,10 @@ def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> 
     search_and_play(open_page("about:blank", ready=bool), server.address)
 
 
-@pytest.mark.parametrize(("language", "title"), [("", "Read the code"), ("es/", "Leer el código")])
-def test_the_essay_leads_to_the_listing(server: Server, open_page: Open, language: str, title: str) -> None:
-    page = open_page(server.address + language, ready=bool)
-    page.get_by_role("link", name=title).click()
+@pytest.mark.parametrize("language", [ENGLISH, TRANSLATED["es"]], ids=lambda language: language.code)
+def test_the_essay_leads_to_the_listing(server: Server, open_page: Open, language: Language) -> None:
+    page = open_page(server.address + language.folder, ready=bool)
+    page.get_by_role("link", name=language.text("essay", "Read the code")).click()
     expect(page.locator("article pre")).to_contain_text("# The higher version wins")
 
 

@@ -16,6 +16,7 @@ from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, live
 from tests.support.browser.webkit import NARROW, WebKit
 from tests.support.server import Server
 from tools.essay.figures import figures
+from webapp.paths import STATIC
 from webapp.runs.replay import replay_strictly, unpack
 
 pytestmark = pytest.mark.browser
@@ -150,7 +151,10 @@ def test_paper_and_browsers_without_scripts_get_stills(server: Server, browser: 
     with browser.new_context(java_script_enabled=has_scripts) as context:
         page = context.new_page()
         page.goto(server.address)
+        names = [figure.get_attribute("data-figure") for figure in page.locator("figure[data-figure]").all()]
+        # A new figure only gets its still for a release.
+        stills = [name for name in names if (STATIC / "pictures" / "essay" / f"{name}.png").exists()]
         page.emulate_media(media="print" if has_scripts else "screen")
-        expect(page.locator(".still:visible")).to_have_count(12)
+        expect(page.locator(".still:visible")).to_have_count(len(stills))
         expect(page.locator("figcaption:visible")).to_have_count(13)
         expect(page.locator("main :is(button, input, .stage):visible")).to_have_count(0)

@@ -331,7 +331,7 @@ def test_the_sandbox(visitor: Visitor, name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("folder", ["", "es/"])
+@pytest.mark.parametrize("folder", ["", pytest.param("es/", marks=pytest.mark.release("translations"))])
 def test_the_sandbox_works_on_a_small_phone_held_sideways(browser: Browser, server: Server, folder: str) -> None:
     with browser.new_context(viewport=window("640x360"), has_touch=True, reduced_motion="reduce") as context:
         page = context.new_page()

@@ -11,6 +11,9 @@ from tests.support.browser.old_browser import make_old, make_too_old
 from tests.support.browser.pages import DESKTOP, faster, in_scheme, live, settled, watch
 from tests.support.browser.sandbox import act, open_dialog, stand, take, toggle, until_versions
 from tests.support.server import Server
+from tests.support.vocabulary import TRANSLATED
+from webapp.i18n.catalog import sentence
+from webapp.server.http.static_files import OLDEST_BROWSERS
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -113,7 +116,8 @@ def test_the_essay_and_the_search_work(visit: Visit) -> None:
 
 def test_a_browser_that_is_too_old_shows_a_warning_and_the_text(visit: Visit, server: Server) -> None:
     page = visit("es/join", make_too_old)
-    expect(page.locator("#old-browser")).to_contain_text("Safari 16.4 o iOS 16.4")
+    expect(page.locator("#old-browser")).to_have_text(sentence("app.old_browser", OLDEST_BROWSERS, TRANSLATED["es"]))
+    expect(page.locator("#old-browser")).to_contain_text("Safari 16.4")
     texts = {"": "main p", "course": ".chapter-row", "lessons/read-by-majority": ".step", "sandbox": "#old-browser"}
     for path, text in texts.items():
         page.goto(f"{server.address}{path}?lang=en")

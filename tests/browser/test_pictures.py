@@ -1,7 +1,7 @@
 """Compare the page's main states with the approved screenshots in docs/gallery.
 
-``make pictures`` updates them, and puts each state on every screen into dist/gallery. Runs are links with exact times,
-so only the rendering of text and edges can differ.
+Before a release, ``make pictures`` updates them, and puts each state on every screen into dist/gallery. Runs are links
+with exact times, so only the rendering of text and edges can differ.
 """
 
 import io
@@ -29,7 +29,7 @@ from tools.programs import needs_linux
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.release("pictures")]
 
 GALLERY = ROOT / "docs" / "gallery"
 ALL_PICTURES = ROOT / "dist" / "gallery"
@@ -202,18 +202,6 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
     "challenge": "tablet",
 }
 
-# CI compares each kind of page once. `make test-release` compares everything.
-SAMPLE = {
-    "space-and-time",
-    "why",
-    "course",
-    "lesson",
-    "class-grid",
-    "class-teacher",
-    "class-student",
-    "class-projector",
-}
-
 
 @pytest.fixture
 def site(request: pytest.FixtureRequest, server: Server, state: str) -> Server:
@@ -225,13 +213,7 @@ def site(request: pytest.FixtureRequest, server: Server, state: str) -> Server:
 
 # Other systems draw text differently, and their Chromium ignores our choice of fonts.
 @needs_linux
-@pytest.mark.parametrize(
-    ("state", "screen"),
-    [
-        pytest.param(*pair, marks=() if pair[0] in SAMPLE else pytest.mark.release("pictures"))
-        for pair in APPROVED.items()
-    ],
-)
+@pytest.mark.parametrize(("state", "screen"), [*APPROVED.items()])
 def test_the_page_looks_like_the_approved_screenshot(
     site: Server, open_page: Open, tmp_path: Path, subtests: pytest.Subtests, state: str, screen: str
 ) -> None:
@@ -249,7 +231,6 @@ def test_the_page_looks_like_the_approved_screenshot(
         check_page(page, subtests, state, screen)
 
 
-@pytest.mark.release("pictures")
 @pytest.mark.parametrize(
     ("state", "screen"), [(state, screen) for state in ALL for screen in SCREENS if screen != APPROVED[state]]
 )
@@ -273,7 +254,6 @@ def check_page(page: Page, subtests: pytest.Subtests, state: str, screen: str) -
             check_accessible(page)
 
 
-@pytest.mark.release("pictures")
 def test_the_animation_in_the_readme_shows_what_its_description_says(
     server: Server, open_page: Open, tmp_path: Path
 ) -> None:

@@ -132,7 +132,7 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         page = context.new_page()
         page.goto(f"{server.address}glossary#quorum")
         offer = page.locator("#language-offer")
-        expect(offer).to_contain_text("español")
+        expect(offer).to_contain_text(TRANSLATED["es"].words["language.offer"])
         expect(page.locator("html")).to_have_attribute("lang", "en")
         check_accessible(page)
         offer.get_by_role("link").click()
@@ -156,10 +156,11 @@ def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Ser
 
 
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
+    plum = TRANSLATED["es"].words["sample.plum"]
     page = open_page(f"{server.address}es/sandbox")
-    reveal(page, ".client-row[data-client=A] input").fill("ciruela")
+    reveal(page, ".client-row[data-client=A] input").fill(plum)
     page.keyboard.press("Enter")
-    expect(page.locator("g.node .value").first).to_contain_text("ciruela")
+    expect(page.locator("g.node .value").first).to_contain_text(plum)
     room = address_of(page)
     page.click("#more > summary")
     page.get_by_role("link", name="English", exact=True).click()
@@ -194,6 +195,7 @@ def test_the_search_finds_each_term_by_both_of_its_names(server: Server, open_pa
     assert page.locator("#search-words").evaluate(unknown, names) == []
 
 
+@pytest.mark.release("translations")
 def test_a_narrow_node_says_that_it_is_frozen_in_spanish(server: Server, open_page: Open) -> None:
     address = link(server, (0, Freeze("n3")), until_ms=1).replace(server.address, f"{server.address}es/")
     page = open_page(address, {"width": 320, "height": 664})

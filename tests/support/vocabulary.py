@@ -8,8 +8,8 @@ from webapp.cli.translations import messages
 from webapp.i18n.translations import TRANSLATIONS, read_all
 from webapp.incidents.catalog import INCIDENTS
 
-_ALL = {translation.language.code: translation for translation in read_all(TRANSLATIONS)}
-TRANSLATED = {code: translation.language for code, translation in _ALL.items()}
+TRANSLATIONS_BY_CODE = {translation.language.code: translation for translation in read_all(TRANSLATIONS)}
+TRANSLATED = {code: translation.language for code, translation in TRANSLATIONS_BY_CODE.items()}
 
 # These texts have English words on purpose: for the search, or from code.
 _MIXED = re.compile(r"faq\.|search\.(fillers|synonyms|untaught)|exercise|check\.|history\.|refused\.")
@@ -23,7 +23,7 @@ def latin_words(text: str) -> set[str]:
 @cache
 def vocabulary(code: str) -> set[str]:
     """Return a language's words. A text without a translation adds its English ones, so changing it fails no test."""
-    known = _ALL[code].known
+    known = TRANSLATIONS_BY_CODE[code].known
     shown = (
         known.get(message.key, message.key[1])
         for message in messages()

@@ -220,8 +220,8 @@ def _read(path: Path, tag: str) -> Translation:
     # Until the offer is translated, the language's name has to do.
     if words["language.offer"] == ENGLISH.words["language.offer"]:
         words["language.offer"] = name
-    # A reviewed translation leaves this notice empty, so don't fall back to English.
-    if words["language.unreviewed"] == ENGLISH.words["language.unreviewed"]:
+    # A reviewed translation leaves this notice empty. So only fall back to English if its English text has changed.
+    if not any(context == "language.unreviewed" for context, _ in known):
         words["language.unreviewed"] = ""
     return Translation(Language(code, name, direction, words, locale.plural_form, text), entries.faults, known)
 

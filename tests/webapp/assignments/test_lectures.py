@@ -4,11 +4,13 @@ import json
 from typing import Any
 
 import pytest
+from msgspec import structs
 
 from tests.support.assignments import OWN_LESSON, now_ms
 from tests.support.classroom import call, new_class
 from tests.support.school import Hall, hall
 from tests.support.server import Server
+from tests.support.vocabulary import TRANSLATED
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.events import LECTURE_MS
 from webapp.classroom.model.state import ClassState
@@ -173,9 +175,16 @@ def test_a_prediction_is_in_the_language_of_the_student(taught: Taught) -> None:
     taught.ask(Ada=RIGHT)
     path = f"es/classes/{taught.known.id}/lectures/1/answers"
     (spanish,) = json.loads(call(taught.known.server, "GET", path, token=taught.tokens["Ada"]).content)["questions"]
-    (english,) = taught.summary("Ada")["questions"]
-    assert "¿" in spanish["text"]
-    assert not {*spanish["choices"], *spanish["story"]} & {*english["choices"], *english["story"]}
+    texts = prediction_texts(built_in().get("five-masters"), STEP.id, TRANSLATED["es"])
+    assert (spanish["text"], spanish["story"]) == (texts.question, texts.story)
+    assert set(spanish["choices"]) == set(texts.labels.values())
+
+
+def test_all_words_of_a_prediction_can_be_translated() -> None:
+    marked = structs.replace(ENGLISH, text=lambda _, english: f"⟦{english}⟧")
+    texts = prediction_texts(built_in().get("five-masters"), STEP.id, marked)
+    labels = [texts.labels[choice] for choice in STEP.choices]
+    assert [text for text in (texts.question, *texts.story, *labels) if "⟦" not in text] == []
 
 
 def test_each_prediction_of_the_course_has_its_words() -> None:

@@ -216,6 +216,11 @@ def test_a_translation_is_only_called_unreviewed_if_it_says_so(polish: Translati
     assert polish.language.words["language.unreviewed"] == ""
 
 
+def test_a_translation_stays_unreviewed_if_the_english_notice_changes(tmp_path: Path) -> None:
+    write(tmp_path, "pl", 'msgctxt "language.unreviewed"\nmsgid "An older notice"\nmsgstr "Niesprawdzone"')
+    assert read_all(tmp_path)[0].language.words["language.unreviewed"] == ENGLISH.words["language.unreviewed"]
+
+
 def test_no_two_sample_values_look_the_same() -> None:
     for language in Languages(TRANSLATIONS):
         words = [text for code, text in language.words.items() if code.startswith("sample.")]

@@ -21,6 +21,7 @@ from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
 from tests.support.shown_runs import unpacked
+from tests.support.vocabulary import TRANSLATED
 from tools.socket_events import ALL_REFUSALS
 from webapp.app import create_app
 from webapp.runs import replay
@@ -159,7 +160,7 @@ def test_the_player_file_has_the_chosen_part_in_the_readers_language(server: Ser
     assert "<td>write x = apple</td>" in fetch(server, f"/r/{room}/player.html").text
     boot = unpacked(answer.text)["boot"]
     assert (boot["part"]["from_us"], boot["part"]["to_us"], boot["options"]["view"]) == (1000, 2000, "both")
-    assert boot["words"]["share.failed"].startswith("No se")
+    assert boot["words"]["share.failed"] == TRANSLATED["es"].words["share.failed"]
     assert fetch(server, f"/r/{room}/player.html?from=3&until=2000").status == 400
 
 

@@ -48,7 +48,7 @@ def listed(sitemap: bytes) -> list[str]:
     return [url.text for url in lxml.etree.fromstring(sitemap).iter("{*}loc")]
 
 
-@pytest.mark.slow
+@pytest.mark.release("pictures")
 def test_each_run_has_a_current_picture() -> None:
     stills = previews.previews()
     outdated = {name for name, still in stills.items() if not still.is_in(previews.PICTURES / name)}
@@ -69,8 +69,11 @@ def test_each_page_in_the_sitemap_has_its_own_preview(site: Site) -> None:
         assert page["canonical"] == page["og:url"] == url
         assert (page["og:title"], page["og:description"]) == (page["title"], page["description"])
         assert get(site, page["og:image"]).mimetype == "image/png"
-    for name in (name for name in previews.saved() if not name.startswith("essay/")):
-        assert pages[f"{ADDRESS}/{name.removesuffix('.png')}"]["og:image"].endswith(f"/pictures/{name}")
+    # Between releases, a picture may be missing, or outlast its page.
+    pictured = {f"{ADDRESS}/{name.removesuffix('.png')}": name for name in previews.saved()}
+    assert pictured.keys() & pages.keys()
+    for url in pictured.keys() & pages.keys():
+        assert pages[url]["og:image"].endswith(f"/pictures/{pictured[url]}")
     assert pages[f"{ADDRESS}/lessons/mine"]["og:image"].endswith("/pictures/essay.png")
 
 
