@@ -49,10 +49,9 @@ join or leave, Cassandra is [less safe than the engine](simplifications.md#cassa
 
 ## Run it yourself
 
-After `make test`, on Linux:
+On Linux:
 
-    .venv/bin/python -m tests.real_databases.cassandra    # new random stories
-    .venv/bin/python -m pytest -m '' -o faulthandler_timeout=0 tests/real_databases
+    make test-release JOBS="cassandra cassandra-stories garage-swift"
 
 They install the databases into `.venv`. Cassandra needs a JDK 17, Maven, and 5 GB of memory. Garage needs micromamba,
 mamba, or conda.
