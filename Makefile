@@ -78,10 +78,11 @@ install: $(TEST_READY) $(NODE_READY)
 	@echo 'Done. To run the tests: . .venv/bin/activate; pytest'
 
 # Each worker needs the compiled tests. So compile them once, while the checks run and the lab is built.
+# With a fixed hash seed, sets have the same order in each run.
 test: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser
 	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && $(BUILD_LAB) && wait
-	$(PYTEST) $(ARGS)
+	PYTHONHASHSEED=0 $(PYTEST) $(ARGS)
 
 test-release: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser

@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import gc
 import os
+import secrets
 from collections import Counter
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 from itertools import chain, groupby
+from random import Random
 from typing import TYPE_CHECKING
 
 import pytest
 from flask import Flask
-from hypothesis import settings
+from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
+from hypothesis.internal.constants_ast import Constants
 from jinja2 import FileSystemBytecodeCache
 
 from tests.release.jobs import JOBS
@@ -27,7 +31,15 @@ if TYPE_CHECKING:
 gc.disable()
 
 # `make test` uses the same examples each time, so it never fails for a reason that was there before.
-settings.register_profile("sample", max_examples=30, stateful_step_count=40, deadline=None, derandomize=True)
+settings.register_profile(
+    "sample",
+    max_examples=30,
+    stateful_step_count=40,
+    derandomize=True,
+    # These would fail on a busy machine.
+    deadline=None,
+    suppress_health_check=[HealthCheck.too_slow],
+)
 settings.register_profile("long", max_examples=3_000, stateful_step_count=40, deadline=None)
 settings.load_profile("sample")
 
@@ -41,6 +53,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--job", choices=JOBS, metavar="JOB", help="run the tests of one job of `make test-release`")
 
 
+# Last, so that Hypothesis has loaded the profile from the command line.
+@pytest.hookimpl(trylast=True)
 def pytest_configure(config: pytest.Config) -> None:
     """Also run the slow tests of someone who asks for certain files or names, unless they chose markers with ``-m``."""
     has_chosen_markers = "-m" in config.invocation_params.args or config.option.markexpr != QUICK_TESTS
@@ -49,6 +63,9 @@ def pytest_configure(config: pytest.Config) -> None:
         config.option.markexpr = "release"
     elif (names_files or config.option.keyword) and not has_chosen_markers:
         config.option.markexpr = "not release"
+    if settings().derandomize:
+        # Hypothesis also draws constants from our imported modules. Which ones those are depends on the earlier tests.
+        providers._get_local_constants = Constants
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
@@ -150,6 +167,12 @@ def pytest_sessionfinish(session: pytest.Session) -> Generator[None]:
     if is_ci and any(reason.startswith(programs.MISSING) for reason in reasons):
         terminal.line("CI is set, so that's a failure.", red=True)
         session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
+
+
+@pytest.fixture(autouse=True)
+def same_seeds(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give the rooms and questions that a test creates in its own process the same seeds each time."""
+    monkeypatch.setattr(secrets, "randbits", Random(request.node.nodeid).getrandbits)
 
 
 @pytest.fixture(scope="session", autouse=True)
