@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Page, StorageState, expect
 
 from tests.support.browser.pages import agree, watch
-from tests.support.stability import CONNECTED_TERM, TERM, upgrade
+from tests.support.stability import CONNECTED_TERM, MOODLE_TERM, TERM, upgrade
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -26,6 +26,7 @@ TITLE = "Distributed Systems"
         pytest.param(CONNECTED_TERM, {"localStorage", "cookies"}, id="3.0.0"),
         pytest.param(CONNECTED_TERM, {"localStorage"}, id="3.0.0, only storage"),
         pytest.param(CONNECTED_TERM, {"cookies"}, id="3.0.0, only cookies"),
+        pytest.param(MOODLE_TERM, {"localStorage", "cookies"}, id="3.1.0"),
     ],
 )
 def test_everyone_is_still_signed_in(browser: Browser, tmp_path: Path, sample: Path, kept: set[str]) -> None:

@@ -12,7 +12,17 @@ from tests.support.browser.pages import Open, shown_text
 from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
-from tests.support.stability import KEEP_ALL, MY_CLUSTER_INPUTS, TERM, TERM_SITE, create_database, lines, samples
+from tests.support.stability import (
+    KEEP_ALL,
+    MOODLE_SITE,
+    MOODLE_TERM,
+    TERM,
+    TERM_SITE,
+    create_database,
+    lines,
+    samples,
+    upgrade,
+)
 from webapp import __version__
 
 pytestmark = pytest.mark.browser
@@ -33,9 +43,21 @@ def test_a_link_to_check_my_cluster_opens_cassandra(
     request: pytest.FixtureRequest, open_page: Open, site: str, language: str
 ) -> None:
     home = request.getfixturevalue(site).address + language
-    page = open_page(f"{home}my-cluster{MY_CLUSTER_INPUTS}")
+    page = open_page(home + MOODLE_SITE["my_cluster"].replace("#", "?from=chat#"))
     assert page.url.startswith(home)
     assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
+
+
+@pytest.mark.slow
+def test_the_shared_links_of_a_site_open(tmp_path: Path, open_page: Open) -> None:
+    paths = ("r/{room}", "r/{branch}", "run/{recording}", "run#{packed}", "embed/{room}", "embed#run={packed}")
+    with upgrade(MOODLE_TERM, "database", tmp_path) as server:
+        for path in paths:
+            open_page(server.address + path.format_map(MOODLE_SITE), ready=shows_five_nodes).close()
+
+
+def shows_five_nodes(page: Page) -> None:
+    expect(page.locator("#stage .node")).to_have_count(5)
 
 
 def has_note(page: Page) -> None:

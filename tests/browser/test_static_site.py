@@ -47,7 +47,7 @@ from tests.support.browser.snapshots import (
 from tests.support.browser.webkit import WebKit
 from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
-from tests.support.stability import MY_CLUSTER_INPUTS
+from tests.support.stability import MOODLE_SITE
 from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
 from webapp.course.question_kinds import draw
@@ -724,7 +724,7 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
 
 
 def test_a_link_to_check_my_cluster_opens_cassandra(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}my-cluster/{MY_CLUSTER_INPUTS}")
+    page = open_page(host.address + MOODLE_SITE["my_cluster"].replace("#", "/?from=chat#"))
     assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
 
 

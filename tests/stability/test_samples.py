@@ -1,4 +1,4 @@
-"""What each major version has made still works (docs/reference/stability.md).
+"""What earlier versions have made still works (docs/reference/stability.md).
 
 Never change or regenerate the samples. If a test fails, fix the code.
 tests/browser/test_stable_links.py opens the links.

@@ -1,4 +1,4 @@
-"""The samples that each major version has made."""
+"""The samples that earlier versions have made."""
 
 import json
 import sqlite3
@@ -26,8 +26,9 @@ TERM_SITE = json.loads((TERM / "site.json").read_bytes())
 CONNECTED_TERM = VERSION_3 / "term"
 CONNECTED_SITE = json.loads((CONNECTED_TERM / "site.json").read_bytes())
 
-# A link to the page “Check my cluster”, which 4.0 has removed. The static edition's had a slash before the query.
-MY_CLUSTER_INPUTS = "?from=chat#preset=cassandra&keyspace=CREATE+KEYSPACE+shop%3B&write_level=ONE&nodes=6"
+# The same for a graded class on Moodle. Its story is in tests/stability/test_moodle_term.py.
+MOODLE_TERM = SAMPLES / "version_3.1.0" / "term"
+MOODLE_SITE = json.loads((MOODLE_TERM / "site.json").read_bytes())
 
 UPGRADES = [
     "database",
