@@ -12,6 +12,7 @@ PYTHON ?= $(shell for python in /usr/bin/python3 python3 $(addprefix python,$(TE
 NAME := engine checker search
 ARGS :=
 JOBS :=
+SECONDS := 600
 # Builds the container image. podman works, too.
 ENGINE ?= docker
 
@@ -44,7 +45,7 @@ export npm_config_cache ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/npm
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test site install test-release check format generate pictures bench lock release clean $(RUN_READY)
+.PHONY: help run test fuzz site install test-release check format generate pictures bench lock release clean $(RUN_READY)
 
 help:
 	@echo "make run          serve on 127.0.0.1:8000 (change it with PORT; ARGS=--share lets your network in)"
@@ -52,6 +53,7 @@ help:
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo
 	@echo "make install      install everything that the tests need. Then: . .venv/bin/activate; pytest"
+	@echo "make fuzz         search for new failures with new seeds, for SECONDS=600. For more options: ARGS=--help"
 	@echo "make test-release run what needs other people's software or much time, for hours. Only some: JOBS='wine orca'. All names: ARGS=--list"
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
@@ -83,6 +85,10 @@ test: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser
 	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && $(BUILD_LAB) && wait
 	PYTHONHASHSEED=0 $(PYTEST) $(ARGS)
+
+fuzz: $(TEST_READY) $(NODE_READY)
+	@$(PROVIDE) browser
+	@$(BIN)/python -m tests.fuzz --seconds $(SECONDS) $(ARGS)
 
 test-release: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from flask import Flask
-from hypothesis import HealthCheck, settings
+from hypothesis import HealthCheck, Phase, settings
 from hypothesis.internal.conjecture import providers
 from hypothesis.internal.constants_ast import Constants
 from jinja2 import FileSystemBytecodeCache
@@ -40,7 +40,16 @@ settings.register_profile(
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow],
 )
-settings.register_profile("long", max_examples=3_000, stateful_step_count=40, deadline=None)
+# `make fuzz` takes new ones from its seed. Shrinking one can take so long that it would look like a hang.
+settings.register_profile(
+    "fuzz",
+    settings.get_profile("sample"),
+    max_examples=100,
+    derandomize=False,
+    database=None,
+    phases=[Phase.generate],
+    suppress_health_check=list(HealthCheck),
+)
 settings.load_profile("sample")
 
 # Each worker has its own browser and servers, so a laptop with many cores would run out of memory.

@@ -4,7 +4,7 @@ A *rule* is a row of the table: a guarantee, and the conditions on the settings 
 learner which guarantees hold with the current settings, and why.
 
 Each protocol states its own part (``engine.model.guarantees``). To check the table with random runs, use
-``python -m tests.engine.properties.guarantees``.
+``make fuzz``.
 """
 
 from collections.abc import Iterator

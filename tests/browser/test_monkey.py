@@ -1,86 +1,23 @@
-"""Random presses cause no script error, no server error, no raw code on the screen, and no page that's stuck.
-
-To run one case and see what it pressed: ``pytest tests/browser/test_monkey.py -m release -k lesson-7- -rP``
-"""
+"""The monkey notices each kind of fault. Its search depends on timing, so only ``make fuzz`` runs that."""
 
 import sqlite3
-from collections.abc import Callable
 from contextlib import closing
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext
 
+from tests.fuzz.monkey import SANDBOX_PATHS
 from tests.support.browser.monkey import Monkey
-from tests.support.browser.pages import DESKTOP, PHONE, live
-from tests.support.classroom import new_class
+from tests.support.browser.pages import DESKTOP, live
 from tests.support.server import UNLIMITED, Server, StartServer
-from webapp.classroom.model.chapters import BUILT_IN
 
-pytestmark = pytest.mark.browser
-
-LESSONS = [
-    item.key.removeprefix("lesson-")
-    for chapter in BUILT_IN.values()
-    for item in chapter.items
-    if item.key.startswith("lesson-")
-]
-SANDBOX_PATHS = r"/(sandbox|run|r/|scenario/)"
-PRESSES_PER_CASE = 200
-
-Scene = Callable[[Monkey, Server, int], None]
-
-
-def screen(seed: int) -> dict:
-    return PHONE if seed % 2 else DESKTOP
-
-
-def sandbox(monkey: Monkey, _: Server, seed: int) -> None:
-    monkey.visit("learner", "sandbox", SANDBOX_PATHS, screen(seed))
-
-
-def lesson(monkey: Monkey, _: Server, seed: int) -> None:
-    monkey.visit("learner", f"lessons/{LESSONS[seed % len(LESSONS)]}", "/lessons/[^/]+$", screen(seed))
-
-
-def live_class(monkey: Monkey, server: Server, seed: int) -> None:
-    known = new_class(server)
-    chapter = list(BUILT_IN)[seed // 2 % len(BUILT_IN)]
-    known.do("go_to_item", chapter=chapter, place=seed % len(BUILT_IN[chapter].items))
-    monkey.visit("teacher", f"teach/{known.id}/live#teacher={known.token}", f"/teach/{known.id}", screen(seed))
-    student = f"class/{known.id}/live#student={known.join('Mia')}"
-    monkey.visit("student", student, f"/class/{known.id}", screen(seed + 1))
-
-
-# Over 50 cases of 200 presses are over 10,000.
-CASES = [
-    pytest.param(scene, seed, id=f"{scene.__name__}-{seed}-")
-    for scene, seeds in ((sandbox, range(100, 114)), (lesson, range(len(LESSONS))), (live_class, range(200, 214)))
-    for seed in seeds
-]
+pytestmark = [pytest.mark.browser, pytest.mark.release("monkey")]
 
 
 @pytest.fixture
 def server(own_server: StartServer) -> Server:
     """The monkey kills its server, and presses faster than people."""
     return own_server(**UNLIMITED)
-
-
-@pytest.mark.release("monkey")
-@pytest.mark.parametrize(("scene", "seed"), CASES)
-def test_random_presses_cause_no_fault(
-    browser: Browser, contexts: list[BrowserContext], server: Server, scene: Scene, seed: int
-) -> None:
-    monkey = Monkey(browser, contexts, server, seed)
-    scene(monkey, server, seed)
-    monkey.run(PRESSES_PER_CASE)
-    print(f"{len(monkey.used)} different controls and keys: {dict(monkey.presses)}, {dict(monkey.interruptions)}")
-
-
-def test_a_few_random_presses_cause_no_fault(browser: Browser, contexts: list[BrowserContext], server: Server) -> None:
-    monkey = Monkey(browser, contexts, server, seed=0)
-    sandbox(monkey, server, 0)
-    monkey.run(20)
-    assert len(monkey.used) >= 10
 
 
 def test_the_monkey_accepts_a_fix_in_a_databases_own_words(
@@ -118,7 +55,6 @@ PLANTED_FAULTS = {
 }
 
 
-@pytest.mark.release("monkey")
 @pytest.mark.parametrize(("fault", "report"), PLANTED_FAULTS.values(), ids=PLANTED_FAULTS)
 def test_the_monkey_finds_a_planted_fault(
     browser: Browser, contexts: list[BrowserContext], server: Server, fault: str, report: str
@@ -132,7 +68,6 @@ def test_the_monkey_finds_a_planted_fault(
         monkey.run(2)
 
 
-@pytest.mark.release("monkey")
 def test_the_monkey_finds_a_server_error(browser: Browser, contexts: list[BrowserContext], server: Server) -> None:
     monkey = Monkey(browser, contexts, server, seed=0)
     with closing(sqlite3.connect(server.data_dir / "rooms.sqlite3")) as database:

@@ -41,6 +41,7 @@ from tests.judge.disks import has_right_items, has_right_sum
 from tests.judge.observations import observe
 from tests.support.engine import Story, story_of
 from tests.support.random_runs import Run
+from tests.support.seeds import IS_FUZZING, with_seeds
 from webapp.i18n.catalog import sentence
 
 STRATEGIES = ("client", "coordinator", "cassandra")
@@ -172,14 +173,11 @@ def random_run(seed: int, **settings: Any) -> Run:
     raise AssertionError(seed)
 
 
-RUNS = [8, pytest.param(600, marks=pytest.mark.release("engine"))]
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", RUNS)
-def test_a_counter_converges_to_its_increments(runs: int) -> None:
+@with_seeds(8, fuzz=30)
+def test_a_counter_converges_to_its_increments(seeds: range) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
-    for seed in range(runs):
+    for seed in seeds:
         run = random_run(seed, datatype="counter")
         retries = {
             change.id: change.fields.attempt - 1
@@ -191,17 +189,17 @@ def test_a_counter_converges_to_its_increments(runs: int) -> None:
             assert has_right_sum(key, run.stored(name)), seed
 
 
-@pytest.mark.parametrize("runs", RUNS)
-def test_a_set_converges_to_the_adds_that_no_remove_has_seen(runs: int) -> None:
-    for seed in range(runs):
+@with_seeds(8, fuzz=30)
+def test_a_set_converges_to_the_adds_that_no_remove_has_seen(seeds: range) -> None:
+    for seed in seeds:
         run = random_run(seed, datatype="set")
         assert all(has_right_items(key, run.stored(name)) for name, key in observe(run.changes).items()), seed
 
 
-@pytest.mark.parametrize("runs", [3, pytest.param(200, marks=pytest.mark.release("engine"))])
+@with_seeds(3, fuzz=10)
 @pytest.mark.parametrize(("datatype", "merge"), [("counter", "crdt"), ("set", "crdt"), ("set", "timestamps")])
-def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge: str, runs: int) -> None:
-    for seed in range(runs):
+def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge: str, seeds: range) -> None:
+    for seed in seeds:
         story = story_of(3, strategy="coordinator", datatype=datatype, merge=merge, w=1, r=1, write_to="exact")
         rng, states = random.Random(seed), [()]
         for _ in range(30):
@@ -225,9 +223,9 @@ def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [8, pytest.param(400, marks=pytest.mark.release("engine"))])
-def test_the_live_verdict_and_the_exports_agree(runs: int) -> None:
-    for seed in range(runs):
+@with_seeds(8, fuzz=24)
+def test_the_live_verdict_and_the_exports_agree(seeds: range) -> None:
+    for seed in seeds:
         merge = ("crdt", "timestamps", "siblings", "lww")[seed // 2 % 4]
         changes = random_run(seed, datatype=("counter", "set")[seed % 2], merge=merge).changes
         watched = [change.fields for change in LiveStaleReads().watch(LiveVerdict().watch(changes))]
@@ -263,9 +261,9 @@ def has_order(history: list[Operation], is_set: bool) -> bool:
     return False
 
 
-@pytest.mark.parametrize("histories", [400, pytest.param(20_000, marks=pytest.mark.release("engine"))])
-def test_no_verdict_is_wrong(histories: int) -> None:
-    rng, words = random.Random(1), Counter()
+@with_seeds(400, fuzz=2_000)
+def test_no_verdict_is_wrong(seeds: range) -> None:
+    rng, words = random.Random(seeds.start + 1), Counter()
     sets = (
         ("add_item", "a"),
         ("add_item", "b"),
@@ -274,7 +272,7 @@ def test_no_verdict_is_wrong(histories: int) -> None:
         *(("read", value) for value in ("{}", "{a}", "{a, b}")),
     )
     counters = ("increment", "+1"), ("increment", "+2"), ("increment", "-1"), *(("read", value) for value in "012")
-    for number in range(histories):
+    for number in seeds:
         choices, history = sets if number % 2 else counters, []
         for place, (kind, value) in enumerate([choices[0], *rng.choices(choices, k=rng.randint(1, 4))]):
             start = rng.randint(0, 12)
@@ -283,7 +281,7 @@ def test_no_verdict_is_wrong(histories: int) -> None:
         word = linearizable(history).word
         assert word in ("unknown", "ok" if has_order(history, choices is sets) else "violated"), history
         words[word] += 1
-    assert min(words["ok"], words["violated"]) > histories / 5, words
+    assert IS_FUZZING or min(words["ok"], words["violated"]) > len(seeds) / 5, words
 
 
 @pytest.mark.parametrize(("change", "found"), [(("add_item", 1), 1), (("increment", "a"), 1), (("increment", 1), "b")])

@@ -18,6 +18,7 @@ from engine.model.changes import MessageState, OperationState, RecordState
 from engine.model.commands import Command, Configure, Crash, Delete, Gossip, Link, Read, Restart, Write
 from engine.model.outcomes import Refused
 from tests.support.protocols import own_protocols
+from tests.support.seeds import each_seed
 
 
 @pytest.fixture(autouse=True)
@@ -54,7 +55,7 @@ def random_run(strategy: str, seed: int) -> list[object]:
     return [(change.at_us, change.id, structs.asdict(change.fields) | {"bytes": 0}) for change in changes]
 
 
-@pytest.mark.parametrize("seed", range(30))
+@each_seed(30, fuzz=200)
 def test_the_same_messages_records_and_outcomes(seed: int) -> None:
     assert random_run("leaderless", seed) == random_run("coordinator", seed)
 

@@ -22,6 +22,7 @@ from engine.model.commands import Configure, Crash, Heal, OperationCommand, Opti
 from engine.model.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType, reads, writes
 from engine.model.units import MS
 from tests.support.protocols import chain_replication
+from tests.support.seeds import IS_FUZZING, with_seeds
 from webapp.i18n.catalog import ENGLISH, narrate, sentence
 
 COMMANDS = {command.kind: command for command in get_args(OperationCommand)}
@@ -106,13 +107,13 @@ def random_run(strategy: str, seed: int) -> list[Change]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [25, pytest.param(1_500, marks=pytest.mark.release("engine"))])
-def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: int) -> None:
+@with_seeds(25, fuzz=60)
+def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], seeds: range) -> None:
     """They also agree with the search, which works differently, and with the exports after reading them back."""
     words: Counter[str] = Counter()
     for strategy in strategies:
         succeeded: set[str] = set()
-        for seed in range(runs):
+        for seed in seeds:
             changes = random_run(strategy, seed)
             watched = [change.fields for change in LiveStaleReads().watch(LiveVerdict().watch(changes))]
             live = [state for state in watched if isinstance(state, VerdictState)][-1]
@@ -138,5 +139,5 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: 
             for kind in ON_REGISTERS
             if PROTOCOLS[strategy].has_compare_and_set or not OPERATION_TYPES[kind].compares
         }
-        assert succeeded == offered, strategy
-    assert min(words["ok"], words["violated"], words["unknown"]) >= runs / 5, words
+        assert IS_FUZZING or succeeded == offered, strategy
+    assert IS_FUZZING or min(words["ok"], words["violated"], words["unknown"]) >= len(seeds) / 5, words

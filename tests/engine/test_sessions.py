@@ -19,6 +19,7 @@ from tests.support.engine import Story, story_of
 from tests.support.observed_run import ObservedRun
 from tests.support.random_runs import Run
 from tests.support.scripts import Script
+from tests.support.seeds import IS_FUZZING, with_seeds
 
 CLUSTERS: dict[str, dict[str, Any]] = {
     "client": {"w": 1, "r": 1, "read_from": "exact", "versions": "counter"},
@@ -154,12 +155,12 @@ def compare_live_and_offline(run: ObservedRun) -> set[tuple[str, bool]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.release("engine"))])
-def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
+@with_seeds(90, fuzz=150)
+def test_the_live_check_agrees_with_the_offline_one_for_each_client(seeds: range) -> None:
     results = set()
-    for seed in range(runs):
+    for seed in seeds:
         results |= compare_live_and_offline(Run(SESSION_RULES[seed % len(SESSION_RULES)], seed, without="session"))
-    assert len(results) == 4
+    assert IS_FUZZING or len(results) == 4
 
 
 def test_the_late_answer_of_a_delete_explains_a_read_that_was_marked() -> None:

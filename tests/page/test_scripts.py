@@ -11,6 +11,7 @@ import pytest
 from tests.support import ROOT
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.protocol_files import BOTH
+from tests.support.seeds import with_seeds
 from tests.support.server import Server
 from tools.mutations import QUICK_FOLDERS
 
@@ -91,39 +92,29 @@ def test_site_lesson(tmp_path: Path) -> None:
         run_with(server, [SITE_LESSON])
 
 
-@pytest.mark.parametrize(
-    "seeds",
-    [
-        pytest.param("0 6", marks=pytest.mark.slow),
-        pytest.param("once_wrong", marks=pytest.mark.slow),
-        # A tie with a value on a folded card, and a write whose replicas are being replaced.
-        pytest.param("148 1,187 1", marks=pytest.mark.slow),
-        *(pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 1_000, 25)),
-    ],
-)
-def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
-    """Check random runs: the first seed, and how many. Or check the scripts that once went wrong."""
-    run_node([CAPTIONS], {"CAPTION_SEEDS": seeds})
+@pytest.mark.slow
+@with_seeds(7, fuzz=7)
+def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
+    run_node([CAPTIONS], {"CAPTION_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
-@pytest.mark.parametrize(
-    "seeds",
-    [
-        pytest.param("0 40", marks=pytest.mark.slow),
-        *(pytest.param(f"{first} 500", marks=pytest.mark.release("captions")) for first in range(0, 5_000, 500)),
-    ],
-)
-def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: str) -> None:
-    run_node([READS], {"READ_SEEDS": seeds})
+@pytest.mark.slow
+# The seeds have a tie with a value on a folded card, and a write whose replicas are being replaced.
+@pytest.mark.parametrize("runs", ["once_wrong", "148 1,187 1"])
+def test_captions_that_were_once_wrong(runs: str) -> None:
+    run_node([CAPTIONS], {"CAPTION_SEEDS": runs})
 
 
-@pytest.mark.parametrize(
-    "seeds",
-    [pytest.param(f"{first} 25", marks=pytest.mark.release("captions")) for first in range(0, 200, 25)],
-)
-def test_the_picture_of_gossip_agrees_with_the_run(seeds: str) -> None:
-    """Check random runs of five rounds each: the first seed, and how many."""
-    run_node([GOSSIP], {"GOSSIP_SEEDS": seeds})
+@pytest.mark.slow
+@with_seeds(40, fuzz=100)
+def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: range) -> None:
+    run_node([READS], {"READ_SEEDS": f"{seeds.start} {len(seeds)}"})
+
+
+@pytest.mark.slow
+@with_seeds(4, fuzz=10)
+def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
+    run_node([GOSSIP], {"GOSSIP_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:

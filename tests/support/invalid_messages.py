@@ -96,6 +96,7 @@ class Maker:
 
     def __init__(self, seed: int) -> None:
         self.rng = random.Random(seed)
+        self.optional_chance = 0.5
         self.known: dict[str, list[str]] = {
             "scenario": list(SCENARIOS),
             "latency": list(PROFILES),
@@ -168,7 +169,7 @@ class Maker:
                 return self.valid(inner, name)
             case shapes.StructType(fields=fields, tag_field=tag_field, tag=tag):
                 made = {} if tag_field is None else {tag_field: tag}
-                chosen = [field for field in fields if field.required or rng.random() < 0.5]
+                chosen = [field for field in fields if field.required or rng.random() < self.optional_chance]
                 return made | {field.encode_name: self.valid(field.type, field.encode_name) for field in chosen}
             case shapes.UnionType(types=types):
                 return self.valid(rng.choice(types), name)

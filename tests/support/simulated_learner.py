@@ -126,14 +126,14 @@ class SimulatedLearner:
         raise AssertionError(self._story("the hints never reach the goal"))
 
 
-def simulate(lesson: Lesson, learners: int) -> Counter[str]:
-    """Let learners take a lesson and its puzzle. Return how many goals they finished, and how."""
+def simulate(lesson: Lesson, seeds: range) -> Counter[str]:
+    """Let a learner for each seed take a lesson and its puzzle. Return how many goals they finished, and how."""
     tally: Counter[str] = Counter()
-    for seed in range(learners):
+    for seed in seeds:
         for part in (lesson.experiment.story, lesson.experiment.puzzle):
             SimulatedLearner(lesson, seed, tally).take(part)
     return tally
 
 
 if __name__ == "__main__":
-    print(dict(simulate(built_in().get(sys.argv[1]), int(sys.argv[2]) if sys.argv[2:] else 200)))
+    print(dict(simulate(built_in().get(sys.argv[1]), range(int(sys.argv[2]) if sys.argv[2:] else 200))))

@@ -18,8 +18,9 @@ from engine.model.units import MS
 from engine.model.values import ReadLevel, WriteLevel
 from engine.protocols.cassandra.defaults import CASSANDRA
 from tests.engine.cassandra.outcomes import Ring, rows
-from tests.support.card import seeds, sentences_of
+from tests.support.card import sentences_of
 from tests.support.random_runs import CASSANDRA_SETTINGS, SettingStreams, datacenters
+from tests.support.seeds import each_seed
 from webapp.guarantees.counterexamples import break_guarantee
 from webapp.i18n.catalog import ENGLISH
 
@@ -137,7 +138,7 @@ def test_a_level_that_can_never_be_met_promises_nothing(settings: ClusterState) 
         ([3, 1], [3, 1], "ONE"),
         ([3, 2], [3, 2], "LOCAL_QUORUM"),
         *(
-            pytest.param([3, 3], [3, 4], level, marks=pytest.mark.release("cassandra-model"))
+            pytest.param([3, 3], [3, 4], level, marks=pytest.mark.release("counterexamples"))
             for level in ("TWO", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM")
         ),
     ],
@@ -165,7 +166,8 @@ def _shows_each_cross(settings: ClusterState) -> None:
             assert not fixes(name, settings) or sentences_of(answer.fix.run)[-1].startswith("Same "), promise
 
 
-@pytest.mark.parametrize("seed", seeds(0, 300))
+@pytest.mark.slow
+@each_seed(1, fuzz=6)
 def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
     _shows_each_cross(random_cluster(seed))
 
@@ -201,7 +203,8 @@ def test_the_search_cuts_off_a_whole_data_center_with_one_fault() -> None:
     assert [(fault.kind, fault.target) for fault in found.faults] == [("partition", "n7 n8 n9")]
 
 
-@pytest.mark.parametrize("seed", seeds(0, 40))
+@pytest.mark.slow
+@each_seed(1, fuzz=1)
 def test_the_search_breaks_no_check_mark(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in card_rows(settings).items():

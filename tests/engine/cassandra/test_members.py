@@ -1,6 +1,5 @@
 """Consistency levels keep their promises while nodes join and leave, and while requests are sent again."""
 
-import pytest
 from msgspec import structs
 
 from engine.checks.guarantees import RULES
@@ -25,6 +24,7 @@ from engine.model.units import MS
 from tests.engine.cassandra.outcomes import Ring
 from tests.support.observed_run import has_levels
 from tests.support.random_runs import Run
+from tests.support.seeds import with_seeds
 
 
 def key_that_moves(rf: int, nodes: int) -> tuple[str, str, list[str]]:
@@ -102,10 +102,10 @@ def test_unavailable_is_not_definite_if_the_write_was_sent_again() -> None:
     assert not OUTCOMES[ring.last_operation().code].definite
 
 
-@pytest.mark.parametrize("seeds", [2, pytest.param(200, marks=pytest.mark.release("cassandra-model"))])
-def test_a_fork_of_a_random_run_continues_like_the_original(seeds: int) -> None:
+@with_seeds(2, fuzz=40)
+def test_a_fork_of_a_random_run_continues_like_the_original(seeds: range) -> None:
     rules = [rule for rule in RULES if has_levels(rule)]
-    for seed in range(seeds):
+    for seed in seeds:
         sim = Run(rules[seed % len(rules)], seed).sim
         fork = sim.fork()
         for simulation in (sim, fork):

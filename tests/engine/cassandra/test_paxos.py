@@ -24,6 +24,7 @@ from engine.protocols.paxos.messages import Propose
 from tests.engine.cassandra.contention import REPLIES, REQUESTS, random_run
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.engine import story_of
+from tests.support.seeds import with_seeds
 
 
 def run_losing(ring: Ring, command: commands.Command, lost_to: dict[str, list[str]]) -> OperationState:
@@ -201,14 +202,8 @@ def is_right(changes: list[Change]) -> bool:
     return word == "ok" and not stored & denied and linearizable(map(settled, from_changes(changes))).word == "ok"
 
 
-THOUSANDS = [
-    pytest.param(range(first, first + 1_000), marks=pytest.mark.release("cassandra-model"))
-    for first in range(0, 10_000, 1_000)
-]
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(100), *THOUSANDS], ids=str)
+@with_seeds(100, fuzz=300)
 def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()
     for seed in seeds:

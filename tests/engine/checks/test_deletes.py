@@ -11,6 +11,7 @@ from engine.checks.linearizability.monitor import Monitor, linearizable_by_key, 
 from engine.checks.linearizability.search import search
 from tests.support.brute_force import explained, is_linearization
 from tests.support.check_codes import REASONS
+from tests.support.seeds import with_seeds
 from tests.support.short_histories import story
 from webapp.i18n.catalog import sentence
 
@@ -53,10 +54,10 @@ def nearly_linearizable(rng: random.Random) -> list[Operation]:
     return rng.sample(history, len(history))
 
 
-@pytest.mark.parametrize("count", [1_000, pytest.param(100_000, marks=pytest.mark.release("engine"))])
-def test_the_fast_check_agrees_with_the_search_and_with_brute_force(count: int) -> None:
+@with_seeds(1_000, fuzz=10_000)
+def test_the_fast_check_agrees_with_the_search_and_with_brute_force(seeds: range) -> None:
     codes = set()
-    for rng in map(random.Random, range(count)):
+    for rng in map(random.Random, seeds):
         history = nearly_linearizable(rng)
         verdict = linearizable(history)
         codes.add(verdict.code)

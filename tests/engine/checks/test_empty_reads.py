@@ -32,6 +32,7 @@ from engine.model.units import DAY, HOUR, MS
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import observe
 from tests.support.engine import Story, story_of
+from tests.support.seeds import with_seeds
 
 PLUM, READ, LATER = Write("A", "x", "plum"), Read("A", "x"), SkipTime(11 * DAY)
 FIG, SHORT_FIG = Write("A", "x", "fig", ttl_us=HOUR), Write("A", "x", "fig", ttl_us=600 * MS)
@@ -138,10 +139,10 @@ def random_story(seed: int, **settings: Any) -> Story:
     return story
 
 
-@pytest.mark.parametrize("runs", [40, pytest.param(3_000, marks=pytest.mark.release("engine"))])
-def test_the_verdict_agrees_with_brute_force(runs: int) -> None:
+@with_seeds(40, fuzz=400)
+def test_the_verdict_agrees_with_brute_force(seeds: range) -> None:
     words = set()
-    for seed in range(runs):
+    for seed in seeds:
         strategy, versions = (("client", "clock"), ("client", "counter"), ("cassandra", "clock"))[seed % 3]
         story = random_story(seed, strategy=strategy, versions=versions, tombstone_gc="timeout")
         found = verdicts(story)

@@ -10,6 +10,7 @@ from engine.checks.stale_reads import rank_of
 from engine.model.changes import Change, OperationState, RecordState, operations_in, with_full_states
 from engine.model.commands import Command, Configure, Crash, Read, Restart, Wipe, Workload, Write
 from engine.model.scenario import Scenario
+from tests.support.seeds import IS_FUZZING, each_seed
 
 ALL = ("acks", "took_ms", "stale", "saw", "copies")
 
@@ -60,9 +61,7 @@ def test_took_ms_is_known_at_the_end() -> None:
     ) == {"op1": [None, 2.0]}
 
 
-@pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(seed, marks=pytest.mark.release("engine")) for seed in range(1, 50))]
-)
+@each_seed(1, fuzz=6)
 def test_stale_agrees_with_counting_the_higher_versions(seed: int) -> None:
     settings = Configure(
         versions="counter", w=1, r=1, read_repair="async" if seed % 2 else "off", gossip_every_us=9_000 * (seed % 3)
@@ -88,7 +87,7 @@ def test_stale_agrees_with_counting_the_higher_versions(seed: int) -> None:
     stale = derived(changes, "stale")
     found = {op: values[-1] for op, values in stale.items() if values[-1] is not None}
     assert found == versions_behind
-    assert max(versions_behind.values()) > 1
+    assert IS_FUZZING or max(versions_behind.values()) > 1
     assert all(len(values) <= 2 for values in stale.values()), "late answers change nothing"
 
 

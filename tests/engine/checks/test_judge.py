@@ -28,9 +28,10 @@ from engine.model.commands import (
 )
 from engine.model.operations import TOMBSTONE
 from engine.model.units import DAY, MS, SECOND
-from tests.engine.properties.one_judge import compare
+from tests.engine.properties.one_judge import compare, mixed_run
 from tests.support.check_codes import REASONS
 from tests.support.checked_run import CheckedRun
+from tests.support.random_runs import CLUSTER_COMMANDS
 from tests.support.short_histories import changes_of, story
 
 APPLE = Write("A", "x", "apple")
@@ -168,9 +169,18 @@ def test_the_card_and_check_give_the_right_verdict(guarantee: Any, name: str) ->
     assert (row and row.operation) == (verdict.witness[0] if verdict.word == "violated" else None)
 
 
-@pytest.mark.parametrize("runs", [12, pytest.param(5_000, marks=pytest.mark.release("engine"))])
-def test_every_way_to_ask_agrees_in_random_runs(runs: int) -> None:
-    assert [problem for seed in range(runs) for problem in compare(seed)[1]] == []
+def test_every_way_to_ask_agrees_in_random_runs() -> None:
+    assert [problem for seed in range(12) for problem in compare(seed)] == []
+
+
+@pytest.mark.slow
+def test_the_random_runs_use_every_command() -> None:
+    unused = set(CLUSTER_COMMANDS)
+    for run in map(mixed_run, range(1_000)):
+        unused -= {type(command) for _, command in run.log}
+        if not unused:
+            break
+    assert not unused
 
 
 def test_a_value_from_long_ago_can_arrive_after_a_purge() -> None:

@@ -27,6 +27,7 @@ from engine.model.commands import (
     Write,
 )
 from engine.model.units import HOUR, MS, SECOND
+from tests.support.seeds import with_seeds
 
 APPLE, PEAR, READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("A", "x")
 LEASE = Write("A", "x", "apple", ttl_us=10 * SECOND)
@@ -122,10 +123,10 @@ def live_code(history: list[Operation]) -> str:
     return monitor.verdict.code
 
 
-@pytest.mark.parametrize("runs", [12, pytest.param(500, marks=pytest.mark.release("engine"))])
-def test_the_live_search_keeps_up_with_a_long_run(runs: int) -> None:
+@with_seeds(12, fuzz=100)
+def test_the_live_search_keeps_up_with_a_long_run(seeds: range) -> None:
     results = set()
-    for rng in map(Random, range(runs)):
+    for rng in map(Random, seeds):
         history = with_useless_ids(rng, 80)
         for place in rng.sample(range(40, 80), 4):
             history[place] = structs.replace(history[place], value="a")

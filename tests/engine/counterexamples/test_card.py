@@ -22,8 +22,9 @@ from engine.model.guarantees import KEPT_DISKS, Guarantee
 from engine.model.units import DAY
 from tests.engine.properties import guarantees
 from tests.support import random_runs
-from tests.support.card import seeds, sentences_of
+from tests.support.card import sentences_of
 from tests.support.random_runs import lacks
+from tests.support.seeds import IS_FUZZING, each_seed, with_seeds
 from webapp.guarantees.counterexamples import break_guarantee
 from webapp.i18n.catalog import ENGLISH
 
@@ -58,7 +59,7 @@ def random_cluster(seed: int) -> ClusterState:
     )
 
 
-@pytest.mark.parametrize("seed", seeds(6, 200))
+@each_seed(6, fuzz=10)
 def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -> None:
     drawn = (
         random_cluster(seed)
@@ -77,7 +78,7 @@ def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -
         assert "tombstones stay" in sentences_of(answer.fix.run)[-1]
 
 
-@pytest.mark.parametrize("seed", seeds(12, 400))
+@each_seed(12, fuzz=12)
 def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in card_rows(settings).items():
@@ -89,8 +90,8 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [25, pytest.param(1_000, marks=pytest.mark.release("counterexamples"))])
-def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
+@with_seeds(25, fuzz=25)
+def test_each_caveat_on_the_card_has_a_run_that_shows_it(seeds: range) -> None:
     sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
     clusters = [cluster(5, **sloppy), cluster(strategy="cassandra", versions="clock", tombstone_gc="repair")]
     clusters.append(cluster(**ELECTING_WITH_SESSION))
@@ -103,9 +104,7 @@ def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
     ):
         local = {"strategy": "cassandra", "versions": "clock", "read_level": "LOCAL_SERIAL", "tombstone_gc": "repair"}
         clusters.append(cluster(sum(copies.values()), datacenters=lay_out(copies), **local))
-    clusters += [
-        first_settings(random_runs.scenario(RULES[seed % len(RULES)], random.Random(seed))) for seed in range(count)
-    ]
+    clusters += [first_settings(random_runs.scenario(RULES[seed % len(RULES)], random.Random(seed))) for seed in seeds]
     shown = set()
     for settings in clusters:
         # The known runs need a replica that gets a write in time, and a tombstone that a session can still find.
@@ -119,11 +118,11 @@ def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
                 assert run and sentences_of(run) and f"guarantees.caveat.{caveat}" in ENGLISH.words, (promise, settings)
                 shown.add(caveat)
     # For that one, the card has a row with a cross.
-    assert CAVEATS.keys() - shown == {"racing_conditions"}
+    assert IS_FUZZING or CAVEATS.keys() - shown == {"racing_conditions"}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(3, 100))
+@each_seed(3, fuzz=2)
 def test_the_search_breaks_no_check_mark(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in card_rows(settings).items():
@@ -132,17 +131,17 @@ def test_the_search_breaks_no_check_mark(seed: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.release("counterexamples"))])
-def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
+@with_seeds(5, fuzz=5)
+def test_random_runs_keep_a_guarantee_without_a_waived_need(seeds: range) -> None:
     waived = [
         (structs.replace(rule, faults=KEPT_DISKS), seed, need)  # The card says that it assumes this.
         for rule in RULES
         for need in rule.needs
         if need != "one_value"  # These checks can't judge siblings.
-        for seed in range(tries)
+        for seed in seeds
         if lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need))) == ()
     ]
-    assert waived
+    assert waived or IS_FUZZING
     for rule, seed, need in waived:
         if guarantees.violates(rule, seed, need):
             # With ANY, a write can be OK without a copy. The card finds that by counting copies, not from a need.
@@ -159,7 +158,7 @@ def known_violations(settings: ClusterState) -> Iterator[tuple[Guarantee, Planne
             yield name, run
 
 
-@pytest.mark.parametrize("seed", seeds(6, 100))
+@each_seed(6, fuzz=6)
 def test_a_known_violation_needs_each_of_its_faults(seed: int) -> None:
     for name, run in known_violations(random_cluster(seed)):
         plan = plan_of(run.scenario, run.simulation.seed)

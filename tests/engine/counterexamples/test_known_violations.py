@@ -18,8 +18,8 @@ from engine.model.guarantees import Rule
 from tests.judge import disks, sessions
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Key, observe
-from tests.support.card import seeds
 from tests.support.search_cases import space_for, unsafe
+from tests.support.seeds import each_seed
 from webapp.cli.run import parse_operations
 
 UNSAFE = dict(unsafe())
@@ -117,7 +117,7 @@ def random_space(seed: int) -> SearchSpace:
     )
 
 
-@pytest.mark.parametrize("seed", seeds(8, 200))
+@each_seed(8, fuzz=40)
 def test_a_known_violation_is_a_run_of_the_search_space_with_exactly_its_faults(seed: int) -> None:
     space = random_space(seed)
     found = known_violation(space).counterexample

@@ -1,15 +1,10 @@
 """Compare the guarantees card and the reports on reads with the second judge, on a learner's random runs.
 
-    python -m tests.engine.properties.card          # 5,000 runs
-    python -m tests.engine.properties.card 500
-
 No row that the judge finds broken may show ✓, and a row may only be marked as broken for a cause that it doesn't cover.
 """
 
-import sys
 from collections import Counter
 from collections.abc import Iterator
-from concurrent.futures import ProcessPoolExecutor
 from typing import Any, TypeAlias
 
 from engine.checks.broken_guarantees import LiveGuarantees
@@ -25,7 +20,6 @@ from tests.judge.reads import broken_rows, has_lost_a_write, kind_of_read
 from tests.support.learner_runs import learner_run
 from tests.support.observed_run import ObservedRun
 
-RUNS = 5_000
 NEVER_STORED = ("not_stored", "in_flight", "down", "lost", "hint")
 NOTES_BY_CAUSE = {
     "purged": {"purged"},
@@ -138,22 +132,4 @@ def compare(seed: int) -> tuple[Counter[str], list[str]]:
     counts["runs with a purge"] += any(
         change.kind == "note" and change.fields.code == "purged" for change in run.changes
     )
-    return counts, [f"seed {seed}, {name}: {problem}" for name, problem in results if problem]
-
-
-def main(runs: int) -> int:
-    """Print the results. Fail if the judges disagree."""
-    counts = Counter[str]()
-    wrong: list[str] = []
-    with ProcessPoolExecutor() as pool:
-        for its_counts, its_wrong in pool.map(compare, range(runs), chunksize=50):
-            counts.update(its_counts)
-            wrong += its_wrong
-    for name, count in sorted(counts.items()):
-        print(f"{name}: {count:,}")
-    print(*wrong, f"{len(wrong)} disagreements in {runs:,} runs", sep="\n")
-    return bool(wrong)
-
-
-if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS))
+    return counts, [f"{name}: {problem}" for name, problem in results if problem]

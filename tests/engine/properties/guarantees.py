@@ -4,23 +4,15 @@ For each rule, clients compete for two keys while nodes, links, and clocks fail 
 run may violate the guarantee, or one of the ``INVARIANTS``. Then each required setting is removed, and each other fault
 or caveat is added, and a script in ``violations`` has to violate the guarantee.
 
-    python -m tests.engine.properties.guarantees          # 2,000 runs for each rule
-    python -m tests.engine.properties.guarantees 10000
-    python -m tests.engine.properties.guarantees 2000 cassandra   # only the rules with this in their name
-
-If a run breaks a rule, it's made as short as possible, and printed as a script. If a script in ``violations`` is
-missing or no longer works, random runs look for a new one, and it's printed, too.
+``make fuzz`` plays the runs, and ``python -m tests.fuzz.shrink`` prints scripts.
 """
 
-import sys
-import time
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 from itertools import combinations, cycle, product
 
 from engine import Refused
-from engine.checks.guarantees import CAVEATS, RULES, caveats, missing
+from engine.checks.guarantees import CAVEATS, caveats, missing
 from engine.cluster import PROTOCOLS
 from engine.model.changes import ClusterState, MessageState
 from engine.model.commands import Command, Compact, Configure, Mishandle, Promote, Read, Repair, SkipTime, Wipe
@@ -34,7 +26,6 @@ from tests.support.observed_run import ObservedRun, has_levels
 from tests.support.random_runs import Run, is_possible, is_same_row
 from tests.support.scripts import Script, script_of, shrink
 
-RUNS = 2_000
 TRIES = 20_000
 
 
@@ -356,39 +347,7 @@ def name_of(rule: Rule) -> str:
     return f"{rule.guarantee} ({', '.join(rule.strategies)}) with {', '.join(rule.needs)}"
 
 
-def _report_failure(rule: Rule, seed: int) -> str:
-    failure = next(broken(Run(rule, seed)))
-    return f"VIOLATED: {failure}, seed {seed}\n{shortest(Run(rule, seed), failure)}"
-
-
-def _suggest_script(rule: Rule, change: str) -> str:
+def new_violation(rule: Rule, change: str) -> Script | None:
+    """Search for a script that violates a rule's guarantee with this change."""
     seed = find(rule, range(TRIES), change)
-    if seed is None:
-        return "NO VIOLATION FOUND"
-    return f"NEEDS THIS SCRIPT: {shortest(_random_run(rule, seed, change), rule.guarantee, change)}"
-
-
-def main(runs: int, only: str = "") -> int:
-    """Check the rules, and print the results. Return the number of wrong claims and scripts."""
-    wrong = 0
-    start_s = time.monotonic()
-    batches = [range(start, min(start + 100, runs)) for start in range(0, runs, 100)]
-    rules = [rule for rule in RULES if only in name_of(rule)]
-    with ProcessPoolExecutor() as pool:
-        searches = {rule: [pool.submit(find, rule, batch) for batch in batches] for rule in rules}
-        for rule in rules:
-            seeds = [search.result() for search in searches[rule] if search.result() is not None]
-            if seeds:
-                wrong += 1
-            result = _report_failure(rule, seeds[0]) if seeds else f"holds in {runs} runs"
-            print(f"{name_of(rule)}: {result}", flush=True)
-            for change in changes(rule):
-                if not has_known_violation(rule, change):
-                    wrong += 1
-                    print(f"    {change}: {_suggest_script(rule, change)}", flush=True)
-    print(f"{time.monotonic() - start_s:.0f} s")
-    return wrong
-
-
-if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS, *sys.argv[2:]))
+    return None if seed is None else shortest(_random_run(rule, seed, change), rule.guarantee, change)

@@ -1,16 +1,10 @@
 """Ask about each guarantee in every way, in random runs with every command, and compare with the second judge.
 
-    python -m tests.engine.properties.one_judge          # 5,000 runs
-    python -m tests.engine.properties.one_judge 500
-
 The second judge only knows the records at one moment. So it's asked after each moment, and gets hints and purged
-tombstones as further disks. If its definitions leave the answer open, the run is counted as undecided.
+tombstones as further disks. If its definitions leave the answer open, the run is undecided.
 """
 
-import sys
-from collections import Counter
 from collections.abc import Iterator
-from concurrent.futures import ProcessPoolExecutor
 from math import inf
 
 from msgspec import structs
@@ -33,9 +27,7 @@ from tests.judge.observations import Call, Key, observe
 from tests.support.learner_runs import learner_run
 from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
-from tests.support.random_runs import CLUSTER_COMMANDS
 
-RUNS = 5_000
 ON_THE_CARD: tuple[SearchableGuarantee, ...] = (
     "fresh_reads",
     "no_inversions",
@@ -184,29 +176,12 @@ def comparisons(run: ObservedRun) -> Iterator[tuple[str, str]]:
         yield f"{name}: {verdict.word}, {confirmation}", f"{verdict.code}, unlike {others}" if others else ""
 
 
-def compare(seed: int) -> tuple[Counter[str], list[str]]:
-    """Return how often a run has each verdict and command, and a line for each disagreement."""
-    run = learner_run(seed) if seed % 3 == 0 else small_run(seed)
+def mixed_run(seed: int) -> ObservedRun:
+    return learner_run(seed) if seed % 3 == 0 else small_run(seed)
+
+
+def compare(seed: int) -> list[str]:
+    """Return a line for each disagreement in a run."""
+    run = mixed_run(seed)
     with chain_replication():
-        results = list(comparisons(run))
-    counts = Counter([name for name, _ in results] + [type(command).__name__ for _, command in run.log])
-    return counts, [f"seed {seed}, {name}: {problem}" for name, problem in results if problem]
-
-
-def main(runs: int) -> int:
-    """Print the results. Fail if two answers differ, or if a command wasn't used."""
-    counts = Counter[str]()
-    wrong: list[str] = []
-    with ProcessPoolExecutor() as pool:
-        for its_counts, its_wrong in pool.map(compare, range(runs), chunksize=50):
-            counts.update(its_counts)
-            wrong += its_wrong
-    wrong += [f"No run has {command.__name__}" for command in CLUSTER_COMMANDS if not counts.pop(command.__name__, 0)]
-    for name, count in sorted(counts.items()):
-        print(f"{name}: {count:,}")
-    print(*wrong, f"{len(wrong)} problems in {runs:,} runs", sep="\n")
-    return bool(wrong)
-
-
-if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS))
+        return [f"{name}: {problem}" for name, problem in comparisons(run) if problem]

@@ -1,4 +1,4 @@
-"""Compare the card and the reports on reads with the second judge. ``tests.engine.properties.card`` uses thousands."""
+"""Compare the card and the reports on reads with the second judge. ``make fuzz`` uses thousands."""
 
 from collections import Counter
 
@@ -9,8 +9,8 @@ from engine.checks.copies import CopyTracker
 from tests.engine.properties.card import compare
 
 
-@pytest.mark.parametrize("runs", [40, pytest.param(5_000, marks=pytest.mark.release("random-runs"))])
-def test_no_broken_row_shows_a_check_mark(runs: int) -> None:
+def test_no_broken_row_shows_a_check_mark() -> None:
+    runs = 40
     counts = Counter[str]()
     for seed in range(runs):
         its_counts, wrong = compare(seed)

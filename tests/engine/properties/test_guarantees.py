@@ -1,4 +1,4 @@
-"""Check the table of guarantees with a few runs. ``tests.engine.properties.guarantees`` uses thousands."""
+"""Check the table of guarantees with a few runs. ``make fuzz`` uses thousands."""
 
 from itertools import combinations, product
 
@@ -24,21 +24,13 @@ from engine.model.commands import (
 from engine.model.guarantees import Rule
 from tests.engine.properties.guarantees import TRIES, broken, changes, find, has_known_violation, name_of
 from tests.engine.properties.violations import VIOLATIONS
-from tests.support.observed_run import has_levels
 from tests.support.random_runs import CLUSTER_COMMANDS, Run
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.release("random-runs"))])
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
-def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None:
-    assert find(rule, range(runs)) is None
-
-
-@pytest.mark.release("random-runs")
-@pytest.mark.parametrize("rule", list(filter(has_levels, RULES)), ids=name_of)
-def test_a_guarantee_of_levels_holds_in_another_thousand_runs(rule: Rule) -> None:
-    assert find(rule, range(1_000, 2_000)) is None
+def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule) -> None:
+    assert find(rule, range(5)) is None
 
 
 GAPS = [pytest.param(rule, change, id=f"{name_of(rule)}: {change}") for rule in RULES for change in changes(rule)]
@@ -58,7 +50,7 @@ FAULT_COMMANDS = {
 
 @pytest.mark.parametrize(("rule", "change"), GAPS)
 def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str) -> None:
-    advice = "If that's intended, `python -m tests.engine.properties.guarantees 0` prints a new script."
+    advice = "If that's intended, `python -m tests.fuzz.shrink` prints a new script."
     assert has_known_violation(rule, change), advice
     if change in FAULT_COMMANDS:
         script = VIOLATIONS[name_of(rule)][change]

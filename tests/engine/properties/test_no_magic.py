@@ -15,11 +15,9 @@ from engine.model.operations import writes
 from engine.model.units import DAY
 from engine.model.values import Version
 from tests.support.engine import Story, story_of
+from tests.support.seeds import IS_FUZZING, with_seeds
 
 STRATEGIES = ("client", "coordinator", "leader", "cassandra")
-RUNS = pytest.mark.parametrize(
-    "runs", [pytest.param(80, marks=pytest.mark.slow), pytest.param(2_000, marks=pytest.mark.release("random-runs"))]
-)
 
 
 def random_cluster(rng: random.Random, versions: str) -> Story:
@@ -65,11 +63,12 @@ def data_of(sim: Simulation) -> dict[object, Any]:
     return {"n": sim._cluster.settings.n, **shown, **stored}
 
 
-@RUNS
-def test_a_switch_changes_no_disk_and_most_are_accepted(runs: int) -> None:
+@pytest.mark.slow
+@with_seeds(80, fuzz=80)
+def test_a_switch_changes_no_disk_and_most_are_accepted(seeds: range) -> None:
     tried: Counter[str] = Counter()
     accepted: Counter[str] = Counter()
-    for seed in range(runs):
+    for seed in seeds:
         rng = random.Random(seed)
         story = random_cluster(rng, rng.choice(("counter", "ask") * 3 + ("clock", "vector")))
         for command in random_commands(story, rng):
@@ -84,14 +83,15 @@ def test_a_switch_changes_no_disk_and_most_are_accepted(runs: int) -> None:
                 tried[way] += 1
                 accepted[way] += is_accepted
     assert accepted["leaderless"] == tried["leaderless"]
-    assert accepted["from"] > 0.4 * tried["from"]
-    assert accepted["to"] > 0.3 * tried["to"]
+    assert IS_FUZZING or accepted["from"] > 0.4 * tried["from"]
+    assert IS_FUZZING or accepted["to"] > 0.3 * tried["to"]
 
 
-@RUNS
+@pytest.mark.slow
+@with_seeds(80, fuzz=60)
 @pytest.mark.parametrize("versions", ["counter", "ask", "clock", "vector"])
-def test_no_two_writes_have_the_same_version(versions: str, runs: int) -> None:
-    for seed in range(runs):
+def test_no_two_writes_have_the_same_version(versions: str, seeds: range) -> None:
+    for seed in seeds:
         rng = random.Random(seed)
         story = random_cluster(rng, versions)
         for command in random_commands(story, rng):

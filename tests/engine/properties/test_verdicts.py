@@ -3,6 +3,7 @@
 import gzip
 import json
 import re
+from collections import Counter
 from math import inf
 from pathlib import Path
 from random import Random
@@ -34,11 +35,13 @@ from engine.model.guarantees import Rule
 from engine.model.operations import TOMBSTONE, writes
 from engine.model.units import MS, SECOND
 from tests import judge
-from tests.engine.properties.verdicts import UNDECIDABLE, compare, comparisons, small_run
+from tests.engine.properties.verdicts import STRATEGIES, UNDECIDABLE, compare, comparisons, small_run
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Call
 from tests.support.data import DATA
+from tests.support.random_runs import CLUSTER_COMMANDS
 from tests.support.scripts import Script
+from tests.support.seeds import with_seeds
 
 
 def test_the_second_judge_imports_nothing_from_the_product() -> None:
@@ -208,9 +211,22 @@ def renamed(change: Change) -> Change:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [60, pytest.param(3_000, marks=pytest.mark.release("random-runs"))])
-def test_refused_writes_and_names_change_no_verdict(runs: int) -> None:
+def test_the_small_runs_use_every_command_and_protocol_and_many_are_not_linearizable() -> None:
+    runs = 500
+    counts = Counter[tuple[str, str]]()
     for seed in range(runs):
+        its_counts, wrong = compare(seed)
+        assert not wrong
+        counts.update(its_counts)
+    assert [command for command in CLUSTER_COMMANDS if not counts["command", command.__name__]] == []
+    assert [strategy for strategy in STRATEGIES if not counts["protocol", strategy]] == []
+    assert counts["linearizability", "violated"] >= 0.2 * runs
+
+
+@pytest.mark.slow
+@with_seeds(60, fuzz=200)
+def test_refused_writes_and_names_change_no_verdict(seeds: range) -> None:
+    for seed in seeds:
         if (run := small_run(seed)).settings.strategy == "chain":
             continue
         expected = words(run.changes)

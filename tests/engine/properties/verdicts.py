@@ -1,17 +1,12 @@
 """Compare every check with the second judge, on small random runs with every command and protocol.
 
-    python -m tests.engine.properties.verdicts          # 20,000 runs
-    python -m tests.engine.properties.verdicts 2000
-
 A check may only answer "unknown" for one of the reasons in ``UNDECIDABLE``. Those answers are counted separately.
 ``one_judge`` does the same for lost writes, deletes, and the other rows of the card.
 """
 
 import random
-import sys
 from collections import Counter
 from collections.abc import Iterator
-from concurrent.futures import ProcessPoolExecutor
 
 from engine import checks
 from engine.checks import Verdict
@@ -29,9 +24,8 @@ from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import observe
 from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
-from tests.support.random_runs import CLUSTER_COMMANDS, Run
+from tests.support.random_runs import Run
 
-RUNS = 20_000
 STRATEGIES = ("client", "coordinator", "cassandra", "leader", "chain")
 UNDECIDABLE = ("siblings", "within_bounds", "maybe_purged")
 
@@ -107,26 +101,5 @@ def compare(seed: int) -> tuple[Counter[tuple[str, str]], list[str]]:
         for name, verdict, holds in comparisons(run):
             counts[name, verdict.word] += 1
             if verdict.word != (right := "ok" if holds else "violated") and verdict.code not in UNDECIDABLE:
-                wrong.append(f"seed {seed}, {name}: {verdict.word} {verdict.code}, but the second judge says {right}")
+                wrong.append(f"{name}: {verdict.word} {verdict.code}, but the second judge says {right}")
     return counts, wrong
-
-
-def main(runs: int) -> int:
-    """Print the results. Fail if the judges disagree, or if the runs were too tame to mean much."""
-    counts, wrong = Counter[tuple[str, str]](), list[str]()
-    with ProcessPoolExecutor() as pool:
-        for its_counts, its_wrong in pool.map(compare, range(runs), chunksize=50):
-            counts.update(its_counts)
-            wrong += its_wrong
-    for name in sorted({name for name, _ in counts} - {"command"}):
-        print(f"{name}: {', '.join(f'{count:,} {word}' for (of, word), count in sorted(counts.items()) if of == name)}")
-    print(*wrong, f"{len(wrong)} disagreements in {runs:,} runs", sep="\n")
-    unused = [command.__name__ for command in CLUSTER_COMMANDS if not counts["command", command.__name__]]
-    unused += [name for name in STRATEGIES if not counts["protocol", name]]
-    share = counts["linearizability", "violated"] / runs
-    print(f"Not linearizable: {share:.1%}. Commands and protocols that weren't used: {', '.join(unused) or 'none'}")
-    return bool(wrong or unused or share < 0.2)
-
-
-if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS))

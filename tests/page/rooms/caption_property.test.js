@@ -50,8 +50,10 @@ function randomRuns(seeds) {
 
 /** Consistency levels have the same names in every language. */
 const LEVELS = /\b(ANY|ONE|TWO|THREE|ALL|(LOCAL|EACH)_\w+)\b/g;
+// New seeds may have no refusal.
+const IS_FUZZING = "TEST_FUZZ_SEED" in process.env;
 const REFUSALS_PER_RUN = 12;
-const RUNS = (process.env.CAPTION_SEEDS ?? "0 4,1000000 2").split(",").flatMap(randomRuns);
+const RUNS = (process.env.CAPTION_SEEDS ?? "0 7").split(",").flatMap(randomRuns);
 
 /** Yield one run per turn of the event loop. The document's caches use WeakRef, which frees nothing within a turn. */
 async function* eachRun() {
@@ -106,8 +108,8 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
     counts.runs += 1;
     counts.actions += run.actions.length;
   }
-  for (const summary of new Set(problems.map(({ seed, caption, command }) => `${seed}: ${caption ?? command.type}`)))
-    console.log(summary);
+  const summaries = problems.map(({ seed, wrong, command }) => `${seed}: ${wrong?.join(" | ") ?? command.type}`);
+  for (const summary of new Set(summaries)) console.log(summary);
   console.log(`Checked ${JSON.stringify(counts)}`);
   assert.equal(problems.length, 0, JSON.stringify(problems[0], null, 1));
   assert.ok(counts.claims > counts.moments);
@@ -150,7 +152,7 @@ test("nothing is drawn leaving a node that was down, and its refused requests st
     );
   }
   console.log(`Checked ${refusals} refusals`);
-  assert.ok(refusals > 0);
+  assert.ok(IS_FUZZING || refusals > 0);
 });
 
 test("in each translation, the captions have no word that isn't from its catalog", () => {

@@ -199,7 +199,10 @@ class Evidence {
   /** Whether the card shows these values. */
   shows(text) {
     if (same([text], this.card.values)) return true;
-    const { values } = this.card;
+    const { values, verb } = this.card;
+    // For a change of a set, the card has a verb instead of the sign.
+    const sign = verb.includes("add") ? "+" : verb.includes("remove") && "-";
+    if (sign && values.length === 1 && text === sign + values[0]) return true;
     // A write gets its version from its coordinator, which the client doesn't know yet.
     if (this.is("pending") && this.hub && values.length === 1 && isValue(values[0], text)) return true;
     if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
@@ -500,6 +503,7 @@ const CLAIMS = {
   "caption.session.version.ok.detour": hasRead,
   "caption.session.too_old": (_, seen) => seen.is("fail", "FAIL"),
   "caption.store_whole": asks,
+  "caption.ok_whole": (_, seen) => seen.is("ok", "OK"),
   "caption.counted_twice": reads("ok"),
   "caption.counted_twice.detail": ({ sum }, seen) => Math.abs(seen.card.values[0]) > 0 && !seen.shows(sum),
   "caption.sum_too_low": reads("ok"),

@@ -27,8 +27,8 @@ STEPS = 16
 ACTIONS = 6
 # Some runs hide the threshold, as during a prediction. In others, an older operation is selected before the actions.
 MODES = ("plain", "plain", "plain", "hides_threshold", "selects_older")
-# Runs from this seed on have a counter or a set.
-MERGED = 1_000_000
+# The last of this many runs has a counter or a set.
+MERGED_EVERY = 7
 
 
 def _is_comparing_trees(run: Run) -> bool:
@@ -39,7 +39,8 @@ def _is_comparing_trees(run: Run) -> bool:
 def describe(seed: int) -> dict[str, object]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
     mode = MODES[seed % len(MODES)]
-    if seed % 9 == 1 and seed < MERGED:
+    is_merged = seed % MERGED_EVERY == MERGED_EVERY - 1
+    if seed % 9 == 1 and not is_merged:
         return {
             "seed": seed,
             "mode": "plain" if mode == "selects_older" else mode,
@@ -48,7 +49,7 @@ def describe(seed: int) -> dict[str, object]:
         }
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
     merge = ("crdt", "siblings", "timestamps", "lww")[seed // 2 % 4]
-    fixed = {"datatype": ("counter", "set")[seed % 2], "merge": merge} if seed >= MERGED else None
+    fixed = {"datatype": ("counter", "set")[seed % 2], "merge": merge} if is_merged else None
     rule = structs.replace(rule, strategies=("client", "coordinator", "cassandra")) if fixed else rule
     run, rng = Run(rule, seed, skipped=range(STEPS, 50), fixed=fixed), random.Random(f"actions {seed}")
     run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))

@@ -14,6 +14,7 @@ from engine.model.changes import Change, RecordState, operations_in
 from engine.model.commands import OperationCommand
 from engine.simulation import Simulation
 from tests.support.recorded import assert_recorded, checksum
+from tests.support.seeds import with_seeds
 from webapp.course.decisions import DECISIONS, Decision
 from webapp.course.question_kinds import draw
 from webapp.i18n.catalog import ENGLISH, sentence
@@ -98,8 +99,8 @@ CLAIMS: dict[str, Callable[[Seen], bool]] = {
 }
 
 
-def decisions(kind: str, seeds: int) -> Iterator[Decision]:
-    for seed in range(seeds):
+def decisions(kind: str, seeds: range) -> Iterator[Decision]:
+    for seed in seeds:
         question = shared_draw(kind, seed) if seed < VARIANTS else draw(kind, seed)
         assert isinstance(question, Decision)
         yield question
@@ -116,9 +117,9 @@ def claim_of(code: str) -> Callable[[Seen], bool]:
     return CLAIMS[code.removeprefix("question.").replace(".why.", ".")]
 
 
-@pytest.mark.parametrize("seeds", [VARIANTS, pytest.param(200, marks=pytest.mark.release("course"))])
+@with_seeds(VARIANTS, fuzz=12)
 @each_kind
-def test_each_choice_does_what_its_explanation_says(kind: str, seeds: int) -> None:
+def test_each_choice_does_what_its_explanation_says(kind: str, seeds: range) -> None:
     (chapter,) = (chapter for chapter in OUTLINE.chapters if kind in chapter.questions)
     for question in decisions(kind, seeds):
         card, answer = question.card, question.answer
@@ -142,7 +143,7 @@ def test_each_choice_does_what_its_explanation_says(kind: str, seeds: int) -> No
 @pytest.mark.release("course")
 @each_kind
 def test_no_luck_changes_what_a_choice_does(kind: str) -> None:
-    for question in decisions(kind, VARIANTS):
+    for question in decisions(kind, range(VARIANTS)):
         answer = question.answer
         for option in question.options:
             why = answer.wrong.get(option.name, answer).why
@@ -160,7 +161,7 @@ def test_no_luck_changes_what_a_choice_does(kind: str) -> None:
 @pytest.mark.slow
 @each_kind
 def test_a_second_try_is_another_question_and_the_right_choice_moves(kind: str) -> None:
-    questions = list(decisions(kind, 12))
+    questions = list(decisions(kind, range(12)))
     stated = [variant_of(question) for question in questions]
     assert all(len({*stated[first : first + 3]}) == 3 for first in range(10))
     assert len({question.options.index(question.right) for question in questions}) >= 3
@@ -168,7 +169,7 @@ def test_a_second_try_is_another_question_and_the_right_choice_moves(kind: str) 
 
 @pytest.mark.slow
 def test_every_explanation_is_used_and_has_its_claim() -> None:
-    answers = [question.answer for kind in DECISIONS for question in decisions(kind, VARIANTS)]
+    answers = [question.answer for kind in DECISIONS for question in decisions(kind, range(VARIANTS))]
     used = {run.why.code for answer in answers for run in (answer, *answer.wrong.values()) if run.why}
     written = {re.sub(r"\.\w+=\w+$", "", code) for code in ENGLISH.words if re.match(r"question\.\w+\.why\.", code)}
     assert used == written and len(used) == len(CLAIMS)
@@ -179,6 +180,6 @@ def test_a_seed_keeps_its_question(kind: str) -> None:
     """A student's answer is only stored with the seed of its question."""
     questions = [
         (question.card, question.answer, [option.run.start for option in question.options])
-        for question in decisions(kind, VARIANTS)
+        for question in decisions(kind, range(VARIANTS))
     ]
     assert_recorded(__file__, kind, {"first": questions[0], "all": " ".join(map(checksum, questions))})

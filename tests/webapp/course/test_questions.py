@@ -19,6 +19,7 @@ from engine.model.units import MS
 from engine.simulation import Simulation
 from tests.support.http_client import fetch
 from tests.support.recorded import assert_recorded, checksum
+from tests.support.seeds import with_seeds
 from tests.support.server import Server
 from webapp.course import question_kinds
 from webapp.course.predictions import PREDICTIONS, Prediction
@@ -113,14 +114,14 @@ def as_stated(question: Question, seed: int) -> RoomStart:
     return replace(start, scenario=replace(start.scenario, settings=stated), seed=seed)
 
 
-@pytest.mark.parametrize("seeds", [4, pytest.param(1000, marks=pytest.mark.release("course"))])
+@with_seeds(4, fuzz=25)
 @each_kind
 def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
-    monkeypatch: pytest.MonkeyPatch, kind: str, seeds: int
+    monkeypatch: pytest.MonkeyPatch, kind: str, seeds: range
 ) -> None:
     # Messages still take 1 ms, as stated, but those that would arrive together now do so in random order.
     jitter = Uniform(0.98, 1.02)
-    for seed in range(seeds):
+    for seed in seeds:
         sample = draw(kind, seed)
         question, right = sample.question, right_label(sample.question)
         changes = replayed(question.run.start)
@@ -139,12 +140,11 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
                 assert observed(question, replayed(as_stated(question, seed))) == right, seed
 
 
-@pytest.mark.parametrize(
-    "seeds", [pytest.param(1, marks=pytest.mark.slow), pytest.param(20, marks=pytest.mark.release("course"))]
-)
+@pytest.mark.slow
+@with_seeds(1, fuzz=1)
 @pytest.mark.parametrize("kind", sorted(PREDICTIONS.keys() - {"gossip_rounds"}))
-def test_no_luck_changes_the_right_choice(kind: str, seeds: int) -> None:
-    for seed in range(seeds):
+def test_no_luck_changes_the_right_choice(kind: str, seeds: range) -> None:
+    for seed in seeds:
         question = draw(kind, seed).question
         start = question.run.start
         paused = Simulation(start.scenario, start.seed)

@@ -16,6 +16,7 @@ from tests.support.check_codes import NOTES, REFUSED
 from tests.support.history_attacks import CHECKING, READING
 from tests.support.history_damage import histories, text_of
 from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, picture, read
+from tests.support.seeds import with_seeds
 from webapp.histories.charts import charts_of
 from webapp.histories.verdicts import judge
 from webapp.i18n.catalog import sentence
@@ -74,9 +75,9 @@ def test_too_much_memory_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [1500, pytest.param(100_000, marks=pytest.mark.release("server"))])
-def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
-    rng = random.Random(count)
+@with_seeds(1_500, fuzz=3_000)
+def test_random_changes_give_a_verdict_or_a_sentence(seeds: range) -> None:
+    rng = random.Random(seeds.stop)
     texts = [text_of(name, lines) for name, lines in histories()]
     texts.append("\n".join([*(PREFIXES[0] + event for event in EVENTS), *CRASH, *ANALYSIS]))
     texts.append("\n".join(json.dumps({"logger_name": "jepsen.util", "message": event}) for event in EVENTS))
@@ -97,7 +98,7 @@ def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
             assert all(set(note.facts) == set(NOTES[note.code]) for note in verdict.notes)
         checked += bool(charts)
 
-    for number in range(count):
+    for number in seeds:
         parts = list(rng.choice(words))
         for _ in range(rng.choice([1, 1, 2, 5])):
             place = rng.randrange(len(parts))
@@ -108,4 +109,4 @@ def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
             assert processor_s(lambda: attempt(text)) < 2, text  # noqa: B023
         else:
             assert peak_bytes(lambda: attempt(text)) < 5_000_000, text  # noqa: B023
-    assert checked > count // 20
+    assert checked > len(seeds) // 20

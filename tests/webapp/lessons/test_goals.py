@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from engine.model.commands import Command, Crash, Skew, Write
+from tests.support.seeds import with_seeds
 from tests.support.simulated_learner import simulate
 from webapp.lessons.checking import check, ending_problems, hint_problems
 from webapp.lessons.lesson import SHIPPED, Lesson, LessonFiles, built_in
@@ -53,12 +54,11 @@ def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: L
 
 
 @each
-@pytest.mark.parametrize(
-    "learners", [pytest.param(3, marks=pytest.mark.slow), pytest.param(200, marks=pytest.mark.release("course"))]
-)
-def test_learners_who_wander_and_then_follow_the_hints_finish_with_true_texts(lesson: Lesson, learners: int) -> None:
+@pytest.mark.slow
+@with_seeds(3, fuzz=3)
+def test_learners_who_wander_and_then_follow_the_hints_finish_with_true_texts(lesson: Lesson, seeds: range) -> None:
     goals = sum(step.is_goal for step in lesson.experiment.steps)
-    assert simulate(lesson, learners)["finished"] == learners * goals
+    assert simulate(lesson, seeds)["finished"] == len(seeds) * goals
 
 
 def test_any_two_nodes_can_miss_the_write() -> None:

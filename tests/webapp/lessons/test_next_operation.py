@@ -12,6 +12,7 @@ from engine.model.scenario import Scenario
 from engine.model.units import SECOND
 from engine.simulation import Simulation
 from tests.support.recorded import assert_recorded
+from tests.support.seeds import with_seeds
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.question import DEPENDS, VALUES_MAX, NextOperation, ask_next
 from webapp.runs.replay import replay
@@ -146,11 +147,11 @@ SETUPS = {
 }
 
 
-@pytest.mark.parametrize("seeds", [2, pytest.param(50, marks=pytest.mark.release("course"))])
+@with_seeds(2, fuzz=8)
 @pytest.mark.parametrize("name", SETUPS)
-def test_no_seed_decides_the_answer(name: str, seeds: int) -> None:
+def test_no_seed_decides_the_answer(name: str, seeds: range) -> None:
     setup = SETUPS[name]
-    for seed in range(seeds):
+    for seed in seeds:
         card, answer = ask_next(setup.cluster(seed), setup.operation)
         assert card.choices[-1][0] == DEPENDS
         if len(setup.results) == 1:

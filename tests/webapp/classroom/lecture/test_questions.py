@@ -16,6 +16,7 @@ from engine.model.operations import TOMBSTONE
 from engine.model.outcomes import Refused
 from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.school import SANDBOX, Hall
+from tests.support.seeds import IS_FUZZING, each_seed
 from tests.support.server import Server
 from webapp.assignments.hand_ins import ChoiceProof
 from webapp.classroom.model import commands as c
@@ -31,9 +32,6 @@ from webapp.store.log_store import StoreFailed
 
 READ = c.AskQuestion(e.Read("B", "x"))
 RUN_IT = c.AdvanceQuestion("running")
-SEEDS = pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(seed, marks=pytest.mark.release("course")) for seed in range(1, 8))]
-)
 
 
 def watch(hall: Hall) -> None:
@@ -83,7 +81,7 @@ def stir(hall: Hall, rng: random.Random) -> list[str]:
 
 
 @pytest.mark.slow
-@SEEDS
+@each_seed(1, fuzz=1)
 def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) -> None:
     rng, seen = random.Random(seed), list[str]()
     for name in SCENARIOS:
@@ -121,12 +119,12 @@ def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) 
             assert shown == ("nothing" if done.value in (None, TOMBSTONE) else done.value), name
         seen.append(shown)
         hall.submit(Pause())
-    assert len(seen) > len(SCENARIOS) // 2
+    assert IS_FUZZING or len(seen) > len(SCENARIOS) // 2
     assert {"ok", "fail", "nothing"} < {*seen}
 
 
 @pytest.mark.slow
-@SEEDS
+@each_seed(1, fuzz=1)
 @pytest.mark.parametrize("kind", KINDS)
 def test_the_class_cluster_shows_the_answer_to_a_question_of_the_course(
     hall: Hall, monkeypatch: pytest.MonkeyPatch, kind: str, seed: int

@@ -34,6 +34,7 @@ def known(server: Server) -> Iterator[dict[str, str]]:
 
 
 @pytest.mark.slow
+@pytest.mark.hypothesis
 @pytest.mark.parametrize("endpoint", ENDPOINTS, ids=lambda endpoint: f"{endpoint.method} {endpoint.path}")
 def test_every_response_matches_the_openapi_document(endpoint: Endpoint, server: Server, known: dict[str, str]) -> None:
     # Importing it takes seconds, and each process that runs tests would wait for it.
@@ -58,7 +59,6 @@ def test_every_response_matches_the_openapi_document(endpoint: Endpoint, server:
     @settings(
         max_examples=EXAMPLES,
         phases=[Phase.explicit, Phase.generate],
-        derandomize=True,
         deadline=None,
         database=None,
         suppress_health_check=list(HealthCheck),

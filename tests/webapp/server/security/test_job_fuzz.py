@@ -18,6 +18,7 @@ from engine.model.guarantees import Guarantee
 from engine.model.outcomes import Refused
 from engine.model.units import SECOND
 from tests.support.invalid_messages import ODD, Maker
+from tests.support.seeds import IS_FUZZING, each_seed
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.jobs import AssessDesign, PlayAttack
 from webapp.guarantees.jobs import BreakGuarantee
@@ -97,20 +98,27 @@ def read_until_a_search_is_slow(line: object) -> None:
         raise Refused("busy")
 
 
-SAMPLES = [(search, 12), (attack, 12), (embedded, 20), (history, 50)]
-LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (embedded, 300), (history, 1_000)]
+# How many jobs of each kind to try: in the tests, and in each case of `make fuzz`.
+COUNTS: dict[Callable[[Maker], Job], tuple[int, int]] = {
+    search: (12, 15),
+    promise: (0, 2),
+    attack: (12, 15),
+    design: (0, 3),
+    embedded: (20, 60),
+    history: (50, 300),
+}
 
 
-@pytest.mark.parametrize(
-    ("make", "count"), [*SAMPLES, *(pytest.param(*sample, marks=pytest.mark.release("server")) for sample in LONG)]
-)
-def test_a_job_is_answered_or_refused(make: Callable[[Maker], Job], count: int) -> None:
-    maker, answered = Maker(1), 0
+@each_seed(1, fuzz=1)
+@pytest.mark.parametrize("make", [make for make, counts in COUNTS.items() if counts[IS_FUZZING]])
+def test_a_job_is_answered_or_refused(make: Callable[[Maker], Job], seed: int) -> None:
+    maker, answered = Maker(seed + 1), 0
+    count = COUNTS[make][IS_FUZZING]
     for _ in range(count):
         with suppress(Refused, msgspec.ValidationError):
             msgspec.json.encode(make(maker).run(read_until_a_search_is_slow))
             answered += 1
-    assert answered >= count // 4
+    assert IS_FUZZING or answered >= count // 4
 
 
 @pytest.mark.parametrize("value", [r'"\ud800"', r'"\\\ud800"', r"\ud800", "#inst 1", "#uuid 1"])

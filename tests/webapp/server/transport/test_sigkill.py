@@ -16,12 +16,13 @@ import websocket
 
 from tests.support.clients import Client, Raw, fold, lasting
 from tests.support.fixtures import entries, export, exported_log
+from tests.support.seeds import each_seed
 from tests.support.server import CONSOLE, Server
 from webapp.runs.commands import RoomCommand
 
 # How many commands the server must accept before each kill, even on a busy machine.
 LEAST = 21
-SEED = 20_261_124
+KILLS = 3
 ACCEPTED_WITHIN_S = 120.0
 
 
@@ -104,14 +105,14 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kills", [3, pytest.param(100, marks=pytest.mark.release("server"))])
-def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
-    rng = random.Random(SEED)
+@each_seed(1, fuzz=1)
+def test_no_accepted_command_is_lost(server: Server, seed: int) -> None:
+    rng = random.Random(seed)
     accepted: list[tuple[int, int, dict[str, Any]]] = []
     room = ""
-    for kill in range(1, kills + 1):
+    for kill in range(1, KILLS + 1):
         with Raw(server) as socket:
-            joined = socket.ask("join", {"room": room}) if room else socket.ask("open", {"seed": SEED})
+            joined = socket.ask("join", {"room": room}) if room else socket.ask("open", {"seed": seed})
             assert joined["accepted"], joined
             room = joined["room"]
             stream = _Stream(socket, rng)
@@ -123,7 +124,7 @@ def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
             stream.join(10)
         assert not stream.is_alive()
         accepted += stream.accepted
-        print(f"seed {SEED}, kill {kill} after {after_s:.3f} s: {len(stream.accepted)} accepted")
+        print(f"seed {seed}, kill {kill} after {after_s:.3f} s: {len(stream.accepted)} accepted")
         server.start()
         _check_database(server)
         if kill % 3:
@@ -140,7 +141,7 @@ def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
         for seq, at_us, command in accepted:
             entry = log[seq - 1]
             assert (entry["at_us"], _typed(entry["command"])) == (at_us, _typed(command))
-    assert len(accepted) > 20 * kills
+    assert len(accepted) > 20 * KILLS
     with Raw(server) as socket:
         assert socket.ask("join", {"room": room})["accepted"]
         answer = socket.ask("command", {"command": {"type": "configure", "timeout_us": 150_000}})

@@ -1,12 +1,12 @@
-"""A short run of ``python -m tests.webapp.server.security.fuzz``."""
+"""A short run of the fuzzer ``packets``."""
 
 from pathlib import Path
 
 import pytest
 
+from tests.fuzz.packets import WITHOUT_LIMITS, attack
 from tests.support.invalid_messages import EVENTS, Maker
 from tests.support.server import Server
-from tests.webapp.server.security.fuzz import GROWS_MB_MAX, WITHOUT_LIMITS, Fuzz, check_server, memory_mb
 from tools.socket_events import ALL_REFUSALS
 
 MESSAGES = 3_000
@@ -15,16 +15,18 @@ MESSAGES = 3_000
 @pytest.mark.slow
 def test_malicious_messages_get_answers_and_leave_the_server_unharmed(tmp_path: Path) -> None:
     with Server(tmp_path, **WITHOUT_LIMITS) as server:
-        fuzz = Fuzz(server, seed=7)
-        fuzz.run(MESSAGES // 5)
-        before_mb = memory_mb(server)
-        fuzz.run(MESSAGES - MESSAGES // 5)
-        check_server(server)
-        assert memory_mb(server) - before_mb < GROWS_MB_MAX
+        fuzz = attack(server, 7, MESSAGES)
     # Many messages get past the format checks, and some are even accepted.
     assert fuzz.answers["accepted"] > MESSAGES / 20
     assert fuzz.answers["invalid"] > MESSAGES / 5
     assert len(fuzz.answers.keys() & ALL_REFUSALS.keys()) > 20
+
+
+@pytest.mark.release("server")
+def test_the_server_does_not_grow_over_many_messages(tmp_path: Path) -> None:
+    """Each case of the fuzzer has a new server, and is too short to show a slow leak."""
+    with Server(tmp_path, **WITHOUT_LIMITS) as server:
+        attack(server, 1, 100_000)
 
 
 def test_equal_seeds_give_equal_messages_of_every_kind() -> None:

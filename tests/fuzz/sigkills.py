@@ -1,6 +1,5 @@
-"""Kill a single process with SQLite while a class works on it: ``python -m tests.deployment.sigkills --kills 100``."""
+"""Kill a single process with SQLite while a class works on it. No accepted command may be lost."""
 
-import argparse
 import json
 import random
 import sqlite3
@@ -8,6 +7,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from tests.fuzz.reruns import SIGKILL, rerun
 from tests.support.classroom import call, new_class
 from tests.support.deployment.line import new_room
 from tests.support.deployment.log_audit import check_rooms, writes
@@ -17,6 +17,7 @@ from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
 from webapp.store.sql_store import SqlLogStore
 
+KILLS = 5
 STUDENTS = 12
 WATCHERS = 12
 SETTLED_WITHIN_S = 120.0
@@ -68,20 +69,14 @@ def run(folder: Path, kills: int, seed: int) -> None:
         for visitor in visitors:
             visitor.start()
         until_heard(visitors, 0.0)
-        worst_s = 0.0
-        for kill in range(1, kills + 1):
+        for _ in range(kills):
             for visitor in visitors:
                 visitor.commands_left = COMMANDS_PER_KILL
             time.sleep(rng.uniform(0.1, 1.0))
             server.kill()
             check_file(folder)
             server.start()
-            started = time.monotonic()
-            until_heard(visitors, started)
-            took_s = time.monotonic() - started
-            worst_s = max(worst_s, took_s)
-            accepted = sum(len(visitor.promises) for visitor in visitors)
-            print(f"kill {kill}: {accepted} accepted so far; all back {took_s:.2f} s after the start", flush=True)
+            until_heard(visitors, time.monotonic())
         for visitor in visitors:
             if visitor.acts:
                 visitor.end_with({"type": "pause"})
@@ -94,24 +89,15 @@ def run(folder: Path, kills: int, seed: int) -> None:
         assert "Traceback" not in server.errors, server.errors
     database = open_database(ServerSettings(data_dir=folder))
     try:
-        commands = check_rooms(SqlLogStore(database), visitors)
+        check_rooms(SqlLogStore(database), visitors)
     finally:
         database.close()
-    doubtful = sum(len(visitor.doubtful) for visitor in visitors)
-    print(
-        f"{kills} kills, seed {seed}: {accepted} accepted, {commands} in the logs, no answer to {doubtful}; none lost."
-    )
-    print(f"All were back within {worst_s:.2f} s of each start.")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--kills", type=int, default=100)
-    parser.add_argument("--seed", type=int, default=1)
-    args = parser.parse_args()
+def sigkills(seed: int) -> list[str]:
+    """Take turns: kill a server with a class, or one with a single room and commands of all kinds."""
+    if seed % 2:
+        return rerun(str(SIGKILL), seed)
     with tempfile.TemporaryDirectory() as folder:
-        run(Path(folder), args.kills, args.seed)
-
-
-if __name__ == "__main__":
-    main()
+        run(Path(folder), KILLS, seed)
+    return []

@@ -1,15 +1,12 @@
-"""Send hostile messages to a real server: ``python -m tests.webapp.server.security.fuzz --messages 100000``.
+"""Send hostile messages to a real server, down to the bytes of the lower protocol layers.
 
 The senders are a stranger, a student, and a teacher, who have rooms and a class to break. The server must answer each
 message as the protocol says, or close the connection if that's allowed. It must have no internal errors and keep
 working.
 """
 
-import argparse
 import json
-import sys
 import tempfile
-import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -25,6 +22,7 @@ from tools.socket_events import ALL_REFUSALS
 
 # Messages per class, and per connection of its members.
 MESSAGES_OF_ONE = 400
+MESSAGES_PER_CASE = 2_000
 
 # Errors that no message may cause, in the server or its database.
 FAULTS = frozenset({"internal", "not_stored"})
@@ -72,6 +70,7 @@ class Fuzz:
     def __init__(self, server: Server, seed: int) -> None:
         self.server = server
         self.maker = Maker(seed)
+        self._seed = seed
         self.answers: dict[str, int] = {}
         self.sent = 0
         self._number = FIRST_NUMBER
@@ -88,12 +87,14 @@ class Fuzz:
         for number in range(messages):
             if number % MESSAGES_OF_ONE == 0:
                 self._begin()
+            # If timing changes one answer, the later messages still stay the same.
+            self.maker.rng.seed(f"{self._seed} {self.sent}")
             role = self.maker.rng.choice(ROLES)
             packet = self.maker.packet(self._next())
             try:
                 self._send(role, packet)
             except (Wrong, OSError, websocket.WebSocketException, AssertionError) as error:
-                raise Wrong(f"message {self.sent}, of the {role}: {error!r}: {packet.data[:500]!r}") from error
+                raise Wrong(f"{error!r}\nMessage {self.sent}, of the {role}: {packet.data[:500]!r}") from error
             self.sent += 1
         self._end()
 
@@ -119,7 +120,7 @@ class Fuzz:
         if role in self._tokens:
             # The teacher may have replaced the link, or removed the student.
             sender.ask("enter", {"token": self._tokens[role]})
-        answer = sender.ask("open", {})
+        answer = sender.ask("open", {"seed": self._seed})
         if answer["accepted"]:
             self.maker.knows("room", [answer["room"]])
 
@@ -191,29 +192,22 @@ def memory_mb(server: Server) -> float:
     return float(psutil.Process(server.pid).memory_info().rss) / 1e6
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--messages", type=int, default=100_000)
-    parser.add_argument("--seed", type=int, default=1)
-    options = parser.parse_args()
+def attack(server: Server, seed: int, messages: int) -> Fuzz:
+    """Send this many messages, and check the server and its memory afterward. Raises Wrong."""
+    fuzz = Fuzz(server, seed)
+    fuzz.run(messages // 5)
+    before_mb = memory_mb(server)
+    fuzz.run(messages - messages // 5)
+    check_server(server)
+    if (grown_mb := memory_mb(server) - before_mb) > GROWS_MB_MAX:
+        raise Wrong(f"the server has grown by {grown_mb:.0f} MB")
+    return fuzz
+
+
+def packets(seed: int) -> list[str]:
     with tempfile.TemporaryDirectory() as folder, Server(Path(folder), **WITHOUT_LIMITS) as server:
-        fuzz = Fuzz(server, options.seed)
-        begun_s = time.monotonic()
         try:
-            fuzz.run(options.messages // 5)
-            before_mb = memory_mb(server)
-            fuzz.run(options.messages - options.messages // 5)
-            check_server(server)
+            attack(server, seed, MESSAGES_PER_CASE)
         except Wrong as wrong:
-            print(f"--seed {options.seed}: {wrong}")
-            return 1
-        grown_mb = memory_mb(server) - before_mb
-        print(f"{fuzz.sent} messages in {time.monotonic() - begun_s:.0f} s, with --seed {options.seed}")
-        print(f"memory: {before_mb:.0f} MB after a fifth of them, {grown_mb:+.0f} MB at the end")
-        for what, count in sorted(fuzz.answers.items(), key=lambda item: -item[1]):
-            print(f"{count:8} {what}")
-        return 1 if grown_mb > GROWS_MB_MAX else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+            return [f"{wrong}\n{server.complaints[-2500:]}"]
+    return []

@@ -1,0 +1,1 @@
+"""Search for new failures with new seeds: ``make fuzz``."""

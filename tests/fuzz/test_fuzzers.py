@@ -1,0 +1,63 @@
+"""Samples of the fuzzers. Those that run other tests again have those tests as their samples."""
+
+import pkgutil
+from typing import Any
+
+import pytest
+
+from engine.model.outcomes import Refused
+from tests.fuzz import reruns, simulations
+from tests.fuzz.__main__ import FUZZERS
+from tests.fuzz.events import event_fuzz, events
+from tests.fuzz.sigkills import sigkills
+from webapp.rooms.sharing import Sharing
+
+
+def test_each_fuzzer_exists() -> None:
+    assert all(callable(pkgutil.resolve_name(fuzzer.function)) for fuzzer in FUZZERS)
+    assert all(file.exists() for file in (reruns.PAGE, reruns.JOBS, reruns.LINKS, reruns.SIGKILL))
+
+
+@pytest.mark.parametrize("name", ["guarantees", "verdicts", "card", "one_judge"])
+def test_a_few_runs_have_no_problem(name: str) -> None:
+    assert [problem for seed in range(500, 503) for problem in getattr(simulations, name)(seed)] == []
+
+
+def test_a_seed_gives_the_same_events_and_answers_again() -> None:
+    def sent(seed: int) -> list[str]:
+        with event_fuzz(seed) as fuzz:
+            fuzz.run(60)
+        assert fuzz.accepted.total() > 20
+        return fuzz.sent
+
+    assert sent(1) == sent(1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("error", "report"), [(KeyError("planted"), "KeyError('planted')"), (Refused("busy"), "that's refused keeps")]
+)
+def test_events_finds_a_handler_that_fails_after_a_change(
+    error: Exception, report: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fork = Sharing.fork
+
+    def failing_fork(*arguments: Any) -> str:
+        fork(*arguments)
+        raise error
+
+    monkeypatch.setattr(Sharing, "fork", failing_fork)
+    assert report in next(problem for seed in range(5) for problem in events(seed))
+
+
+@pytest.mark.slow
+def test_a_class_survives_kills() -> None:
+    assert sigkills(0) == []
+
+
+@pytest.mark.slow
+def test_a_rerun_takes_new_seeds_and_reports_the_test_that_fails() -> None:
+    planted = str(reruns.TESTS / "fuzz" / "planted_tests.py")
+    assert reruns.rerun(planted, 1) == []
+    (problem,) = reruns.rerun(planted, 2)
+    assert "test_with_a_bad_seed[range(20, 30)]" in problem
