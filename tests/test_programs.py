@@ -24,7 +24,7 @@ import os
 from tools.programs import program
 def test_a_page(browser): pass
 def test_another_page(browser): pass
-def test_a_service(): program("redis-server")
+def test_a_service(): program("caddy")
 def test_the_settings(): assert not {"DATABASE_URL", "QUORUMSCOPE_DATA"} & set(os.environ)
 """
 
@@ -52,5 +52,5 @@ def test_missing_programs_are_reported_last_and_fail_only_in_ci(tmp_path: Path, 
     summary, browser, service, *rest = done.stdout.splitlines()[-3 - status :]
     assert "1 passed, 3 skipped" in summary, done.stdout + done.stderr
     assert browser.startswith("2 tests didn't run, because there's no Chrome or Chromium that starts. Install one")
-    assert service.startswith("1 test didn't run, because there's no redis-server. Install the package redis-server.")
+    assert service.startswith("1 test didn't run, because there's no caddy. Install the package caddy.")
     assert (done.returncode, rest) == (status, ["CI is set, so that's a failure."] * status)

@@ -34,7 +34,6 @@ GROUPS = {
     },
     "services": {
         "postgres": "postgresql",
-        "redis-server": "redis-server",
         "caddy": "caddy",
         "ip": "iproute2",
         "nginx": "nginx",

@@ -98,13 +98,6 @@ def _is_postgres(value: str) -> bool:
     return url.scheme in ("postgresql", "postgres") and url.port != 0 and bool(url.username and url.path.strip("/"))
 
 
-def _is_redis(value: str) -> bool:
-    url = urlsplit(value)
-    if url.scheme == "unix":
-        return bool(url.path)
-    return url.scheme in ("redis", "rediss") and bool(url.hostname and url.port != 0)
-
-
 def _is_rate(value: str) -> object:
     # Imported here because settings are read before the standard library is patched.
     from limits import parse_many
@@ -132,7 +125,6 @@ _SITE = _parser(
     lambda value: value.rstrip("/"),
 )
 _POSTGRES = _parser(_is_postgres, "an address such as postgresql://user:password@host/name")
-_REDIS = _parser(_is_redis, "an address such as redis://localhost:6379/0")
 _RATE = _parser(
     _is_rate, '"0" (no limit), or limits such as "20/second;300/minute"', lambda value: "" if value == "0" else value
 )
@@ -148,7 +140,6 @@ class ServerSettings(Struct, frozen=True):
     async_mode: Annotated[AsyncMode, Variable("QUORUMSCOPE_ASYNC", _one_of(AsyncMode))] = "eventlet"
     data_dir: Annotated[Path, Variable("QUORUMSCOPE_DATA", Path)] = Path("quorumscope-data")
     database_url: Annotated[str | None, Variable("DATABASE_URL", _POSTGRES, secret=True)] = None
-    redis_url: Annotated[str | None, Variable("REDIS_URL", _REDIS, secret=True)] = None
     worker: Annotated[str, Variable("QUORUMSCOPE_WORKER", _matching(r"[A-Za-z0-9]", "one letter or digit"))] = ""
     lessons: Annotated[Path | None, Variable("QUORUMSCOPE_LESSONS", _FOLDER)] = None
     protocols: Annotated[tuple[Path, ...] | None, Variable("QUORUMSCOPE_PROTOCOLS", _FILES)] = None
@@ -221,6 +212,14 @@ def read_settings(environ: Mapping[str, str]) -> ServerSettings:
     return from_environment(_read_file(environ) | dict(environ))
 
 
+def leftover_warnings(environ: Mapping[str, str]) -> list[str]:
+    """Return a warning for each setting of an earlier version that has no effect anymore. Raises SettingError."""
+    variables = _read_file(environ) | dict(environ)
+    if variables.get("REDIS_URL"):
+        return ["REDIS_URL has no effect since version 4.0: each worker counts its rate limits alone. Remove it."]
+    return []
+
+
 def settings_file(environ: Mapping[str, str]) -> Path:
     """Return the path of the settings file. By default, it doesn't have to exist."""
     return Path(environ.get(SETTINGS_VARIABLE) or system.SETTINGS_FILE)
@@ -280,7 +279,6 @@ def _require_extras(settings: ServerSettings) -> None:
         (settings.accounts == "oidc", "QUORUMSCOPE_ACCOUNTS=oidc", "authlib"),
         (settings.lti, "QUORUMSCOPE_LTI", "pylti1p3"),
         (settings.database_url, "DATABASE_URL", "pg8000"),
-        (settings.redis_url, "REDIS_URL", "redis"),
     ):
         if is_needed and find_spec(module) is None:
             raise SettingError(f"{why} needs another library. Run: {install_command('site')}")

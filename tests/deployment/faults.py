@@ -127,8 +127,6 @@ class Drill:
             self.suffer(f"worker {sign} is killed", lambda sign=sign: self.kill(sign))
             self.suffer(f"worker {sign} is back", lambda sign=sign: self.bring_back(sign))
         self.suffer("PostgreSQL restarts", self.site.postgres.restart)
-        if self.site.redis:
-            self.suffer("Redis restarts", self.site.redis.restart)
         self.suffer("all is routed to b", lambda: self.route(all_to_b=True))
         self.suffer("and back", lambda: self.route(all_to_b=False))
 
@@ -151,7 +149,7 @@ def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=10)
     rounds = parser.parse_args(arguments).rounds
-    with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running(with_redis=True) as site:
+    with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running() as site:
         drill = Drill(site, rooms=5)
         for number in range(1, rounds + 1):
             print(f"Round {number}", flush=True)

@@ -111,7 +111,7 @@ def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: P
     with terminal(folder, *RUN, "--install", "site") as run:
         assert run.finish() == 0, run.lines
     set_version(folder, "99.0.0")
-    lost = [part for name in ("msgspec", "redis") for part in folder.glob(f".venv/lib/*/site-packages/{name}*")]
+    lost = [part for name in ("msgspec", "pg8000") for part in folder.glob(f".venv/lib/*/site-packages/{name}*")]
     for part in lost:
         shutil.rmtree(part)
     font = folder / "static" / "vendor" / "inter.css"

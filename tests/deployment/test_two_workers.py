@@ -1,9 +1,8 @@
-"""Two workers, PostgreSQL, Caddy, and perhaps Redis, as in the docs' recipe. Whatever fails, people can continue."""
+"""Two workers, PostgreSQL, and Caddy, as in the docs' recipe. Whatever fails, people can continue."""
 
 import time
 from collections.abc import Iterator
 from contextlib import closing
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -25,28 +24,13 @@ pytestmark = pytest.mark.slow
 SEEN = "window.stays && `${quorumscope.connection.epoch} ${quorumscope.connection.number}`"
 
 
-def run_site(folder: Path, *, with_redis: bool) -> Iterator[TwoWorkers]:
-    with TwoWorkers(folder).running(with_redis=with_redis) as site:
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoWorkers]:
+    with TwoWorkers(tmp_path_factory.mktemp("site")).running() as site:
         yield site
         for worker in site.workers.values():
             assert worker.is_running
             assert "Traceback" not in worker.errors, worker.errors
-
-
-@pytest.fixture(scope="module")
-def with_redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoWorkers]:
-    yield from run_site(tmp_path_factory.mktemp("site"), with_redis=True)
-
-
-@pytest.fixture(scope="module")
-def without_redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoWorkers]:
-    yield from run_site(tmp_path_factory.mktemp("site"), with_redis=False)
-
-
-@pytest.fixture
-def site(request: pytest.FixtureRequest) -> TwoWorkers:
-    """The site with Redis, unless the test's parameter names the other one."""
-    return request.getfixturevalue(getattr(request, "param", "with_redis"))
 
 
 def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) -> None:
@@ -82,7 +66,6 @@ def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) ->
 
 
 @pytest.mark.usefixtures("built_lab")
-@pytest.mark.parametrize("site", ["with_redis", "without_redis"], indirect=True)
 def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:
     assert site.diagnose(site.workers["b"]) == {"OK"}
 
@@ -108,15 +91,7 @@ def test_the_wrong_worker_refuses_a_projector(site: TwoWorkers) -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize(
-    ("site", "faults"),
-    [
-        ("with_redis", 2),
-        pytest.param("with_redis", 6, marks=pytest.mark.release("workers")),
-        pytest.param("without_redis", 5, marks=pytest.mark.release("workers")),
-    ],
-    indirect=["site"],
-)
+@pytest.mark.parametrize("faults", [2, pytest.param(5, marks=pytest.mark.release("workers"))])
 def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
     site: TwoWorkers, browser: Browser, faults: int
 ) -> None:
@@ -139,8 +114,6 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
         ("all is routed to b", lambda: drill.route(all_to_b=True)),
         ("and back", lambda: drill.route(all_to_b=False)),
     ]
-    if site.redis:
-        all_faults.append(("Redis restarts", site.redis.restart))
     for name, fault in all_faults[:faults]:
         drill.suffer(name, fault)
         # The pages still get news, like all viewers.
@@ -152,9 +125,6 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
     assert drill.end() > 9 * faults
 
 
-@pytest.mark.parametrize(
-    "site", ["without_redis", pytest.param("with_redis", marks=pytest.mark.release("workers"))], indirect=True
-)
 def test_hand_ins_and_the_projector_work_from_the_moment_their_worker_is_killed(site: TwoWorkers) -> None:
     created = site.ask("POST", "classes", {"title": "Quorums"})
     path, teacher = f"classes/{created['class_id']}", f"Bearer {created['token']}"

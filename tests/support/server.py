@@ -23,7 +23,7 @@ from webapp.settings import SETTINGS, SETTINGS_VARIABLE
 
 # The settings on this computer don't apply to tests. Above all, they must never write to the user's DATABASE_URL.
 for _name in list(os.environ):
-    if _name.startswith("QUORUMSCOPE_") or _name in {setting.variable for setting in SETTINGS.values()}:
+    if _name.startswith(("QUORUMSCOPE_", "REDIS_URL")) or _name in {setting.variable for setting in SETTINGS.values()}:
         del os.environ[_name]
 os.environ[SETTINGS_VARIABLE] = os.devnull
 # A proxy can't reach the test servers.
@@ -141,9 +141,7 @@ class Server:
 
     def _start(self) -> "subprocess.Popen[str] | Forked":
         # These settings need other imports.
-        needs_more = any(
-            map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI"))
-        )
+        needs_more = any(map(self.environment.get, ("DATABASE_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI")))
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
         is_this_checkout = self.command == COMMAND and "PYTHONPATH" not in self._settings
         if CAN_FORK and is_this_checkout and not needs_more and not is_gevent:

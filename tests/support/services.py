@@ -1,4 +1,4 @@
-"""PostgreSQL, Redis, Caddy, and nginx for the tests."""
+"""PostgreSQL, Caddy, and nginx for the tests."""
 
 import os
 import pwd
@@ -209,28 +209,6 @@ class Postgres(Service):
         self.stop()
         if self._is_root:
             shutil.rmtree(self._home, ignore_errors=True)
-
-
-class Redis(Service):
-    """An empty Redis at ``url`` that saves nothing to disk."""
-
-    def command(self) -> list[str]:
-        return [
-            program("redis-server"), "--port", str(self.port), "--bind", "127.0.0.1", "--save", "",
-            "--appendonly", "no", "--dir", str(self.folder),
-        ]  # fmt: skip
-
-    @property
-    def url(self) -> str:
-        return f"redis://127.0.0.1:{self.port}/0"
-
-    def is_ready(self) -> bool:
-        with socket.socket() as line:
-            line.settimeout(1)
-            if line.connect_ex(("127.0.0.1", self.port)):
-                return False
-            line.sendall(b"PING\r\n")
-            return line.recv(16).startswith(b"+PONG")
 
 
 class Caddy(Service):

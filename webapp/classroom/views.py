@@ -225,7 +225,7 @@ def _set_up(site: Site) -> None:
     site.add(classes)
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))
-    site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
+    site.add(JoinLimits(settings.wrong_codes, site.limits.addresses))
     site.picked_texts["editor.right"] = ["question.choice.", "question.why."]
     if Accounts in site:
         classes.on_account_removed.append(site[Accounts].store.remove_class)

@@ -34,7 +34,7 @@ from webapp.server.jobs.pool import JOB_S_MAX
 from webapp.server.limits.retention import wall_ms
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
-from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
+from webapp.settings import SETTINGS, ServerSettings, SettingError, leftover_warnings, read_settings, settings_file
 from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
@@ -97,6 +97,7 @@ def _findings() -> Iterator[Finding]:
         yield problem(f"Nothing else can be checked, because a setting is invalid. {error}")
         return
     yield from check_settings(settings)
+    yield from map(note, leftover_warnings(os.environ))
     yield check_lab()
     yield from check_system()
     if not settings.database_url:
@@ -106,8 +107,6 @@ def _findings() -> Iterator[Finding]:
         yield finding
         if finding.state == "OK":
             yield from check_upgrade(settings)
-    if settings.redis_url:
-        yield check_redis(settings.redis_url)
     yield from check_server(settings, secret)
     if settings.site:
         yield from check_site(settings, settings.site, secret)
@@ -138,10 +137,8 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
             f"QUORUMSCOPE_ACCOUNTS is {settings.accounts}, but the site has no https address, so others can read"
             " passwords and cookies. Set QUORUMSCOPE_SITE to an address that starts with https://."
         )
-    if (settings.worker or settings.redis_url) and not settings.database_url:
-        yield problem(
-            "QUORUMSCOPE_WORKER and REDIS_URL are for workers that share a PostgreSQL database. Set DATABASE_URL."
-        )
+    if settings.worker and not settings.database_url:
+        yield problem("QUORUMSCOPE_WORKER is for workers that share a PostgreSQL database. Set DATABASE_URL.")
 
 
 def check_lab() -> Finding:
@@ -250,19 +247,6 @@ def check_upgrade(settings: ServerSettings) -> list[Finding]:
     except StoreFailed as error:
         return [unknown(f"Can't check the runs and classes: {error}")]
     return notes or [ok("All runs are from this engine version, and the site has every assigned item.")]
-
-
-def check_redis(url: str) -> Finding:
-    """Check whether Redis responds."""
-    # Most sites don't need it.
-    from redis import Redis, RedisError
-
-    try:
-        with closing(Redis.from_url(url, socket_timeout=WITHIN_S, socket_connect_timeout=WITHIN_S)) as redis:
-            redis.ping()
-    except RedisError as error:
-        return problem(f"Redis doesn't respond: {str(error).rstrip('.')}. Start it, or correct REDIS_URL.")
-    return ok("Redis responds.")
 
 
 def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Finding]:

@@ -1,6 +1,7 @@
 """``quorumscope serve``: run the server."""
 
 import gc
+import logging
 import os
 from importlib import import_module
 from pathlib import Path
@@ -10,7 +11,7 @@ from urllib.parse import urlsplit
 import click
 
 from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
-from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError
+from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError, leftover_warnings
 
 if TYPE_CHECKING:
     from webapp.server.transport.backend import Backend
@@ -39,6 +40,7 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
     if share and host:
         raise click.UsageError("Use either --share or --host.")
     settings = settings_or_fail(HOST=ALL_INTERFACES if share else host, PORT=port)
+    leftovers = leftover_warnings(os.environ)
     # Everything created during startup stays in memory, so garbage collection would only waste time. It's enabled
     # later.
     gc.disable()
@@ -54,6 +56,8 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
     strategies = protocols_or_fail(protocols or settings.protocols or ())
 
     def announce(address: str) -> None:
+        for warning in leftovers:
+            logging.getLogger(__name__).warning(warning)
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")
         if settings.is_shared:
             _announce_network(urlsplit(address).port)
@@ -76,7 +80,7 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
 
 def _backend(settings: ServerSettings) -> "Backend":
     """Start eventlet or gevent, which no other command needs."""
-    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer, settings.offers_lti)):
+    if not any((settings.database_url, settings.oidc_issuer, settings.offers_lti)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.
         os.environ.setdefault("EVENTLET_NO_GREENDNS", "yes")
     return import_module(f"webapp.server.transport.{settings.async_mode}_backend").serve

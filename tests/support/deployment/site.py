@@ -13,7 +13,7 @@ from click.testing import CliRunner
 
 from tests.support.deployment.recipes import RECIPES, put, settings
 from tests.support.server import Server
-from tests.support.services import Caddy, Nginx, Postgres, Redis, free_port
+from tests.support.services import Caddy, Nginx, Postgres, free_port
 from webapp.cli import main
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
@@ -97,17 +97,13 @@ class TwoWorkers(PublicSite):
     """Workers a and b, and services that can be stopped, killed, and restarted."""
 
     proxy: Caddy
-    redis: Redis | None = None
 
     @contextlib.contextmanager
-    def running(self, *, with_redis: bool) -> Iterator["TwoWorkers"]:
+    def running(self) -> Iterator["TwoWorkers"]:
         with ExitStack() as stack:
             self.postgres = stack.enter_context(Postgres(self.folder / "postgres"))
             instead = {"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"}
             shared = settings(instead) | {"DATABASE_URL": self.postgres.url}
-            if with_redis:
-                self.redis = stack.enter_context(Redis(self.folder / "redis"))
-                shared["REDIS_URL"] = self.redis.url
             self.workers: dict[str, Server] = {}
             for sign in "ab":
                 server = Server(self.folder / f"data-{sign}", **shared, QUORUMSCOPE_WORKER=sign)

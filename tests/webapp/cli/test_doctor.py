@@ -98,7 +98,7 @@ def doctor(server: Server) -> Callable[..., list[str]]:
         done = CliRunner().invoke(main, ["doctor"], env=server.environment | settings)
         # On macOS, there are notes about the system.
         lines = [line for line in done.output.splitlines() if not re.match("NOTE +(macOS|This computer)", line)]
-        assert all(re.match(r"(OK|PROBLEM|UNKNOWN) +[A-Zh/]", line) for line in lines), done.output
+        assert all(re.match(r"(OK|NOTE|PROBLEM|UNKNOWN) +[A-Zh/]", line) for line in lines), done.output
         states = {line.split()[0] for line in lines}
         assert done.exit_code == (1 if "PROBLEM" in states else 3 if "UNKNOWN" in states else 0), done.output
         return [line for line in lines if not line.startswith("OK")]
@@ -111,6 +111,12 @@ def doctor(server: Server) -> Callable[..., list[str]]:
 def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit) -> None:
     proxy.edit = edit
     assert doctor() == []
+
+
+def test_a_leftover_redis_url_is_one_note(proxy: Proxy, doctor: Callable[..., list[str]]) -> None:
+    proxy.edit = appending
+    [line] = doctor(REDIS_URL="redis://:hunter2@cache")
+    assert line.startswith("NOTE     REDIS_URL has no effect")
 
 
 @pytest.mark.parametrize("folder", ["other", "lab/empty"])
@@ -161,7 +167,6 @@ def test_faults_of_the_server(proxy: Proxy, doctor: Callable[..., list[str]], tm
     assert "The server runs with other values of QUORUMSCOPE_SITE, QUORUMSCOPE_LOG." in other
     [nowhere] = doctor(QUORUMSCOPE_SITE=f"http://127.0.0.1:{free_port()}", QUORUMSCOPE_PROXIES="1")[1:]
     assert "No proxy answers at" in nowhere
-    assert "Redis doesn't respond: " in doctor(REDIS_URL=f"redis://127.0.0.1:{free_port()}", DATABASE_URL="")[1]
     assert doctor(PORT="0") == ["UNKNOWN  Can't find the server, because PORT is 0. Set PORT to the server's port."]
 
     data = tmp_path / "data"

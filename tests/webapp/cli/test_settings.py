@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.server import CONSOLE
+from tests.support.http_client import fetch
+from tests.support.server import CONSOLE, Server
 from webapp.settings import SETTINGS, ServerSettings, SettingError, from_environment, read_settings
 
 FIELDS = {setting.variable: field for field, setting in SETTINGS.items()}
@@ -71,9 +72,6 @@ WRONG_SECRETS: list[tuple[str, str]] = [
     ("DATABASE_URL", "postgresql://owner:hunter2@db:port/quorum"),
     ("DATABASE_URL", "postgresql://owner:hunter2@db"),
     ("DATABASE_URL", "postgresql://[hunter2"),
-    ("REDIS_URL", "http://hunter2@cache"),
-    ("REDIS_URL", "redis://:hunter2@cache:port/0"),
-    ("REDIS_URL", "redis://"),
 ]
 
 # ServerSettings that accept any text.
@@ -126,9 +124,6 @@ def test_a_default_can_also_be_set(variable: str) -> None:
     [
         ("DATABASE_URL", "postgres://owner:hunter2@db/quorum"),
         ("DATABASE_URL", "postgresql://owner@[::1]:5433/quorum"),
-        ("REDIS_URL", "redis://cache"),
-        ("REDIS_URL", "rediss://:hunter2@cache:6380/2"),
-        ("REDIS_URL", "unix:///run/redis/redis.sock"),
     ],
 )
 def test_an_address_can_have_several_forms(variable: str, value: str) -> None:
@@ -155,7 +150,6 @@ def test_a_limit_of_0_means_no_limit() -> None:
     [
         ({"QUORUMSCOPE_ASYNC": "gevent"}, "gevent"),
         ({"DATABASE_URL": "postgresql://owner@db/quorum"}, "pg8000"),
-        ({"REDIS_URL": "redis://cache"}, "redis"),
         ({"QUORUMSCOPE_LTI": __file__}, "pylti1p3"),
         (
             {"QUORUMSCOPE_ACCOUNTS": "oidc"}
@@ -286,9 +280,23 @@ def _is_one_line(done: subprocess.CompletedProcess[str], *expected: str) -> None
 
 
 def test_an_invalid_setting_is_a_one_line_error() -> None:
-    done = _serve(REDIS_URL="http://hunter2@cache")
-    _is_one_line(done, "REDIS_URL must be")
+    done = _serve(DATABASE_URL="http://hunter2@cache")
+    _is_one_line(done, "DATABASE_URL must be")
     assert "hunter2" not in done.stderr
+
+
+@pytest.mark.server
+@pytest.mark.parametrize("places", [["environment"], ["file"], ["environment", "file"]], ids=" and ".join)
+def test_a_leftover_redis_url_gets_one_warning_and_stops_nothing(tmp_path: Path, places: list[str]) -> None:
+    url = "redis://:hunter2@cache"
+    file = tmp_path / "site.env"
+    file.write_text(f"REDIS_URL={url}\n" if "file" in places else "")
+    variables = {"REDIS_URL": url} if "environment" in places else {}
+    with Server(tmp_path / "data", QUORUMSCOPE_SETTINGS=str(file), **variables) as server:
+        assert fetch(server, "readyz").status == 200
+    [warning] = server.complaints.splitlines()
+    assert "warning REDIS_URL has no effect" in warning
+    assert "hunter2" not in server.errors
 
 
 @pytest.mark.slow

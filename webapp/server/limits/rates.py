@@ -5,18 +5,14 @@ exactly when to try again. For the reasons behind the numbers, see docs/contribu
 """
 
 import ipaddress
-import logging
 import time
 from collections import Counter
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
 from math import ceil
-from typing import TypeVar
 
 from limits import parse_many
-from limits.errors import StorageError
-from limits.storage import RedisStorage
 
 from engine.model.outcomes import Refused
 from webapp.settings import ServerSettings
@@ -42,14 +38,6 @@ FLOOD = 3
 # An address needs about six entries. If there are too many addresses, the oldest entries are dropped, which resets
 # their counts.
 ENTRIES_MAX = 60_000
-
-# How long to wait for Redis, and how long to count without it if it doesn't answer.
-ANSWER_WITHIN_S = 0.5
-WITHOUT_REDIS_S = 5.0
-
-T = TypeVar("T")
-
-_log = logging.getLogger(__name__)
 
 
 class Counters:
@@ -99,39 +87,6 @@ class Counters:
         too_many = len(self._counts) - self._entries_max * 9 // 10
         for key in list(islice(self._counts, max(0, too_many))):
             del self._counts[key]
-
-
-class SharedCounters(Counters):
-    """Counters in Redis, shared between processes. While Redis doesn't answer, each process counts alone."""
-
-    def __init__(self, uri: str) -> None:
-        """Connect to Redis. The ``uri`` has the same format as REDIS_URL."""
-        super().__init__()
-        uri = f"redis+{uri}" if uri.startswith("unix:") else uri
-        self._redis = RedisStorage(
-            uri, wrap_exceptions=True, socket_timeout=ANSWER_WITHIN_S, socket_connect_timeout=ANSWER_WITHIN_S
-        )
-        self._retry_at_s = 0.0
-
-    def incr(self, key: str, expiry: int, amount: int = 1) -> int:
-        return self._count(self._redis.incr, super().incr, key, expiry, amount)
-
-    def get(self, key: str) -> int:
-        return self._count(self._redis.get, super().get, key)
-
-    def get_expiry(self, key: str) -> float:
-        return self._count(self._redis.get_expiry, super().get_expiry, key)
-
-    def _count(self, shared: Callable[..., T], local: Callable[..., T], *args: str | int) -> T:
-        """Call the ``shared`` method. If Redis fails, or has just failed, call the ``local`` one instead."""
-        if time.monotonic() >= self._retry_at_s:
-            try:
-                return shared(*args)
-            except StorageError as error:
-                cause = type(error.__cause__).__name__
-                _log.warning("Redis failed, so this worker counts alone for %g s: %s", WITHOUT_REDIS_S, cause)
-                self._retry_at_s = time.monotonic() + WITHOUT_REDIS_S
-        return local(*args)
 
 
 class RateLimit:
@@ -210,7 +165,7 @@ class Limits:
     """The limits that all features share. Methods raise Refused, and addresses are counted by ``network``.
 
     Attributes:
-        shared: Counters that all workers share, for a feature's own ``RateLimit``.
+        addresses: The counters by address, also for a feature's own ``RateLimit``. Each worker counts alone.
         sockets: The Socket.IO connections.
         requests: The requests in progress, including WebSockets.
         principals_requests: The same for people with an access token, so that strangers can't keep them out.
@@ -220,7 +175,7 @@ class Limits:
         # Separate counters, so that a flood of addresses can't evict those of connections.
         connections = Counters(clock)
         addresses = Counters(clock)
-        self.shared = SharedCounters(settings.redis_url) if settings.redis_url else addresses
+        self.addresses = addresses
         self.sockets = OpenLimit(settings.connections)
         self.requests = OpenLimit(2 * settings.connections)
         self.principals_requests = OpenLimit(settings.connections)
@@ -229,10 +184,10 @@ class Limits:
         self._events_per_address = RateLimit("too_fast_together", settings.commands_per_address, addresses)
         self._requests = RateLimit("too_many_requests", settings.requests, addresses)
         self._per_principal = RateLimit("principal", PER_PRINCIPAL, addresses)
-        self._created = RateLimit("too_many_rooms", settings.new_rooms, self.shared)
+        self._created = RateLimit("too_many_rooms", settings.new_rooms, addresses)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
         self._stored_per_class = RateLimit("too_much_stored", STORED_PER_CLASS, addresses, 1_000_000)
-        self._new_classes = RateLimit("too_much_stored", NEW_CLASSES if settings.megabytes_stored else "", self.shared)
+        self._new_classes = RateLimit("too_much_stored", NEW_CLASSES if settings.megabytes_stored else "", addresses)
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
 

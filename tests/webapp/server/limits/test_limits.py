@@ -1,14 +1,11 @@
-"""Rate limits per connection and address, with a fake clock and a real Redis."""
+"""Rate limits per connection and address, with a fake clock."""
 
-import tempfile
 from collections.abc import Callable
 from functools import partial
-from pathlib import Path
 
 import pytest
 
 from engine.model.outcomes import Refused
-from tests.support.services import Redis
 from webapp.classroom.views import JoinLimits
 from webapp.server.limits.rates import Counters, Limits, RateLimit, network
 from webapp.settings import SETTINGS, ServerSettings
@@ -143,7 +140,7 @@ def test_zero_means_no_limit(clock: Clock) -> None:
     read = {field: setting.parse("0") for field, setting in SETTINGS.items() if field in WITH_ZERO}
     assert read.keys() == WITH_ZERO
     limits = Limits(ServerSettings(**read), clock=clock)
-    wrong_codes = RateLimit("too_many_guesses", read["wrong_codes"], limits.shared)
+    wrong_codes = RateLimit("too_many_guesses", read["wrong_codes"], limits.addresses)
     for _ in range(10_000):
         limits.sockets.acquire(HERE)
         limits.count_event("a", HERE, 1_000_000)
@@ -217,26 +214,3 @@ def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
     clock.now_s += 60
     assert counters.get("address-9999") == 0
     assert counters.incr("address-9999", 60) == 1
-
-
-@pytest.mark.release("workers")
-def test_processes_count_together_or_alone_without_redis() -> None:
-    with tempfile.TemporaryDirectory() as folder, Redis(Path(folder)) as redis:
-        settings = ServerSettings(new_rooms="4/hour", commands="1/hour", redis_url=redis.url)
-        first, other = Limits(settings), Limits(settings)
-        for _ in range(2):
-            first.count_created(HERE)
-            other.count_created(HERE)
-        for limits in (first, other):
-            too_many = refused(partial(limits.count_created, HERE))
-            assert too_many.code == "too_many_rooms"
-            assert 3_590 < int(too_many.facts["retry_s"]) <= 3_601
-        first.count_created(ELSEWHERE)
-        # A connection only belongs to one process.
-        first.count_event("a", HERE, 100)
-        other.count_event("a", HERE, 100)
-        redis.kill()
-        for _ in range(4):
-            first.count_created(HERE)
-        assert refused(lambda: first.count_created(HERE)).code == "too_many_rooms"
-        other.count_created(HERE)
