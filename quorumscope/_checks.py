@@ -100,7 +100,7 @@ class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
         return [self._summary(), Table(("Time", "Client", "Operation"), rows)]
 
 
-@explained('qs.check(sim), or qs.check(sim, "no_lost_writes")', renamed={"condition": "guarantee"})
+@explained('qs.check(sim), or qs.check(sim, "no_lost_writes")')
 def check(
     subject: Simulation | History | Iterable[Operation], guarantee: JudgedGuarantee = "linearizability"
 ) -> Verdict:

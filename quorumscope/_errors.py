@@ -1,7 +1,6 @@
-"""Make the errors of public functions say what to write instead, and warn about old spellings."""
+"""Make the errors of public functions say what to write instead."""
 
 import inspect
-import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import wraps
 from typing import Any, ParamSpec, TypeVar
@@ -21,12 +20,11 @@ T = TypeVar("T")
 _FREE_TEXT = ("expected", "client", "actor", "source", "target", "via", "command")
 
 
-def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[Callable[P, T]], Callable[P, T]]:
+def explained(example: str = "") -> Callable[[Callable[P, T]], Callable[P, T]]:
     """Decorate a public function, so that the caller's mistakes get a helpful message and no traceback of our code.
 
     Args:
         example: A correct call. By default, it's one with the required arguments.
-        renamed: The new name of each argument that had another one in an earlier version.
     """
 
     def decorate(function: Callable[P, T]) -> Callable[P, T]:
@@ -34,11 +32,6 @@ def explained(example: str = "", renamed: Mapping[str, str] = {}) -> Callable[[C
 
         @wraps(function)
         def call(*args: Any, **kwargs: Any) -> T:
-            if kwargs:
-                for old, new in renamed.items():
-                    if old in kwargs and new not in kwargs:
-                        deprecated(f"{name}({old}=...)", f"{name}({new}=...)", calls=1)
-                        kwargs[new] = kwargs.pop(old)
             try:
                 return function(*args, **kwargs)
             except Refused as refused:
@@ -130,11 +123,6 @@ def _remedy(refused: Refused, given: Mapping[str, object]) -> str | None:
     if owner and owner[0] != field:
         return f'That belongs to another setting. Write qs.Simulation({owner[0]}="{owner[1]}").'
     return None
-
-
-def deprecated(old: str, new: str, *, calls: int) -> None:
-    """Warn about an old spelling. The user's line is this many ``calls`` above the function that warns."""
-    warnings.warn(f"{old} is deprecated. Write {new} instead.", DeprecationWarning, stacklevel=calls + 2)
 
 
 def _given(function: Callable[..., object], args: tuple[object, ...], kwargs: Mapping[str, object]) -> dict[str, Any]:

@@ -88,7 +88,7 @@ class SearchResult(counterexamples.SearchResult, ShowsReplay, frozen=True):
         return self.counterexample is not None
 
 
-@explained("qs.find(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
+@explained("qs.find(nodes=3, w=1, r=1)")
 def find(
     scenario: Simulation | Scenario | str | None = None,
     faults_max: int | None = None,
@@ -137,7 +137,7 @@ def find(
     return deque(search(scenario, faults_max, runs_max, **options, **settings), maxlen=1)[0]
 
 
-@explained("qs.search(nodes=3, w=1, r=1)", renamed={"space": "scenario"})
+@explained("qs.search(nodes=3, w=1, r=1)")
 def search(
     scenario: Simulation | Scenario | str | None = None,
     faults_max: int | None = None,
@@ -159,7 +159,7 @@ def search(
     return _results(_space_of(scenario, options), faults_max, runs_max)
 
 
-def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywords: dict[str, Any]) -> SearchSpace:
+def _space_of(scenario: Simulation | Scenario | str | None, keywords: dict[str, Any]) -> SearchSpace:
     """Return what the arguments of ``find`` ask for."""
     fields = [name for name in SearchSpace.__struct_fields__ if name != "settings"]
     options = {name: value for name, value in keywords.items() if name in fields and value is not None}
@@ -168,8 +168,6 @@ def _space_of(scenario: Simulation | Scenario | SearchSpace | str | None, keywor
 
     if scenario is None:
         space = SearchSpace(nodes=settings["n"]) if settings.get("n") else SearchSpace()
-    elif isinstance(scenario, SearchSpace):
-        space = checked_fields(scenario)
     elif isinstance(scenario, Simulation):
         space = SearchSpace(nodes=scenario.settings.nodes, settings=_chosen_settings(scenario.settings))
     else:

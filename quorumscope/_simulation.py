@@ -27,7 +27,7 @@ from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.units import MS, Us
 from engine.model.values import Key, NodeId
 from quorumscope import _advice
-from quorumscope._errors import check_keywords, deprecated, example_call, explained, unknown_attribute
+from quorumscope._errors import check_keywords, example_call, explained, unknown_attribute
 from quorumscope._inspection import Inspection, with_values
 from quorumscope._operations import COLUMNS, LiveOperation, Operations
 from quorumscope._run import LoggedRun
@@ -206,14 +206,6 @@ class Simulation(Shortcuts, ShowsReplay):
         """Raise Refused if ``apply`` would. Change nothing."""
         self._engine.check(_command_from(command))
 
-    @explained("qs.check(sim)")
-    def check(self, command: Command) -> None:
-        """The old name of ``validate``. To check consistency, use ``quorumscope.check``."""
-        if isinstance(command, str):
-            raise Refused("invalid", reason='To check a run, write qs.check(sim), or qs.check(sim, "no_lost_writes")')
-        deprecated("Simulation.check", "Simulation.validate", calls=2)
-        self._engine.check(_command_from(command))
-
     @explained("sim.run(), or sim.run_until(20 * qs.MS) to run until a time")
     def run(self) -> None:
         """Play the scenario to its end, and wait until the operations and lines in progress have an outcome.
@@ -322,6 +314,8 @@ class Simulation(Shortcuts, ShowsReplay):
                 intended = f"sim.apply({example_call(_COMMANDS_BY_TYPE[name])})"
             elif name in SETTINGS:
                 intended = f"sim.settings.{name}"
+            elif name == "check":
+                intended = "qs.check(sim), or sim.validate(command)"
             else:
                 raise unknown_attribute(self, name)
             raise AttributeError(f"Simulation has no attribute {name}. Did you mean {intended}?")

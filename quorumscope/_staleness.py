@@ -1,36 +1,21 @@
 """Estimate staleness with a model, and return the estimates by number."""
 
 from collections.abc import Callable, Iterable
-from typing import Any
 
 from msgspec import Struct
 
 from engine import Refused, pbs
 from engine.kernel.latency import PROFILES, Profile
-from quorumscope._errors import deprecated, explained
+from quorumscope._errors import explained
 from quorumscope._simulation import Simulation
 from webapp.arguments import checked
 
 
 class _ByNumber(dict[float, float]):
-    """A dict whose keys are numbers. It also accepts them as text, which they were in version 2.0."""
+    """A dict whose keys are numbers. Its error lists them."""
 
     def __missing__(self, key: object) -> float:
-        if key not in self:
-            raise KeyError(f"There's no estimate for {key!r}, only for {', '.join(map(str, self))}.")
-        return self[self._number_of(key)]
-
-    def __contains__(self, key: object) -> bool:
-        return key in map(str, self) if isinstance(key, str) else super().__contains__(key)
-
-    def get(self, key: Any, default: Any = None) -> Any:
-        return self[self._number_of(key)] if key in self else default
-
-    @staticmethod
-    def _number_of(key: Any) -> float:
-        if isinstance(key, str):
-            deprecated(f"The key {key!r}", key, calls=2)
-        return float(key)
+        raise KeyError(f"There's no estimate for {key!r}, only for the numbers {', '.join(map(str, self))}.")
 
 
 class Staleness(Struct, frozen=True):
@@ -61,7 +46,7 @@ class Staleness(Struct, frozen=True):
         return f"<Staleness consistent_at {', '.join(shares)}; {nearly_all}>"
 
 
-@explained('qs.staleness("LNKD-DISK", n=3, w=1, r=1)', renamed={"profile": "latency"})
+@explained('qs.staleness("LNKD-DISK", n=3, w=1, r=1)')
 def staleness(
     latency: str | Profile = "LNKD-DISK",
     *,

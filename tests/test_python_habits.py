@@ -368,33 +368,6 @@ def test_a_call_without_an_effect_warns(guess: str, advice: str) -> None:
     assert [warning.filename for warning in warned] == ["<string>"]
 
 
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("qs.Node is protocol.Node", "quorumscope.protocol.Node"),
-        ("exec('from quorumscope import handles') is None", "quorumscope.protocol.handles"),
-        ("qs.find(qs.SearchSpace(settings=qs.Configure(w=1, r=1))).status == 'found'", "keywords of find"),
-        ("qs.find(space=sim)", "scenario="),
-        ("next(qs.search(space=sim)).runs", "scenario="),
-        ("qs.check(sim, condition='convergence').code == 'converged'", "guarantee="),
-        ("sim.check(qs.Heal()) is None", "Simulation.validate"),
-        ("qs.staleness(profile='EVEN', trials=10).read_ms == 2", "latency="),
-        ("qs.staleness('EVEN', trials=10).consistent_at['10'] == 1", "Write 10"),
-        ("qs.staleness('EVEN', trials=10).consistent_at.get('10') == 1", "Write 10"),
-    ],
-)
-def test_an_old_spelling_works_and_names_the_new_one_at_the_callers_line(old: str, new: str) -> None:
-    with pytest.warns(DeprecationWarning, match=new) as warned:
-        assert evaluated(old)
-    assert [warning.filename for warning in warned] == ["<string>"]
-
-
-def test_a_star_import_has_the_old_names_without_a_warning() -> None:
-    names: dict[str, object] = {}
-    exec("from quorumscope import *", names)
-    assert {"Simulation", "SearchSpace", "Role"} <= names.keys() and "Role" not in dir(qs)
-
-
 def test_each_repr_is_short() -> None:
     sim = qs.Simulation("leader-dies")
     sim.apply(qs.Workload(rate=1_000, keys=50))

@@ -16,9 +16,8 @@ from tools import ROOT
 
 _PACKAGES = ("engine", "quorumscope", "webapp")
 _EMPTY = inspect.Parameter.empty
-# Only other modules of Quorumscope call these methods, or they're deprecated.
+# Only other modules of Quorumscope call these methods.
 _INTERNAL = {
-    "Simulation": "check",
     "_Operation": "asks_one options own_quorum",
     "Findings": "record",
     "HistoryError": "within at",

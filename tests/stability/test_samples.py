@@ -45,7 +45,10 @@ def arguments(call: str) -> tuple[list[str], set[str]]:
     return re.findall(pattern, positional), set(re.findall(pattern, named))
 
 
-# The calls that are now written differently. tests/test_python_habits.py shows that the old names work, and warn.
+# What 4.0 has removed (docs/reference/stability.md). Nothing else may be missing.
+REMOVED_NAMES = {"Assessment", "assess", "SearchSpace", "Simulation.check"}
+
+# The calls of 2.0 whose arguments have had other names since 3.0. By position, they still work.
 # None still limits the search to 3 faults, but lets a known violation have more.
 REWRITTEN = {
     'check(subject, condition="linearizability")': 'check(subject, guarantee="linearizability")',
@@ -56,17 +59,33 @@ REWRITTEN = {
     ),
 }
 
-# What 4.0 has removed (docs/reference/stability.md).
-REMOVED_NAMES = {"Assessment", "assess"}
+# The other spellings that 4.0 has removed, and a part of each one's error.
+REMOVED_SPELLINGS = {
+    "qs.check(sim, condition='convergence')": "There's no argument condition. Choose from subject, guarantee",
+    "qs.find(space=sim)": "space: Unknown setting",
+    "qs.search(space=sim)": "space: Unknown setting",
+    "qs.staleness(profile='EVEN')": "There's no argument profile. Did you mean latency?",
+    "qs.staleness(trials=10).consistent_at['10']": "only for the numbers 0, 10",
+    "sim.check(qs.Heal())": "sim.validate(command)",
+    "qs.Node": "quorumscope.protocol.Node",
+    "from quorumscope import handles": "quorumscope.protocol.handles",
+}
 
 
-@pytest.mark.filterwarnings("ignore::DeprecationWarning")
+@pytest.mark.parametrize("spelling", REMOVED_SPELLINGS)
+def test_a_removed_spelling_is_an_error(spelling: str) -> None:
+    with pytest.raises((AttributeError, ImportError, KeyError, TypeError, quorumscope.Refused)) as raised:
+        exec(spelling, {"qs": quorumscope, "sim": quorumscope.Simulation()})
+    assert REMOVED_SPELLINGS[spelling] in str(raised.value)
+
+
 @each_sample("api.txt")
 def test_every_call_of_the_python_api_still_works(sample: Path) -> None:
     for line in lines(sample):
         name = line.partition("(")[0]
         if name in REMOVED_NAMES:
-            assert not hasattr(quorumscope, name)
+            with pytest.raises(AttributeError):
+                attrgetter(name)(quorumscope)
             continue
         thing = attrgetter(name)(quorumscope)
         old = REWRITTEN.get(line, line)
