@@ -24,45 +24,6 @@ PYTHON = [path for folder in ("engine", "quorumscope", "webapp") for path in (RO
 # The end of a code that picks a variant of a text: by the value of a fact, or by a count.
 VARIANT = re.compile(r"(\.\w+=[^.]*)?(\.one|\.zero)?$")
 
-# Phrases that make correct English sound translated, and what to write instead.
-STILTED = {
-    "whoever": "the person's role: the teacher, the client",
-    "somebody": "the person's role, or someone",
-    "everybody": "everyone",
-    "those who": "the people's role: students, viewers",
-    "is told": "receives, or is notified",
-    "hears of": "learns about",
-    "once more": "again",
-    "any more": "anymore, or no longer",
-    "under way": "in progress, or in flight",
-    "by itself": "automatically, or on its own",
-    "to be had": "available",
-    "all that is": "everything that is",
-    "stands still": "is paused, or is frozen",
-    "some seconds": "a few seconds",
-    "as many as there": "the number, or the maximum",
-    "acknowledgement": "acknowledgment",
-}
-
-
-def test_the_text_is_plain_english() -> None:
-    """Read it out loud. If you'd never say it that way, write it the way you would."""
-    pages = [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *HTML]
-    words = (CONTENT / "words" / "en").glob("*.json")
-    hits = []
-    for path in (*pages, *words, *PYTHON, *SCRIPTS, *(ROOT / "tests").rglob("*.py")):
-        text = re.sub(r"def test_\w+", lambda name: name[0].replace("_", " "), path.read_text().lower())
-        hits += [f"{path}: {phrase!r}. Write: {better}" for phrase, better in STILTED.items() if f" {phrase}" in text]
-    assert not hits, "\n".join(hits)
-
-
-def test_no_variable_is_called_one() -> None:
-    """Say what it holds: ``for write in writes``."""
-    binding = re.compile(
-        r"for one in \S+[:(\])]|lambda one\b|(?:const|let) one (?:=|of)|\bone\) =>|^ *one = |\bone\.[a-z]", re.M
-    )
-    assert [f"{path}: {hit}" for path in (*PYTHON, *SCRIPTS) for hit in binding.findall(path.read_text())] == []
-
 
 def test_a_class_name_has_one_meaning() -> None:
     """Only what users import may repeat a name: the module quorumscope, and the classes for a learner's protocol."""

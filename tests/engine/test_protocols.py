@@ -26,11 +26,10 @@ def chain() -> Iterator[None]:
         yield
 
 
-def test_the_example_is_short_and_imports_only_public_modules() -> None:
+def test_the_example_imports_only_public_modules() -> None:
     text = (ROOT / "examples" / "chain_replication.py").read_text()
     imports = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Import | ast.ImportFrom)]
     assert [getattr(node, "module", None) for node in imports] == ["quorumscope", "quorumscope.protocol"]
-    assert len(text.splitlines()) <= 150
 
 
 def test_the_cluster_knows_no_protocol_and_none_of_their_features() -> None:

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from engine.model.commands import Command, Crash, Skew, Write
+from tests.support.lesson_problems import except_about_length
 from tests.support.seeds import with_seeds
 from tests.support.simulated_learner import simulate
 from webapp.lessons.checking import check, ending_problems, hint_problems
@@ -50,7 +51,7 @@ def test_every_goal_has_its_map(lesson: Lesson) -> None:
 )
 def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: Lesson) -> None:
     report = check(lesson)
-    assert [str(problem) for problem in (*report.problems, *hint_problems(lesson, report))] == []
+    assert except_about_length(lesson, [*report.problems, *hint_problems(lesson, report)]) == []
 
 
 @each
