@@ -228,20 +228,19 @@ class Ring(ExitStack):
             "auto_snapshot": False,
         } | settings
         for place in places:
-            self.add(place, bootstraps=False)
+            self._add(place)
 
-    def add(self, place: str, *, bootstraps: bool = True) -> Node:
+    def _add(self, place: str) -> None:
         """Add a node, but don't start it."""
         number = len(self.nodes) + 1
         # A node that is its own seed doesn't bootstrap, and it starts even if the others are down.
-        seeds = ",".join(f"{self._network}.{seed}" for seed in ({1} if bootstraps else {1, 2, number}))
+        seeds = ",".join(f"{self._network}.{seed}" for seed in sorted({1, 2, number}))
         provider = {"class_name": "org.apache.cassandra.locator.SimpleSeedProvider", "parameters": [{"seeds": seeds}]}
-        settings = self._settings | {"seed_provider": [provider], "auto_bootstrap": bootstraps}
+        settings = self._settings | {"seed_provider": [provider], "auto_bootstrap": False}
         node = Node(self.folder / f"n{number}", f"{self._network}.{number}", place, settings)
         self.nodes.append(node)
         self.callback(node.disconnect)
         self.callback(node.kill)
-        return node
 
     @property
     def running(self) -> list[Node]:
