@@ -19,7 +19,7 @@ import { loadStyles } from "../lib/styles.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
-import { Frame, showDetailsIn } from "../rooms/frame.js";
+import { Frame, showDetailsIn } from "../rooms/page_frame.js";
 import { nodeScreen, replayTitle } from "./be_the_node.js";
 import {
   challengeBrief,

@@ -12,7 +12,7 @@ import { makeToolbar } from "../lib/tab_stops.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { setNeedsConnection } from "../page.js";
-import { Frame, showDetailsIn } from "../rooms/frame.js";
+import { Frame, showDetailsIn } from "../rooms/page_frame.js";
 import { CoachView } from "./coach_view.js";
 import { claimedBefore } from "./course.js";
 import { largeFigures } from "./figures.js";

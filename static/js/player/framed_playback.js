@@ -8,7 +8,7 @@
  */
 import { t } from "../lib/words.js";
 import { PlaybackCaption } from "../rooms/analysis/caption.js";
-import { Frame } from "../rooms/frame.js";
+import { Frame } from "../rooms/page_frame.js";
 import { TimeControl } from "../rooms/time/time.js";
 import { Views } from "../rooms/views.js";
 import { Playback } from "./playback.js";

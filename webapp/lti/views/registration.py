@@ -88,7 +88,7 @@ class _RegisteredClient(Struct, frozen=True):
     tool: _RegisteredTool = field(name=_TOOL_CONFIGURATION)
 
 
-def _check_configuration(url: str, configuration: _OpenIdConfiguration) -> None:
+def _check_issuer_and_endpoints(url: str, configuration: _OpenIdConfiguration) -> None:
     """Raise Refused unless the configuration comes from its issuer. Otherwise, one platform could pose as another."""
     issuer = parse_url(configuration.issuer)
     folder = (issuer.path or "").rstrip("/") + "/"
@@ -125,7 +125,7 @@ class _Registration(DynamicRegistration):
         if urlsplit(url).scheme not in ("https", urlsplit(self.get_target_link_uri()).scheme):
             raise Refused("registration_needs_https")
         configuration = super().get_openid_configuration()
-        _check_configuration(url, msgspec.convert(configuration, _OpenIdConfiguration))
+        _check_issuer_and_endpoints(url, msgspec.convert(configuration, _OpenIdConfiguration))
         return configuration
 
     def get_description(self) -> str:
