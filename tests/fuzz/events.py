@@ -228,6 +228,7 @@ class EventFuzz:
         named = argument.get("room") if event == "copy" and isinstance(argument, dict) else room
         before = self._room_before(named)
         state = self._snapshot(attendee)
+        class_seq = self._state.seq
         answer = msgspec.to_builtins(attendee.client.emit(event, argument, callback=True))
         self.sent[-1] = f"{self.sent[-1][:300]} -> {answer.get('error', {}).get('code', answer)!s:.200}"
         if event == "enter" and answer["accepted"]:
@@ -247,6 +248,8 @@ class EventFuzz:
             self.accepted[argument["command"]["type"] if event in ("command", "class") else event] += 1
             self._check_permission(attendee, role, event, argument, room)
             self._check_effect(attendee, event, argument, answer, before)
+            if event == "class":
+                self._check_class_command(attendee, argument["command"], class_seq)
 
     def _room_before(self, room: object) -> RoomBefore | None:
         with suppress(Refused):
@@ -318,8 +321,6 @@ class EventFuzz:
         room = attendee.viewer.room
         if event == "enter":
             _expect(answer["role"] == self._roles_by_token[argument["token"]], "a token gives its own role")
-        if event == "class":
-            self._check_class_command(attendee, argument["command"])
         if event == "peek":
             _expect(answer["frame"]["room"] == argument["room"], "peek shows the room that it names")
         if event in JOINS:
@@ -372,7 +373,7 @@ class EventFuzz:
                 self._check_replay(room)
                 self._check_frames(attendee)
 
-    def _check_class_command(self, attendee: Attendee, command: dict[str, Any]) -> None:
+    def _check_class_command(self, attendee: Attendee, command: dict[str, Any], seq_before: int) -> None:
         classroom = self._classes.preload(self._class_id)
         state, live = classroom.state, classroom.state.live
         actor = attendee.viewer.actor
@@ -391,8 +392,9 @@ class EventFuzz:
                 holds = live.is_on == (kind == "start_live")
             case {"type": "vote", "number": number, "choice": choice}:
                 poll = live.poll
-                holds = poll and poll.number == number and poll.phase.startswith("voting")
-                holds = holds and poll.choices.get(actor) == choice
+                holds = poll and poll.number == number and poll.votes[-1].get(actor) == choice
+                # A vote that's resent after the end is accepted, but changes nothing.
+                holds = holds and (poll.phase.startswith("voting") or state.seq == seq_before)
             case {"type": "raise_hand", "up": up}:
                 holds = (actor in classroom.raised_hands) == up
             case {"type": "lower_hand", "member": member}:

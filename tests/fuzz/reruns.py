@@ -55,7 +55,7 @@ def seeds(seed: int) -> list[str]:
 
 
 def hypothesis(seed: int) -> list[str]:
-    files = _files_with(r"^from hypothesis\b")
+    files = _files_with(r"^@given\(|^@pytest\.mark\.hypothesis$|\.TestCase$")
     return rerun(str(files[seed % len(files)]), seed)
 
 

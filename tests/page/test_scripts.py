@@ -93,14 +93,14 @@ def test_site_lesson(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@with_seeds(7, fuzz=7)
+@with_seeds(7, fuzz=20)
 def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
 @pytest.mark.slow
-# The seeds have a tie with a value on a folded card, and a write whose replicas are being replaced.
-@pytest.mark.parametrize("runs", ["once_wrong", "148 1,187 1"])
+# The seeds have a tie with a value on a folded card, a write whose replicas are being replaced, and a resent increment.
+@pytest.mark.parametrize("runs", ["once_wrong", "148 1,187 1,7272 1"])
 def test_captions_that_were_once_wrong(runs: str) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": runs})
 

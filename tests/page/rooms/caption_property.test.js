@@ -50,17 +50,34 @@ function randomRuns(seeds) {
 
 /** Consistency levels have the same names in every language. */
 const LEVELS = /\b(ANY|ONE|TWO|THREE|ALL|(LOCAL|EACH)_\w+)\b/g;
-// New seeds may have no refusal.
 const IS_FUZZING = "TEST_FUZZ_SEED" in process.env;
+const FAMILIAR_AFTER = 12;
+const DRAWN_EVERY = 8;
 const REFUSALS_PER_RUN = 12;
 const RUNS = (process.env.CAPTION_SEEDS ?? "0 7").split(",").flatMap(randomRuns);
+// A search spends most of its time on the first test.
+const FEW_RUNS = IS_FUZZING ? RUNS.slice(0, 2) : RUNS;
 
 /** Yield one run per turn of the event loop. The document's caches use WeakRef, which frees nothing within a turn. */
-async function* eachRun() {
-  for (const run of RUNS) yield await setImmediate(run);
+async function* eachRun(runs) {
+  for (const run of runs) yield await setImmediate(run);
 }
 
-/** Draw each moment of a run, and yield the stage and the caption. */
+/** How often each sentence has come up, whatever its names and numbers were. @type {Map<string, number>} */
+const timesSaid = new Map();
+
+/** Drawing takes most of the time. To try more runs, a search skips most moments whose sentences are all familiar. */
+function isWorthDrawing(caption, moment) {
+  const text = [...caption.querySelectorAll(".headline, .detail")].map(({ textContent }) => textContent).join(". ");
+  const forms = text
+    .replace(/Key \w+: |\w*\d+,?|Ada|Ben|Cleo|Dev/g, "")
+    .replace(/\s+/g, " ")
+    .split(". ");
+  for (const form of forms) timesSaid.set(form, (timesSaid.get(form) ?? 0) + 1);
+  return !IS_FUZZING || moment % DRAWN_EVERY === 0 || forms.some((form) => timesSaid.get(form) <= FAMILIAR_AFTER);
+}
+
+/** Yield the caption of each moment of a run, and the stage if it's drawn. */
 function* momentsOf({ mode, changes, actions }) {
   const timeline = new Timeline();
   timeline.append(changes);
@@ -69,30 +86,38 @@ function* momentsOf({ mode, changes, actions }) {
   // Leave room for every text, because the stage shortens those that don't fit.
   stage.size = { width: 1800, height: 800 };
   const selection = new Selection();
-  for (const at_us of new Set(timeline.moments)) {
+  for (const [moment, at_us] of [...new Set(timeline.moments)].entries()) {
     const scene = sceneAt(timeline, at_us, "x");
     const hidesThreshold = mode === "hides_threshold";
     const older = mode === "selects_older" && at_us < (actions[0]?.from_us ?? Infinity) && scene.operations[1];
     selection.thing = older ? { kind: "operation", id: older[0] } : null;
     const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
+    drawCaption(caption, captionIn(view));
+    if (!isWorthDrawing(caption, moment)) {
+      yield { at_us, caption, stage: null };
+      continue;
+    }
     stage.draw(view);
     // Only one caption is about a message, and drawing them takes long.
     const { operation } = stage.drawing.picture;
     if (operation?.missed?.inFlightTo.length) stage.move(view);
-    drawCaption(caption, captionIn(view));
-    yield { at_us, caption, stage: readStage(stage.svg) };
+    // The stage doesn't draw how many nodes a write needs.
+    const writeQuorum = stage.drawing.picture.cluster.thresholds.write;
+    yield { at_us, caption, stage: { ...readStage(stage.svg), writeQuorum } };
   }
 }
 
 test("the stage shows each number, outcome, value, and node in the caption, and each action ends with a sentence", async () => {
   const counts = { runs: 0, moments: 0, claims: 0, actions: 0 };
   const problems = [];
-  for await (const run of eachRun()) {
+  for await (const run of eachRun(RUNS)) {
     const said = [];
     for (const { at_us, caption, stage } of momentsOf(run)) {
-      const { wrong, checked } = checkCaption(caption, stage);
-      if (wrong.length) problems.push({ seed: run.seed, at_us, wrong, caption: caption.textContent, stage });
       if (caption.textContent !== said.at(-1)?.text) said.push({ at_us, text: caption.textContent });
+      if (!stage) continue;
+      const { wrong, checked } = checkCaption(caption, stage);
+      if (/undefined|null|NaN|\[object/.test(caption.textContent)) wrong.push(caption.textContent);
+      if (wrong.length) problems.push({ seed: run.seed, at_us, wrong, caption: caption.textContent, stage });
       counts.moments += 1;
       counts.claims += checked.length;
     }
@@ -117,7 +142,7 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
 
 test("nothing is drawn leaving a node that was down, and its refused requests stop at a bar", async () => {
   let refusals = 0;
-  for await (const { seed, changes } of eachRun()) {
+  for await (const { seed, changes } of eachRun(FEW_RUNS)) {
     const timeline = new Timeline();
     timeline.append(changes);
     // A node can restart, send a message, and crash again in one moment.
@@ -152,6 +177,7 @@ test("nothing is drawn leaving a node that was down, and its refused requests st
     );
   }
   console.log(`Checked ${refusals} refusals`);
+  // New seeds may have none.
   assert.ok(IS_FUZZING || refusals > 0);
 });
 
@@ -161,7 +187,7 @@ test("in each translation, the captions have no word that isn't from its catalog
   const captions = Object.fromEntries(languages.map(({ code }) => [code, new Set()]));
   for (const { code, words, vocabulary } of languages) {
     useWords(words, code);
-    for (const { changes } of RUNS) {
+    for (const { changes } of FEW_RUNS) {
       const timeline = new Timeline();
       timeline.append(changes);
       for (const at_us of new Set(timeline.moments)) {

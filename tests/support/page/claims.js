@@ -124,17 +124,29 @@ export function readStage(svg) {
 /** Whether a card has the key after its verb. If values or a wrong clock take that room, it's only spoken. */
 const namesKey = ({ verb, spoken }, key) => `${spoken} `.includes(` ${verb} ${key} `);
 
+/** A caption or a hint has "-a" for what a card calls "removes a". */
+function withSigns(card) {
+  const sign = { add: "+", remove: "-" }[card?.verb.match(/add|remove/)?.[0]];
+  return sign ? { ...card, values: card.values.map((value) => value.replace(/^(?=\w+$)/, sign)) } : card;
+}
+
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
 class Evidence {
   constructor(stage, caption) {
     Object.assign(this, stage);
     const named = caption.match(/Ada|Ben|Cleo|Dev/)?.[0];
-    this.card = this.cards.find(({ name }) => name === named);
+    this.card = withSigns(this.cards.find(({ name }) => name === named) ?? this.cardOfSender(caption));
     // A client's only socket names the node that it has asked. That node's foot counts the replies.
     const [via, ...more] = Object.keys(this.card?.sockets ?? {});
     // A node that has left the cluster has no socket, but the card still names it.
     this.via = more.length ? undefined : (via ?? this.card?.reason.match(/\bn\d+\b/)?.[0]);
     this.hub = this.coordinators.find(({ id, client }) => id === this.via && client === this.card.id);
+  }
+
+  /** The caption of a change that's resent may have no room for its client. Then it's one that waits for the sender. */
+  cardOfSender(caption) {
+    const [, sender, value] = caption.match(/^(n\d+) sends ([+-]\d+) .* sent more than once/) ?? [];
+    return this.cards.find((card) => card.outcome === "pending" && sender in card.sockets && card.values[0] === value);
   }
 
   node(id) {
@@ -199,10 +211,7 @@ class Evidence {
   /** Whether the card shows these values. */
   shows(text) {
     if (same([text], this.card.values)) return true;
-    const { values, verb } = this.card;
-    // For a change of a set, the card has a verb instead of the sign.
-    const sign = verb.includes("add") ? "+" : verb.includes("remove") && "-";
-    if (sign && values.length === 1 && text === sign + values[0]) return true;
+    const { values } = this.card;
     // A write gets its version from its coordinator, which the client doesn't know yet.
     if (this.is("pending") && this.hub && values.length === 1 && isValue(values[0], text)) return true;
     if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
@@ -570,8 +579,9 @@ const CLAIMS = {
   "caption.gossip.got": exist,
   "caption.crash": has("down"),
   "caption.up": up,
-  "caption.up.enough": up,
-  "caption.up.too_few": up,
+  // Only random runs know the size of a write quorum.
+  "caption.up.enough": (facts, seen) => up(facts, seen) && Number(facts.count) >= (seen.writeQuorum ?? 0),
+  "caption.up.too_few": (facts, seen) => up(facts, seen) && Number(facts.count) < (seen.writeQuorum ?? Infinity),
   "caption.up.no_leader": (facts, seen) =>
     up(facts, seen) && !seen.ids(isRunning).some((node) => leads({ node }, seen)),
   "caption.back_behind": (facts, seen) =>

@@ -2,6 +2,7 @@
 
 from engine.model.commands import (
     AddClient,
+    AddItem,
     CompareAndSet,
     Configure,
     Crash,
@@ -10,6 +11,7 @@ from engine.model.commands import (
     Partition,
     Promote,
     Read,
+    RemoveItem,
     RemoveNode,
     Restart,
     RestartAll,
@@ -21,6 +23,19 @@ from engine.model.units import MS
 from tests.support.scripts import Script
 
 ONCE_WRONG = {
+    "a change of a set, whose card has a verb instead of a sign": Script(
+        nodes=3,
+        settings={"datatype": "set", "w": 3},
+        steps=[AddItem("A", "x", "a"), 30 * MS, Crash("n3"), RemoveItem("B", "x", "a"), 300 * MS],
+    ),
+    "a hint with a change of a set": Script(
+        nodes=4,
+        settings={"datatype": "set", "n": 3, "w": 3, "sloppy": True},
+        steps=[Crash("n2"), AddItem("A", "x", "a"), 300 * MS],
+    ),
+    "a whole set that's written": Script(
+        nodes=3, settings={"datatype": "set", "merge": "lww"}, steps=[AddItem("A", "x", "a"), 30 * MS]
+    ),
     "siblings that show vectors instead of writers": Script(
         nodes=3,
         settings={"versions": "vector"},
