@@ -153,9 +153,11 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   if (requested?.includes(key)) return says("send_it");
   if (count) return count === 1 && carried ? says("other_key", { key: carried[0] }) : words(message);
   if (requested) return says(mayInclude(requested, key) ? "send_many" : "send_other");
+  // In an excerpt, an exchange may lack its question.
+  const question = exchange?.flights[exchange.flights.indexOf(flight) - 1];
   // The peer may well have something newer: with push, or if the two don't compare this key.
-  if (!exchange || isPush) return says("not_needed");
-  const asked = exchanges.senderRecord(exchange.flights[exchange.flights.indexOf(flight) - 1], key);
+  if (!question || isPush) return says("not_needed");
+  const asked = exchanges.senderRecord(question, key);
   const cluster = timeline.at("cluster", "cluster", flight.from_us);
   return says(isAhead(cluster, record, asked) ? "not_needed" : "no_news");
 }
