@@ -13,6 +13,14 @@ CACHE = ROOT / "dist" / "mutations"
 STARTUP = Path(__file__).with_name("startup")
 # The tests in these folders of tests/page need no page and no server.
 QUICK_FOLDERS = ("rules", "model", "draw")
+# With more memory, Node searches for garbage less often. All cores are busy, so more threads would only slow that down.
+# By default, it would then let the heap grow to four times of what's in use.
+GARBAGE_COLLECTION = [
+    "--min-semi-space-size=32",
+    "--initial-old-space-size=512",
+    "--single-threaded-gc",
+    "--heap-growing-percent=100",
+]
 
 
 def hang_limit_s(usual_s: float) -> float:

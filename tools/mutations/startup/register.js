@@ -1,12 +1,11 @@
 /**
  * With `node --import register.js`, Stryker's version of a module is loaded instead of its file.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
 
-const folder = process.env.MUTATIONS_FOLDER;
-const sourceByUrl = JSON.parse(readFileSync(join(folder, "sources.json"), "utf8"));
+const sourceByUrl = JSON.parse(readFileSync(join(process.env.MUTATIONS_FOLDER, "sources.json"), "utf8"));
 
 registerHooks({
   load(url, context, next) {
@@ -14,9 +13,4 @@ registerHooks({
     const source = sourceByUrl[url.split(/[?#]/)[0]];
     return source ? { format: "module", source, shortCircuit: true } : next(url, context);
   },
-});
-
-process.on("exit", () => {
-  const reached = Object.keys(globalThis.__stryker__?.mutantCoverage?.static ?? {});
-  writeFileSync(join(folder, "reached.json"), JSON.stringify(reached));
 });
