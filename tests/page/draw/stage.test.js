@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { overlaps } from "../../../static/js/draw/geometry.js";
+import { changesOf } from "../../support/page/runs.js";
 import { showRun } from "../../support/page/screen.js";
+
+const { Thumbnail } = await import("../../../static/js/draw/thumbnail.js");
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
 const CUT = {
@@ -334,4 +337,21 @@ test("a client shows the value of another run that differs in nothing else", asy
   const other = await showRun(100, [[0, { ...WRITE, value: "pear" }]]);
   screen.stage.draw(other.shown);
   assert.equal(screen.text("#stage g[data-client=A] .value"), "pear v1");
+});
+
+test("a thumbnail shows a keyframe once it's in the page, and screen readers skip it", async (context) => {
+  const changes = await changesOf({ until_ms: 100, commands: [[0, { ...WRITE, key: "y" }]] });
+  const thumbnail = new Thumbnail({ key: "y" });
+  const values = () => [...thumbnail.box.querySelectorAll(".node .value")].map(({ dataset }) => dataset.value);
+  thumbnail.draw();
+  thumbnail.show({ now_us: 100_000, changes });
+  assert.deepEqual(values(), []);
+
+  document.body.append(thumbnail.box);
+  context.after(() => thumbnail.box.remove());
+  thumbnail.stage.refresh();
+  assert.deepEqual(values(), Array(5).fill("apple"));
+  assert.deepEqual([thumbnail.box.className, thumbnail.box.getAttribute("aria-hidden")], ["stage thumbnail", "true"]);
+  assert.equal(thumbnail.box.querySelectorAll("[tabindex], button").length, 0);
+  assert.equal(thumbnail.stage.svg.dataset.nowUs, "100000");
 });

@@ -1,7 +1,7 @@
 /** How fast a finished run plays. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { durationOf, pacingOf } from "../../../static/js/model/pacing.js";
+import { durationOf, faster, pacingOf } from "../../../static/js/model/pacing.js";
 import { Playhead } from "../../../static/js/model/playhead.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 
@@ -37,4 +37,16 @@ test("without a speed, each flight takes as long, and a late frame doesn't skip 
   assert.deepEqual([playhead.isMoving, playhead.isLive], [false, false]);
   playhead.play();
   assert.equal(momentAt(5350), 500);
+});
+
+test("the quickest message of either run sets the speed, and a faster pacing takes less time", () => {
+  const quick = { sent_us: 0, due_us: 350 };
+  const other = Timeline.of([
+    { at_us: 0, kind: "message", id: "m1", fields: { ...quick, fate: "in_flight" } },
+    { at_us: 350, kind: "message", id: "m1", fields: { ...quick, fate: "delivered" } },
+  ]);
+  const pacing = pacingOf([timeline, other], 2000, null);
+  assert.deepEqual(pacing(100), { until_us: 350, speed: 0.0005 });
+  assert.deepEqual(pacing(1500), { until_us: 2000, speed: 0.002 });
+  assert.deepEqual(faster(pacing, 4)(100), { until_us: 350, speed: 0.002 });
 });

@@ -1,5 +1,5 @@
 /**
- * The stage and the caption of a run, without a page or a server. Both are drawn at once, so a test never waits.
+ * The stage and the caption of a run, without a page or a server. Both are drawn immediately, so a test never waits.
  *
  * @import { Handlers } from "../../../static/js/draw/stage_types.js"
  */
@@ -48,7 +48,7 @@ export function sandboxHandlers(pressed = []) {
 }
 
 /**
- * Show the end of a run, as in a sandbox with room for all texts. The parameters are those of `runAt` in page.js.
+ * Show the end of a run, as in a sandbox with room for all texts. It has the same parameters as `runAt` in page.js.
  * @param {number | undefined} until_ms @param {[number, object][]} [commands] @param {object} [start]
  */
 export async function showRun(until_ms, commands = [], start = {}) {
@@ -112,6 +112,8 @@ export class Screen extends Elements {
     this.shown = { ...viewOf(timeline, at_us, key), selection, ...this.view };
     this.stage.draw(this.shown);
     this.stage.move(this.shown, FADE_US);
+    // With many messages, the cards wait for the next frame.
+    if (this.stage.areCardsDue) this.stage.move(this.shown, FADE_US);
     drawCaption(this.caption, captionIn(this.shown, this.wording));
     return this;
   }

@@ -1,0 +1,116 @@
+/**
+ * The ways in which pages show a run. A test names one in words, such as "2.5 ms, phone, lesson, node n2": a moment,
+ * a size, a kind of page, and any of the extras below.
+ */
+import assert from "node:assert/strict";
+import { withVectorQuestion, withVectorTable } from "../../../static/js/lessons/vectors.js";
+import { Timeline } from "../../../static/js/model/timeline.js";
+import { joinedAt } from "./runs.js";
+import { Screen, sandboxHandlers, viewOf } from "./screen.js";
+
+/** The stage's width and height in pixels. */
+export const SIZES = {
+  projector: [1800, 800],
+  desktop: [940, 540],
+  laptop: [910, 400],
+  tablet: [700, 460],
+  half: [453, 430],
+  strip: [720, 210],
+  phone: [375, 319],
+  "tall phone": [390, 520],
+  "low phone": [360, 240],
+  tiny: [320, 145],
+};
+
+const noop = () => {};
+const levelActions = () => [
+  { name: "write", label: "Write", value: "mango", level: "LOCAL_QUORUM", isPrimary: true, run: noop },
+  { name: "cas", label: "Compare and set", shortLabel: "Claim", level: "SERIAL", isDisabled: true, run: noop },
+  { name: "read", label: "Read", level: "ONE", run: noop },
+];
+
+/** The handlers and the options of each kind of page's stage, and what it adds to a view. */
+export const PAGES = {
+  sandbox: { handlers: sandboxHandlers() },
+  levels: { handlers: { ...sandboxHandlers(), actionsOf: levelActions, promoterOf: (id) => id === "n2" && noop } },
+  lesson: {
+    handlers: {
+      actionsOf: (client) => (client === "A" ? sandboxHandlers().actionsOf(client).slice(0, 1) : []),
+      switchOf: (node) => (node === "n1" ? null : noop),
+      toolOf: (node) => (node === "n3" ? { label: "Repair", description: "Repair n3", run: noop } : null),
+    },
+    view: { hasGossip: false, bystanders: ["B"] },
+  },
+  player: { handlers: {}, view: { hasGossip: true } },
+  picture: { handlers: null, options: { isPicture: true } },
+  thumbnail: { handlers: {}, options: { isSmall: true } },
+};
+
+/** What else a page can add to a view. */
+export const EXTRAS = {
+  moving: { isMoving: true },
+  "hides threshold": { hidesThreshold: true },
+  "hides quorums": { hidesQuorums: true },
+  "hides rule": { hidesRule: true, hidesHolds: true },
+  vectors: { describe: withVectorTable },
+  "vector question": { describe: withVectorQuestion },
+};
+
+/** Shows one run in many ways. As in a real page, a stage stays, and only redraws what has changed. */
+export class Viewer {
+  /** @param {any[][]} changes those of the run's cluster, and of its comparison cluster */
+  constructor([changes, compared]) {
+    this.changes = changes;
+    this.timeline = Timeline.of(changes);
+    this.comparison = compared.length ? Timeline.of(compared) : null;
+    /** By kind of page. @type {Record<string, Screen>} */
+    this.screens = {};
+  }
+
+  /** Draw a view, and return its screen. @param {string} description */
+  show(description) {
+    const [moment, size, page, ...extras] = description.split(", ");
+    const { handlers, options, view } = PAGES[page];
+    this.screens[page] ??= new Screen(this.timeline, handlers, options);
+    const screen = Object.assign(this.screens[page], { timeline: this.timeline, key: "x", view: { ...view } });
+    screen.at_us = Math.round(parseFloat(moment) * 1000);
+    screen.wording = { suggests: page === "sandbox" };
+    screen.selection.clear();
+    screen.stage.reducedMotion = { matches: false };
+    screen.setSize(...SIZES[size]);
+    for (const extra of extras) this.add(extra, screen);
+    return screen.draw();
+  }
+
+  /** @param {string} extra @param {Screen} screen */
+  add(extra, screen) {
+    const [kind, id] = extra.split(" ");
+    if (extra in EXTRAS) Object.assign(screen.view, EXTRAS[extra]);
+    else if (extra === "reduced motion") screen.stage.reducedMotion = { matches: true };
+    else if (extra === "just joined") screen.timeline = joinedAt(this.changes, screen.at_us);
+    else if (extra === "compared") this.compare(screen);
+    else if (kind === "key") screen.key = id;
+    else if (["node", "client", "message", "link", "operation"].includes(kind)) screen.selection.select(kind, id);
+    else assert.fail(`There's no extra “${extra}”.`);
+  }
+
+  /** Put the comparison cluster next to the stage. @param {Screen} screen */
+  compare(screen) {
+    const other = viewOf(this.comparison, screen.at_us);
+    Object.assign(screen.view, { other: { timeline: other.timeline, scene: other.scene }, neighbor: other });
+    Object.defineProperty(screen.root, "clientWidth", { value: 2 * screen.box.clientWidth, configurable: true });
+  }
+}
+
+/** Return everything that a screen shows, for a recording. @param {Screen} screen */
+export function partsOf({ stage, caption, box }) {
+  const layers = [...stage.layers].map(([name, layer]) => [name, [...layer.children]]);
+  const { lost, crowd, layer } = stage.messages;
+  return {
+    caption: [...caption.firstElementChild.children],
+    ...Object.fromEntries(layers),
+    moving: [lost, crowd, layer].filter((group) => group.firstElementChild),
+    buttons: [...stage.controls.children],
+    frame: [box, stage.svg, stage.controls].map((element) => element.cloneNode()).concat(stage.svg.firstElementChild),
+  };
+}
