@@ -7,9 +7,9 @@ import { timelineOf } from "../../support/page/runs.js";
 import { viewOf } from "../../support/page/screen.js";
 
 const { padded, resized, row, withText } = await import("../../../static/js/draw/export/figure.js");
-const { animation } = await import("../../../static/js/draw/export/gif.js");
+const { animation, gif } = await import("../../../static/js/draw/export/gif.js");
 const { EM, outlineOf } = await import("../../../static/js/draw/export/glyphs.js");
-const { OffscreenStage, raster, STAGE_SIZE, spacetimePicture } = await import(
+const { OffscreenStage, raster, STAGE_SIZE, save, spacetimePicture } = await import(
   "../../../static/js/draw/export/pictures.js"
 );
 const { portableCopy, serialized } = await import("../../../static/js/draw/export/portable.js");
@@ -165,9 +165,9 @@ test("a GIF holds still frames and the last one, and can be canceled", async (co
   const frames = [true, false, false].map((isStill, at_us) => ({ at_us, isStill }));
   const draw = ({ at_us }) => plain(8, 4, at_us ? "#0000ff" : "#ff0000");
   const progress = [];
-  const gif = await animation(frames, draw, (part) => progress.push(part));
-  const bytes = Buffer.from(await gif.arrayBuffer());
-  assert.deepEqual([gif.type, bytes.readUInt16LE(6), bytes.readUInt16LE(8)], ["image/gif", 8, 4]);
+  const file = await animation(frames, draw, (part) => progress.push(part));
+  const bytes = Buffer.from(await file.arrayBuffer());
+  assert.deepEqual([file.type, bytes.readUInt16LE(6), bytes.readUInt16LE(8)], ["image/gif", 8, 4]);
   // Each frame starts with a block that has its flags, and its delay in hundredths of a second.
   const blocks = [...bytes.toString("latin1").matchAll(/!\xf9./g)].map(({ index }) => index + 3);
   assert.deepEqual(
@@ -217,4 +217,33 @@ test("exported pictures are as recorded, and leave nothing in the page", async (
   }
   recording.check();
   assert.equal(document.body.childElementCount, childrenBefore);
+});
+
+test("a GIF of a run that's canceled leaves nothing in the page", async (context) => {
+  useGraphics(context);
+  let sizes;
+  const shouldContinue = () => {
+    sizes = [...document.querySelectorAll(".stage.offscreen")].map(({ style }) => `${style.width} ${style.height}`);
+    return false;
+  };
+  assert.equal(await gif(await timelineOf("overlap"), "x", [{ at_us: 0 }], () => {}, shouldContinue), null);
+  assert.deepEqual([sizes, document.querySelectorAll(".offscreen").length], [["720px 420px"], 0]);
+});
+
+test("a picture is saved as its text, or as a PNG of twice its size", async (context) => {
+  useGraphics(context);
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const files = [];
+  context.mock.method(URL, "createObjectURL", (blob) => `blob:${files.push(blob)}`);
+  const click = context.mock.method(window.HTMLElement.prototype, "click", () => {});
+  for (const format of ["svg", "png"]) await save(plain(8, 4), "stage", format);
+  assert.deepEqual(
+    click.mock.calls.map((call) => call.this.download),
+    ["quorumscope-stage.svg", "quorumscope-stage.png"],
+  );
+  const contents = await Promise.all(files.map(async (file) => [file.type, await file.text()]));
+  assert.deepEqual(contents, [
+    ["image/svg+xml", plain(8, 4).text],
+    ["image/png", "16 by 8"],
+  ]);
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beside, courseOf, eventsOn, isMessageIn, pastOf, sent } from "../../../static/js/draw/spacetime/causality.js";
+import { Excerpt } from "../../../static/js/draw/spacetime/excerpt.js";
 import {
   GAP_IDLE,
   GAP_MAX,
@@ -268,4 +269,54 @@ test("the silence before an election is marked as a timeout", async () => {
   const svg = drawAll(viewOf(timeline, 40_000), 0);
   assert.ok(svg.querySelector(".st-timeout"));
   assert.ok([...svg.querySelectorAll(".st-word")].map(textOf).includes("timeout"));
+});
+
+test("two runs share one axis, and a trace can be removed again", async () => {
+  const timelines = [await timelineOf("overlap"), await timelineOf("partition")];
+  const scale = TimeScale.fitted(timelines, 0, 1400, false);
+  assert.deepEqual(
+    scale.moments,
+    [...new Set(timelines.flatMap(({ moments }) => moments))].sort((a, b) => a - b),
+  );
+
+  const [timeline] = timelines;
+  const diagram = new Diagram(document.createElementNS("http://www.w3.org/2000/svg", "g"), timeline);
+  const [lane] = diagram.layOut(0, 400).list;
+  diagram.draw(viewOf(timeline, timeline.until_us), {
+    scale,
+    from: 0,
+    to: 1400,
+    visibleFrom: 0,
+    visibleTo: 1400,
+    now_us: 1e5,
+  });
+  const traceOf = (event) => {
+    diagram.trace(event);
+    return [diagram.layer.classList.contains("tracing"), diagram.reach.getAttribute("d").split("M").length - 1];
+  };
+  const events = eventsOn(timeline, lane, 0, Infinity);
+  const last = events.at(-1);
+  assert.deepEqual([events[0], last, null].map(traceOf), [
+    [true, 1],
+    [true, pastOf(timeline, lane.id, last.at_us).size],
+    [false, 0],
+  ]);
+});
+
+test("there's no excerpt until all its goals are met", async () => {
+  const timeline = await timelineOf("overlap");
+  const goal = (id, done_us) => ({ kind: "goal", id, at_us: timeline.until_us, fields: { done_us, by: null } });
+  timeline.append([goal("early", 2000), goal("late", 9000), goal("open", null)]);
+  const spanOf = (goals) => {
+    const excerpt = Excerpt.of(goals, timeline, [timeline]);
+    return excerpt && [excerpt.from_us, excerpt.passages.at(-1).to_us];
+  };
+  assert.deepEqual([["early"], [["late", "early"]]].map(spanOf), [
+    [2000, 2000],
+    [2000, 9000],
+  ]);
+  for (const goals of [[], ["early", "open"], [["early", "open"]], [["unknown", "late"]]])
+    assert.equal(spanOf(goals), null);
+  timeline.forget(3000);
+  assert.equal(spanOf(["early"]), null);
 });

@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { overlaps } from "../../../static/js/draw/geometry.js";
-import { changesOf } from "../../support/page/runs.js";
-import { showRun } from "../../support/page/screen.js";
+import { changesOf, timelineOf } from "../../support/page/runs.js";
+import { showRun, viewOf } from "../../support/page/screen.js";
 
+const { withVectorTable } = await import("../../../static/js/lessons/vectors.js");
+const { Stage } = await import("../../../static/js/draw/stage.js");
 const { Thumbnail } = await import("../../../static/js/draw/thumbnail.js");
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
@@ -354,4 +356,57 @@ test("a thumbnail shows a keyframe once it's in the page, and screen readers ski
   assert.deepEqual([thumbnail.box.className, thumbnail.box.getAttribute("aria-hidden")], ["stage thumbnail", "true"]);
   assert.equal(thumbnail.box.querySelectorAll("[tabindex], button").length, 0);
   assert.equal(thumbnail.stage.svg.dataset.nowUs, "100000");
+});
+
+test("a stage is laid out again when its box changes, and tells its page", async (context) => {
+  let notify;
+  const { ResizeObserver } = globalThis;
+  context.after(() => Object.assign(globalThis, { ResizeObserver }));
+  globalThis.ResizeObserver = class {
+    constructor(listener) {
+      this.observe = () => (notify = (width, height) => listener([{ contentRect: { width, height } }]));
+    }
+  };
+  let resizes = 0;
+  const stage = new Stage(document.createElement("div"), { onResize: () => (resizes += 1) });
+  stage.draw(viewOf(await timelineOf("five-nodes"), 0));
+  const viewBoxAt = (size) => {
+    notify(...size);
+    return stage.svg.getAttribute("viewBox");
+  };
+  const sizes = [
+    [0, 0],
+    [400, 300],
+    [400, 300],
+    [400, 320],
+    [420, 320],
+    [0, 0],
+  ];
+  // A hidden stage has the usual size at first, and later keeps its drawing.
+  assert.deepEqual(
+    sizes.map(viewBoxAt),
+    ["940 540", "400 300", "400 300", "400 320", "420 320", "420 320"].map((size) => `0 0 ${size}`),
+  );
+  assert.equal(resizes, 4);
+});
+
+test("a rare mark is only loaded for a picture that needs it, and then drawn", async () => {
+  // This is another instance of the module, which has loaded none so far.
+  const { Stage } = await import("../../../static/js/draw/stage.js?without-marks");
+  for (const [scenario, at_us, layer, describe] of [
+    ["five-nodes", 0],
+    ["data-centers", 0, "datacenters"],
+    ["rumor", 25_000, "rumor"],
+    ["siblings", 24_000, "vectors", withVectorTable],
+  ]) {
+    const { promise: redrawn, resolve } = Promise.withResolvers();
+    const stage = new Stage(document.createElement("div"), { onResize: resolve });
+    stage.size = { width: 940, height: 540 };
+    stage.draw({ ...viewOf(await timelineOf(scenario), at_us), describe });
+    assert.equal(stage.isLoading, Boolean(layer), scenario);
+    if (!layer) continue;
+    assert.equal(stage.layers.get(layer).childElementCount, 0);
+    await redrawn;
+    assert.ok(stage.layers.get(layer).childElementCount > 0 && !stage.isLoading, layer);
+  }
 });

@@ -1,9 +1,11 @@
 /** Mouse, finger, and keyboard on the stage: which handler each gesture calls. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { t } from "../../../static/js/lib/words.js";
 import { timelineOf } from "../../support/page/runs.js";
-import { Screen, sandboxHandlers } from "../../support/page/screen.js";
+import { Screen, sandboxHandlers, viewOf } from "../../support/page/screen.js";
 
+const { Stage } = await import("../../../static/js/draw/stage.js");
 const { itemsAround } = await import("../../../static/js/lib/tab_stops.js");
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
@@ -262,4 +264,24 @@ test("each button calls its own handler, unless it's disabled", async () => {
   tokyo.dispatchEvent(new MouseEvent("click", { bubbles: true }));
   for (const key of ["Enter", "a", " "]) press(tokyo, key);
   assert.deepEqual(pressed, ["promote n2", "fix n3", ...Array(3).fill("cut Tokyo")]);
+});
+
+test("two stages share one tab stop, and the first Tab explains its keys", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const page = document.body.appendChild(document.createElement("div"));
+  context.after(() => page.remove());
+  page.innerHTML =
+    '<div class="stages"><div class="stage"></div><div class="stage"></div></div><div id="toasts"></div>';
+  const [row, toasts] = page.children;
+  const view = viewOf(await timelineOf("one-leader"), 0);
+  for (const box of row.children) new Stage(box, {}).draw(view);
+  const names = itemsAround(row).map(({ dataset }) => dataset.node ?? dataset.client);
+  assert.equal(names.join(" "), "n1 n2 n3 A B n1 n2 n3 A B");
+
+  const explanationsAfter = (key) => {
+    toasts.replaceChildren();
+    row.dispatchEvent(new KeyboardEvent("keyup", { key }));
+    return [...toasts.children].map(({ textContent }) => textContent);
+  };
+  assert.deepEqual(["a", "Tab", "Tab"].map(explanationsAfter), [[], [t("stage.keys")], []]);
 });

@@ -107,6 +107,9 @@ export function useGraphics(test) {
       this.context ??= new Context();
       return this.context;
     },
+    toBlob(done, type) {
+      done(new Blob([`${this.width} by ${this.height}`], { type }));
+    },
     toDataURL: () => "data:image/png;base64,",
   });
   const number = (element, name) => parseFloat(element.getAttribute(name) ?? 0);

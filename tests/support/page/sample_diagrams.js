@@ -25,13 +25,15 @@ const group = () => document.createElementNS("http://www.w3.org/2000/svg", "g");
 /**
  * Return a diagram's elements by layer, and its texts.
  * @param {any[]} changes @param {string} description Its extras are "framed", "scrolled", "traced", "as a picture",
- *   "forgetful", a selection such as "message m1", and an excerpt such as "excerpt op1 op2-op4"
+ *   "forgetful", "grown", a selection such as "message m1", and an excerpt such as "excerpt op1 op2-op4"
  */
 export function drawDiagram(changes, description) {
   const [moment, size, ...extras] = description.split(", ");
   const now_us = Math.round(parseFloat(moment) * 1000);
   const has = (extra) => extras.includes(extra);
-  const run = Timeline.of(changes, now_us);
+  // A diagram that has grown was first drawn halfway through its run.
+  const first_us = has("grown") ? now_us / 2 : now_us;
+  const run = Timeline.of(changes, first_us);
   if (has("forgetful")) run.forget(now_us / 2);
   if (has("as a picture")) return { parts: { picture: [drawAll(viewOf(run, now_us), run.from_us)] }, texts: [] };
 
@@ -42,23 +44,30 @@ export function drawDiagram(changes, description) {
   const scale = excerpt
     ? new ExcerptScale(excerpt, [timeline], width, isTight)
     : TimeScale.fitted([timeline], run.from_us, width, isTight, isFramed ? FRAMED_STRETCH_MAX : undefined);
+  const [diagram, ruler] = [new Diagram(group(), timeline), group()];
+  const draw = (shown) => {
+    // As in a page, a box's width is drawn on both sides of what's visible.
+    const visibleFrom = has("scrolled") ? Math.round(scale.width * 0.6) : 0;
+    const [from, to] = [Math.max(0, visibleFrom - width), visibleFrom + 2 * width];
+    const range = { scale, from, to, visibleFrom, visibleTo: visibleFrom + width, now_us: shown.at_us };
+    diagram.layOut(0, height);
+    diagram.draw(shown, { ...range, isTight, isFramed, isExcerpt: Boolean(excerpt) });
+    drawRuler(ruler, scale, from, to, isFramed && !excerpt);
+    if (has("traced") && !diagram.traced) diagram.trace(nearest(timeline, diagram.lanes.list.at(-1), now_us / 2));
+  };
+  if (has("grown")) {
+    draw(viewOf(timeline, first_us));
+    timeline.append(changes.filter(({ at_us }) => at_us > first_us && at_us <= now_us));
+    scale.extend([timeline]);
+  }
   const shown = viewOf(timeline, excerpt?.to_us ?? now_us);
   const selected = extras.find((extra) => /^(message|operation|node) /.test(extra));
   if (selected) shown.selection.select(...selected.split(" "));
-
-  // As in a page, a box's width is drawn on both sides of what's visible.
-  const visibleFrom = has("scrolled") ? Math.round(scale.width * 0.6) : 0;
-  const [from, to] = [Math.max(0, visibleFrom - width), visibleFrom + 2 * width];
-  const range = { scale, from, to, visibleFrom, visibleTo: visibleFrom + width, now_us: shown.at_us };
-  const [diagram, ruler] = [new Diagram(group(), timeline), group()];
-  const lanes = diagram.layOut(0, height).list;
-  diagram.draw(shown, { ...range, isTight, isFramed, isExcerpt: Boolean(excerpt) });
-  drawRuler(ruler, scale, from, to, isFramed && !excerpt);
-  if (has("traced")) diagram.trace(nearest(timeline, lanes.at(-1), now_us / 2));
+  draw(shown);
 
   const layers = [...diagram.layer.children].map((layer, i) => [LAYERS[i], [layer]]);
   const { violation, events, messages } = describeDiagram(diagram, shown, scale.moments[0] - 1);
-  const spots = lanes.slice(0, 2).flatMap((lane) => eventsOn(timeline, lane, 0, Infinity).slice(0, 12));
+  const spots = diagram.lanes.list.slice(0, 2).flatMap((lane) => eventsOn(timeline, lane, 0, Infinity).slice(0, 12));
   const caption = violationCaption(shown, Boolean(excerpt));
   return {
     parts: { ...Object.fromEntries(layers), ruler: [ruler], frame: [diagram.layer.cloneNode()] },

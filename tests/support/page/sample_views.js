@@ -46,12 +46,26 @@ export const PAGES = {
   thumbnail: { handlers: {}, options: { isSmall: true } },
 };
 
+/** Replace the words on nodes, cards, and messages, as the lab does. */
+const withOwnWords = (picture) => ({
+  ...picture,
+  hasNoArches: true,
+  nodes: picture.nodes.map((node) => ({ ...node, status: "disk" })),
+  clients: picture.clients.map((card) => ({
+    ...card,
+    operation: card.operation && { ...card.operation, state: {} },
+    words: { verb: "calls", blank: "", verdict: "Stuck", reason: "It waits in line 3." },
+  })),
+  contentsOf: (id) => ({ value: null, text: `a text of ${id} that is too long for a label` }),
+});
+
 /** What else a page can add to a view. */
 export const EXTRAS = {
   moving: { isMoving: true },
   "hides threshold": { hidesThreshold: true },
   "hides quorums": { hidesQuorums: true },
   "hides rule": { hidesRule: true, hidesHolds: true },
+  "own words": { describe: withOwnWords },
   vectors: { describe: withVectorTable },
   "vector question": { describe: withVectorQuestion },
 };
@@ -84,11 +98,14 @@ export class Viewer {
 
   /** @param {string} extra @param {Screen} screen */
   add(extra, screen) {
+    // For example, "operation op2, with op1" compares two operations, and "offered" means that the page has selected it.
     const [kind, id] = extra.split(" ");
     if (extra in EXTRAS) Object.assign(screen.view, EXTRAS[extra]);
     else if (extra === "reduced motion") screen.stage.reducedMotion = { matches: true };
     else if (extra === "just joined") screen.timeline = joinedAt(this.changes, screen.at_us);
     else if (extra === "compared") this.compare(screen);
+    else if (extra === "offered") screen.selection.change({ ...screen.selection.thing, isOffered: true });
+    else if (kind === "with") screen.selection.change({ ...screen.selection.thing, pairedWith: id });
     else if (kind === "key") screen.key = id;
     else if (["node", "client", "message", "link", "operation"].includes(kind)) screen.selection.select(kind, id);
     else assert.fail(`There's no extra “${extra}”.`);
