@@ -194,6 +194,7 @@ test("exported pictures are as recorded, and leave nothing in the page", async (
     [offscreen.box.style.width, offscreen.box.style.height, offscreen.box.inert],
     ["940px", "500px", true],
   );
+  assert.ok(offscreen.box.isConnected, "only what's in the page has colors and positions");
   offscreen.stage.size = { width: 400, height: 300 };
   const stages = [timeline.flights[0].from_us + 300, end.at_us].map((at_us) => offscreen.at(at_us, false));
   offscreen.close();

@@ -16,7 +16,7 @@ import { captionText } from "../../../static/js/model/caption.js";
 import { pictureOf } from "../../../static/js/model/picture.js";
 import { isRefusal } from "../../../static/js/model/scene.js";
 import { textOf } from "../../support/page/elements.js";
-import { timelineOf } from "../../support/page/runs.js";
+import { forgetStyles, timelineOf } from "../../support/page/runs.js";
 import { showRun, viewOf } from "../../support/page/screen.js";
 
 const { Diagram, drawAll, drawRuler } = await import("../../../static/js/draw/spacetime/diagram.js");
@@ -26,6 +26,7 @@ const { CROWD, HAIRS, MessageMarks } = await import("../../../static/js/draw/spa
 /** Draw a scenario up to a moment. */
 async function drawn(scenario, until_us = Infinity) {
   const timeline = await timelineOf(scenario);
+  forgetStyles();
   const svg = drawAll(viewOf(timeline, Math.min(until_us, timeline.until_us)), 0);
   const texts = (selector) => [...svg.querySelectorAll(selector)].map(textOf);
   return { timeline, svg, texts };

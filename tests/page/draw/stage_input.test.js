@@ -196,6 +196,10 @@ test("a line goes on beyond its ends, and a loop cuts off what's inside", async 
   assert.deepEqual(groupsOf([450, laneY], [500, laneY]), ["A B", "n1 n2 n3 n4 n5"]);
   assert.deepEqual(groupsOf([450, laneY], [495, laneY]), [], "it's too short");
   assert.deepEqual(groupsOf([20, 2], [300, 2]), [], "all are on one side");
+  // This one starts between n1 and n2, and points between the cards.
+  const gap = { x: layout.nodes[1].x - 2, y: layout.nodes[1].y + layout.nodes[1].height / 2 };
+  const [dx, dy] = [layout.width / 2 - gap.x, layout.cards[0].y - gap.y];
+  assert.deepEqual(groupsOf([gap.x, gap.y], [gap.x + dx / 5, gap.y + dy / 5]), ["n1 A", "n2 n3 n4 n5 B"]);
 
   const { x, y, width, height } = layout.nodes[1];
   const [right, bottom] = [x + width, y + height];

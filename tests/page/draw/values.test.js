@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { Palette, STYLES } from "../../../static/js/model/values.js";
-import { useDocument } from "../../support/page/runs.js";
+import { forgetStyles, useDocument } from "../../support/page/runs.js";
 
 const document = useDocument();
 const { render } = await import("lit");
@@ -82,6 +82,7 @@ test("each style has its own shape, and it's one without a meaning on the stage"
 });
 
 test("values on screen differ, and keep their style while they're there", () => {
+  forgetStyles();
   const palette = new Palette();
   const styles = (texts) => {
     palette.show(new Set(texts));

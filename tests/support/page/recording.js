@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
-import { Palette } from "../../../static/js/model/values.js";
+import { forgetStyles } from "./runs.js";
 
 const CACHE = join(import.meta.dirname, "../../../node_modules/.cache/recorded");
 const WORDS_MAX = 120;
@@ -88,13 +88,6 @@ export class Recording {
 
 const NAMES_AND_NUMBERS =
   /\b(Ada|Ben|Cleo|Dev|[A-Dxy]|apple|plum|mango|pear|fig|kiwi|Virginia|Frankfurt|Tokyo)\b|[a-z]*[=#]?\d+(\.\d+)?/g;
-
-/** A value prefers the style that it had last, so a drawing would depend on earlier tests. Many new values end that. */
-function forgetStyles() {
-  const palette = new Palette();
-  palette.show(new Set(Array.from({ length: 250 }, (_, i) => `filler ${i}`)));
-  palette.show(new Set());
-}
 
 /** @param {string} file @param {string} text */
 function write(file, text) {

@@ -5,6 +5,7 @@ import "./english.js";
 import "./svg_style.js";
 import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
+import { Palette } from "../../../static/js/model/values.js";
 import { ask } from "./engine.js";
 
 useProtocols(await ask("protocols"));
@@ -45,6 +46,13 @@ export function joinedAt(changes, at_us) {
   );
   timeline.append(changes.filter((change) => change.at_us > at_us));
   return timeline;
+}
+
+/** A value prefers the style that it had last, so a drawing would depend on earlier tests. Many new values end that. */
+export function forgetStyles() {
+  const palette = new Palette();
+  palette.show(new Set(Array.from({ length: 250 }, (_, i) => `filler ${i}`)));
+  palette.show(new Set());
 }
 
 /** What scripts expect to find in a window. */

@@ -8,7 +8,7 @@ import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { Elements, hasText } from "./elements.js";
-import { changesOfBoth, useDocument } from "./runs.js";
+import { changesOfBoth, forgetStyles, useDocument } from "./runs.js";
 
 // Scripts that draw need a document, and their libraries, before they load.
 const document = useDocument();
@@ -53,6 +53,7 @@ export function sandboxHandlers(pressed = []) {
  */
 export async function showRun(until_ms, commands = [], start = {}) {
   const [changes] = await changesOfBoth({ until_ms, commands, ...start });
+  forgetStyles();
   const screen = new Screen(Timeline.of(changes), sandboxHandlers());
   return screen.seek(until_ms ?? screen.timeline.until_us / 1000);
 }
