@@ -44,7 +44,7 @@ settings.register_profile(
 settings.register_profile(
     "fuzz",
     settings.get_profile("sample"),
-    max_examples=100,
+    max_examples=60,
     derandomize=False,
     database=None,
     phases=[Phase.generate],

@@ -221,6 +221,8 @@ class EventFuzz:
         for tick in self._site.ticks:
             tick()
         self._receive()
+        for attendee in self._attendees:
+            self._check_access(attendee)
 
     def _send(self, attendee: Attendee, event: str, argument: Any) -> None:
         self.sent.append(f"{attendee.name} ({attendee.role or 'in no class'}): {event} {argument}")
@@ -295,6 +297,11 @@ class EventFuzz:
             apply_change(attendee.world, change)
 
     # Checks
+
+    def _check_access(self, attendee: Attendee) -> None:
+        room = attendee.viewer.room
+        is_in_class = room is not None and self._rooms.cached_row(room).realm is not None
+        _expect(attendee.role or not is_in_class, "only people in the class watch its rooms")
 
     def _check_permission(self, attendee: Attendee, role: str, event: str, argument: Any, room: str | None) -> None:
         """The server has a table of permissions. This is a second opinion on its most important rules."""
@@ -393,6 +400,7 @@ class EventFuzz:
             case {"type": "vote", "number": number, "choice": choice}:
                 poll = live.poll
                 holds = poll and poll.number == number and poll.votes[-1].get(actor) == choice
+                holds = holds and choice < len(poll.asked.choices)
                 # A vote that's resent after the end is accepted, but changes nothing.
                 holds = holds and (poll.phase.startswith("voting") or state.seq == seq_before)
             case {"type": "raise_hand", "up": up}:

@@ -65,7 +65,7 @@ class RequestMaker(Maker):
         super().__init__(seed)
         self.fitting: dict[str, Sequence[Any]] = {
             **dict.fromkeys(("n", "w", "r", "seq", "keys", "retries", "factor", "gossip_fanout"), (1, 2, 3, 5)),
-            **dict.fromkeys(("choice", "right", "group", "amount"), (0, 0, 1, 1, 2, 3, 4)),
+            **dict.fromkeys(("right", "group", "amount"), (0, 0, 1, 1, 2, 3, 4)),
             **dict.fromkeys(("value", "expected", "name", "student_id"), ("apple", "pear", "Anna", "梨 🍐")),
             "strategy": list(PROTOCOLS),
             "own": [{}],
@@ -101,6 +101,8 @@ class RequestMaker(Maker):
             "members": [[member] for member in members],
             "chapter": [*BUILT_IN, *3 * [OWN_CHAPTER]],
             "number": [state.live.poll.number] if state.live.poll else [],
+            # One more than there are.
+            "choice": range(len(state.live.poll.asked.choices) + 1) if state.live.poll else [],
             "after": [state.live.started],
         }
 

@@ -27,6 +27,9 @@ SIGKILL = TESTS / "webapp" / "server" / "transport" / "test_sigkill.py"
 
 # Some tests run for every lesson, or every kind of question. A case only takes this many of a test's variants.
 VARIANTS_MAX = 8
+PRINTED_LINES_MAX = 25
+# Pytest's heading, and what Node says about the tests that pass.
+NOISE = re.compile(r"\s*($|-+ Captured Out|[✔▶ℹ])")
 
 
 def captions(seed: int) -> list[str]:
@@ -84,9 +87,9 @@ def rerun(tests: str, seed: int) -> list[str]:
 
     for result in results:
         for failure in (*result.iter("failure"), *result.iter("error")):
-            printed = re.sub(r"^-+ Captured Out -+$", "", result.findtext("system-out", ""), flags=re.MULTILINE)
-            parts = f"{result.get('classname')}: {result.get('name')}", *printed.strip().splitlines()[:25], failure.text
-            return ["\n".join(filter(None, parts))]
+            printed = [line for line in result.findtext("system-out", "").splitlines() if not NOISE.match(line)]
+            heading = f"{result.get('classname')}: {result.get('name')}"
+            return ["\n".join([heading, *printed[:PRINTED_LINES_MAX], failure.text or ""])]
     skipped = [skip.get("message") for result in results for skip in result.iter("skipped")]
     if skipped and len(skipped) == len(results):
         raise CannotRun(skipped[0])

@@ -3,6 +3,7 @@
 from engine.checks.guarantees import RULES
 from engine.model.guarantees import Rule
 from tests.engine.properties.card import compare as compare_card
+from tests.engine.properties.elections import election_run
 from tests.engine.properties.guarantees import broken, name_of
 from tests.engine.properties.one_judge import compare as compare_ways_to_ask
 from tests.engine.properties.verdicts import compare as compare_verdicts
@@ -20,6 +21,11 @@ def guarantees(seed: int) -> list[str]:
         f"A run with {' or '.join(rule.strategies)} breaks {failure}.\nThe rule: {name_of(rule)}\n{advice}"
         for failure in broken(Run(rule, seed))
     ]
+
+
+def elections(seed: int) -> list[str]:
+    run = election_run(seed)
+    return [f"A run breaks {failure}.\nThe rule: {name_of(run.rule)}" for failure in broken(run)]
 
 
 def verdicts(seed: int) -> list[str]:

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from engine.model.outcomes import Refused
+from engine.protocols.leader.election import NO_BALLOT, Election
 from tests.fuzz import reruns, simulations
 from tests.fuzz.__main__ import FUZZERS
 from tests.fuzz.events import event_fuzz, events
@@ -18,9 +19,15 @@ def test_each_fuzzer_exists() -> None:
     assert all(file.exists() for file in (reruns.PAGE, reruns.JOBS, reruns.LINKS, reruns.SIGKILL))
 
 
-@pytest.mark.parametrize("name", ["guarantees", "verdicts", "card", "one_judge"])
+@pytest.mark.parametrize("name", ["guarantees", "elections", "verdicts", "card", "one_judge"])
 def test_a_few_runs_have_no_problem(name: str) -> None:
     assert [problem for seed in range(500, 503) for problem in getattr(simulations, name)(seed)] == []
+
+
+@pytest.mark.slow
+def test_elections_finds_a_voter_that_only_compares_lengths(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Election, "_log_end", lambda role: (NO_BALLOT, len(role.host.storage.log)))
+    assert any(map(simulations.elections, range(300)))
 
 
 def test_a_seed_gives_the_same_events_and_answers_again() -> None:

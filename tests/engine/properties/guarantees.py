@@ -14,7 +14,7 @@ from itertools import combinations, cycle, product
 from engine import Refused
 from engine.checks.guarantees import CAVEATS, caveats, missing
 from engine.cluster import PROTOCOLS
-from engine.model.changes import ClusterState, MessageState
+from engine.model.changes import ClusterState, MessageState, NoteState
 from engine.model.commands import Command, Compact, Configure, Mishandle, Promote, Read, Repair, SkipTime, Wipe
 from engine.model.guarantees import Guarantee, Rule
 from engine.model.units import DAY, MS
@@ -208,6 +208,14 @@ def _logs_match(run: ObservedRun) -> bool:
     return all(entry == other for entry, other in entries if entry.ballot == other.ballot)
 
 
+def _nodes_vote_once_in_a_term(run: ObservedRun) -> bool:
+    """Check what Raft's Election Safety rests on. A node that loses its disk forgets its vote."""
+    notes = (change.fields for change in run.changes if isinstance(change.fields, NoteState))
+    ballots = (note.facts for note in notes if note.code in ("votes", "campaigns"))
+    votes = {((facts["node"], facts["term"]), facts.get("candidate", facts["node"])) for facts in ballots}
+    return len(votes) == len(dict(votes)) or any(_takes_copies_away(command) for _, command in run.log)
+
+
 def _changes_come_to_an_end(run: ObservedRun) -> bool:
     """Check that no hint, joining node, or leaving node is left. A cluster that has lost its leader needs a new one."""
     for _ in range(20):
@@ -228,6 +236,7 @@ INVARIANTS = (
     _writes_take_effect_once,
     _refused_writes_never_take_effect,
     _logs_match,
+    _nodes_vote_once_in_a_term,
 )
 
 

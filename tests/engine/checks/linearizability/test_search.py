@@ -16,6 +16,7 @@ from tests.support.short_histories import shifted, story, unknown, violated
 from webapp.i18n.catalog import sentence
 
 
+@pytest.mark.hypothesis
 @pytest.mark.parametrize("service", SERVICES)
 def test_the_search_agrees_with_brute_force(service: str) -> None:
     @given(histories(service))
