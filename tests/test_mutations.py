@@ -89,8 +89,7 @@ def test_moved_lines_are_old_and_uncommitted_ones_are_new(tmp_path: Path) -> Non
     assert b"?? new.js" in subprocess.check_output([*git, "status", "--porcelain"])
 
 
-# It downloads Stryker.
-@pytest.mark.slow
+@pytest.mark.release("stryker")
 def test_a_boundary_in_javascript_survives_without_a_test(tmp_path: Path) -> None:
     rule, test = tmp_path / "rule.mjs", tmp_path / "rule.test.mjs"
     rule.write_text("export const overlaps = (w, r, n) => w + r > n;\nexport function unused() { return 1; }")

@@ -54,7 +54,9 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
         expect(page.get_by_role("option").first).to_have_accessible_name(re.compile(f"^{title}"))
 
 
-@pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
+@pytest.mark.parametrize(
+    ("width", "scheme"), [pytest.param(1366, "light", marks=pytest.mark.release("pages")), (390, "dark")]
+)
 def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     for path in ("", "start/python/", "guides/class/", "ideas/listing/", "reference/settings/"):
@@ -65,7 +67,9 @@ def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width
         check_accessible(page)
 
 
-@pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
+@pytest.mark.parametrize(
+    ("width", "scheme"), [pytest.param(1366, "light", marks=pytest.mark.release("pages")), (390, "dark")]
+)
 def test_the_open_search_is_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     page.goto(f"{server.address}docs/")

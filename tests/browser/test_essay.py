@@ -89,7 +89,8 @@ def check_walk(seen: list[dict[str, Any]]) -> None:
         assert shown_clip["nodes"] == expected, shown_clip
 
 
-@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.release("pages")), PHONE])
+@pytest.mark.release("pages")
+@pytest.mark.parametrize("viewport", [DESKTOP, PHONE])
 def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open, viewport: dict) -> None:
     check_walk(open_page(server.address, viewport, ready=is_loaded).evaluate(f"({WALK})()"))
 

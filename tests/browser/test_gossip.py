@@ -83,7 +83,7 @@ def page(server: Server, open_page: Open) -> Page:
     ("scene", "seeds", "limits"),
     [
         ("five", 6, (0.05, 0.05)),
-        pytest.param("nine", 20, (0.15, 0.15), marks=pytest.mark.slow),
+        pytest.param("nine", 20, (0.15, 0.15), marks=pytest.mark.release("pages")),
         pytest.param("writers", 10, (0.22, 0.36), marks=pytest.mark.slow),
     ],
 )

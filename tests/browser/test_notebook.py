@@ -168,6 +168,7 @@ def test_the_link_opens_the_same_run_in_the_sandbox(server: Server, open_page: O
     assert page.evaluate(ends_us) == [operation.responded_us for operation in sim.operations.values()]
 
 
+@pytest.mark.release("notebooks")
 @pytest.mark.usefixtures("_own_jupyter")
 def test_the_example_runs_in_a_kernel_and_its_export_plays(page: Page, tmp_path: Path) -> None:
     notebook = nbformat.read(EXAMPLE, as_version=4)

@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 SETTINGS = UNLIMITED
 
 
-@pytest.mark.parametrize("learner", [Tapper, Typist])
+@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.release("keyboard"))])
 def test_one_kind_of_input_is_enough(
     server: Server, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
 ) -> None:

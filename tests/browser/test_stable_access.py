@@ -22,9 +22,9 @@ TITLE = "Distributed Systems"
 @pytest.mark.parametrize(
     ("sample", "kept"),
     [
-        pytest.param(TERM, {"localStorage"}, id="2.0.0"),
-        pytest.param(CONNECTED_TERM, {"localStorage", "cookies"}, id="3.0.0"),
-        pytest.param(CONNECTED_TERM, {"localStorage"}, id="3.0.0, only storage"),
+        pytest.param(TERM, {"localStorage"}, id="2.0.0", marks=pytest.mark.release("pages")),
+        pytest.param(CONNECTED_TERM, {"localStorage", "cookies"}, id="3.0.0", marks=pytest.mark.release("pages")),
+        pytest.param(CONNECTED_TERM, {"localStorage"}, id="3.0.0, only storage", marks=pytest.mark.release("pages")),
         pytest.param(CONNECTED_TERM, {"cookies"}, id="3.0.0, only cookies"),
         pytest.param(MOODLE_TERM, {"localStorage", "cookies"}, id="3.1.0"),
     ],

@@ -52,9 +52,7 @@ def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> s
     return done.stdout
 
 
-@pytest.fixture(
-    scope="module", params=["fetched before", pytest.param("to fetch", marks=pytest.mark.release("install"))]
-)
+@pytest.fixture(scope="module", params=["fetched before", "to fetch"])
 def checkout(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy this checkout, with its browser libraries, or so that the build has to fetch them."""
     checkout = copy_project(tmp_path_factory.mktemp("checkout"))
@@ -86,7 +84,7 @@ def installed(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "bin"
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> None:
     expected = {
         Path("webapp", file) if file.parts[0] in ("requirements", "static", "templates") else file
@@ -116,7 +114,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
     assert stamp == vendor.stamp()
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_same_source_gives_the_same_wheel(checkout: Path, wheel: Path, tmp_path: Path) -> None:
     for file in (checkout / "engine").iterdir():
         os.utime(file, (1e9, 1e9))
@@ -137,18 +135,18 @@ def test_the_wheel_passes_the_smoke_test_under_wine(wheel: Path, tmp_path: Path)
         print(wine.run(wine.install(wheel), "-P", SMOKE))
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_installed_command_runs_from_any_folder(installed: Path, tmp_path: Path) -> None:
     assert webapp.__version__ in run(installed / "quorumscope", "--version", cwd=tmp_path)
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_first_python_example_prints_what_the_docs_say(installed: Path, tmp_path: Path) -> None:
     report = run(installed / "python", "-m", "doctest", "-v", ROOT / "docs" / "start" / "python.md", cwd=tmp_path)
     assert "'violated'" in report and "Test passed." in report
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_installed_command_saves_a_page_that_plays(installed: Path, browser: Browser, tmp_path: Path) -> None:
     run(installed / "quorumscope", "run", "leader-dies", "--html", "run.html", cwd=tmp_path)
     with browser.new_context(offline=True) as context:
@@ -157,7 +155,7 @@ def test_the_installed_command_saves_a_page_that_plays(installed: Path, browser:
         expect(page.locator("g.node")).to_have_count(3)
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_the_installed_application_finds_its_pages(installed: Path, tmp_path: Path) -> None:
     code = "import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, DOCS.parent, sep='\\n')"
     folders = [Path(line) for line in run(installed / "python", "-c", code, cwd=tmp_path).splitlines()]
@@ -183,7 +181,7 @@ def solve_the_first_exercise(browser: Browser, server: Server) -> None:
         expect(page.get_by_role("link", name="Solved")).to_have_count(1, timeout=START_WITHIN_S * 1000)
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 @pytest.mark.browser
 def test_the_lab_needs_only_the_wheel_also_after_a_restore(installed: Path, browser: Browser, tmp_path: Path) -> None:
     (tmp_path / "sitecustomize.py").write_text(NO_NETWORK)

@@ -77,6 +77,7 @@ JOBS = {
     "orca": Job("what a screen reader says", ("orca",)),
     "libreoffice": Job("exported images in LibreOffice and librsvg", ("libreoffice", "librsvg")),
     "notebooks": Job("JupyterLab, slides, and PDFs", ("latex",)),
+    "stryker": Job("the tool that plants bugs in JavaScript"),
     "open-edx": Job("LTI, with the code of Open edX", ("open-edx", "services")),
     "postgresql": Job("the store and its backups on PostgreSQL", ("open-edx", "services")),
     "cassandra": Job("the written stories and the console on a real Cassandra", ("java",), is_serial=True),

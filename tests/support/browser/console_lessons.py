@@ -12,8 +12,8 @@ from webapp.lessons.lesson import built_in
 each_way = pytest.mark.parametrize(
     ("slug", "device"),
     [
-        ("say-it-in-cassandra", Finger),
         ("down-for-six-hours", Keys),
+        pytest.param("say-it-in-cassandra", Finger, marks=pytest.mark.release("lessons")),
         pytest.param("say-it-in-cassandra", Keys, marks=pytest.mark.release("lessons")),
         pytest.param("down-for-six-hours", Finger, marks=pytest.mark.release("lessons")),
     ],

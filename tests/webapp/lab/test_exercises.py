@@ -47,8 +47,15 @@ def test_a_wrong_line_gets_a_short_run_and_its_cause(name: str, old: str, new: s
     assert_recorded(__file__, f"{name} with {checksum(new)}", "\n".join(report.conclusion(hints=3)))
 
 
+# The later exercises take the longest.
 @pytest.mark.slow
-@pytest.mark.parametrize("name", exercises())
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(name, marks=pytest.mark.release("course") if place > 4 else ())
+        for place, name in enumerate(exercises())
+    ],
+)
 def test_the_solution_passes(name: str) -> None:
     report = report_on(solution(name), name)
     assert report, str(report)

@@ -42,7 +42,7 @@ def as_call(op: Operation) -> Call:
     return Call(op.id, op.client, op.kind, op.key, op.value, op.start_us, end_us, expected=op.expected)
 
 
-@pytest.mark.parametrize("runs", [500, pytest.param(30_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("runs", [500, pytest.param(30_000, marks=pytest.mark.release("engine"))])
 def test_the_second_judge_agrees_when_most_times_are_equal(runs: int) -> None:
     for seed in range(runs):
         rng = random.Random(seed)
