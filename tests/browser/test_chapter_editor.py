@@ -120,6 +120,7 @@ def test_a_prepared_question_has_its_own_choices(server: Server, open_page: Open
     expect(page.locator("#poll [data-right]")).to_contain_text("No one")
 
 
+@pytest.mark.release("pages")
 def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     server: Server, open_page: Open, subtests: pytest.Subtests, tmp_path: Path
 ) -> None:

@@ -87,6 +87,7 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
         expect(page.locator(control)).to_be_visible()
 
 
+@pytest.mark.release("pages")
 def test_a_lesson_with_its_prediction_and_its_puzzle(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:

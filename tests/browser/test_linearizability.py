@@ -172,6 +172,7 @@ def test_an_uploaded_log_may_have_another_encoding_outside_of_operations(server:
         expect(page.locator("#answer")).to_contain_text(sentence)
 
 
+@pytest.mark.release("pages")
 def test_no_damaged_history_gets_a_yes_without_a_warning(own_server: StartServer, open_page: Open) -> None:
     # This waits for each response, so it needs a server even if the other tests use a site without one.
     server = own_server(**UNLIMITED)

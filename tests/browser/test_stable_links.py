@@ -65,6 +65,7 @@ def has_note(page: Page) -> None:
     expect(page.locator("#stage")).to_contain_text("n5")
 
 
+@pytest.mark.release("pages")
 def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
     tmp_path: Path, own_server: StartServer, open_page: Open
 ) -> None:

@@ -58,7 +58,7 @@ from webapp.static_site import build, read_files
 from webapp.static_site.build import POLICY
 from webapp.store.log_store import RoomRow
 
-pytestmark = [pytest.mark.browser, pytest.mark.release("static-site")]
+pytestmark = pytest.mark.browser
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
 # Then each page starts its own Python, as in Safari.
@@ -137,7 +137,8 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     return [json.loads(line) for line in text.splitlines()]
 
 
-@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.release("static-site"))])
+@pytest.mark.release("static-site")
+@pytest.mark.parametrize("learner", [Tapper, Typist])
 def test_the_tickets_need_no_server(
     host: StaticHost, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
 ) -> None:
@@ -182,7 +183,8 @@ def _links(page: Path) -> list[str]:
     return re.findall(r'<\w[^<>]* (?:href|src)="(?!https:|http://127\.0\.0\.1:)([^"?#]+)', page.read_text())
 
 
-@pytest.mark.parametrize("snapshot", [True, pytest.param(False, marks=pytest.mark.release("static-site"))])
+@pytest.mark.release("static-site")
+@pytest.mark.parametrize("snapshot", [True, False])
 def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
     host: StaticHost, open_page: Open, snapshot: bool
 ) -> None:
@@ -261,6 +263,7 @@ def test_python_starts_if_the_snapshot_is_blocked_or_cannot_be_stored(host: Stat
     write(open_tab(page, host.sandbox), "apple", "op1")
 
 
+@pytest.mark.release("static-site")
 def test_a_lesson_shows_the_progress_keeps_a_press_and_the_next_one_reuses_its_start(
     host: StaticHost, open_page: Open
 ) -> None:
@@ -296,6 +299,7 @@ def test_a_lesson_shows_the_progress_keeps_a_press_and_the_next_one_reuses_its_s
     assert (len(page.workers), snapshot_marks(page)) == (1, [True])
 
 
+@pytest.mark.release("static-site")
 @pytest.mark.parametrize("saves_data", [False, True])
 def test_python_loads_at_the_end_of_the_essay_and_in_the_course_unless_the_reader_saves_data(
     host: StaticHost, open_page: Open, saves_data: bool
@@ -387,10 +391,12 @@ def test_the_lab_only_blames_the_connection_for_a_download(host: StaticHost, ope
     expect(page.locator("#notices")).to_contain_text("Check your connection")
 
 
+@pytest.mark.release("static-site")
 def test_a_slow_page_does_not_show_the_answer_to_a_prediction(host: StaticHost, open_page: Open) -> None:
     predict_slowly(open_page(f"{host.address}lessons/one-leader/", ready=drawn))
 
 
+@pytest.mark.release("static-site")
 def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path, open_page: Open) -> None:
     with StaticHost(folder, missing=("service-worker.js",)) as host:
         page = open_page(host.sandbox)
@@ -447,12 +453,14 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     expect(learner.task("two-down")).not_to_have_class(re.compile(r"\bmet\b"))
 
 
+@pytest.mark.release("static-site")
 def test_the_essay_leads_to_the_listing(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.address, ready=loaded)
     link = page.get_by_role("link", name="Read the code").evaluate("link => link.href")
     assert "# The higher version wins" in page.request.get(link).text()
 
 
+@pytest.mark.release("static-site")
 def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}glossary/", ready=loaded)
@@ -619,6 +627,7 @@ def test_a_page_in_webkits_cache_leaves_the_database_free_and_works_after_back(
     assert webkit.evaluate("[quorumscope.joined.room, document.getElementById('toasts').textContent]") == [room, ""]
 
 
+@pytest.mark.release("static-site")
 def test_a_page_says_that_another_tab_has_the_lock_and_saves_once_it_is_free(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.sandbox)
     other = page.context.new_page()
@@ -652,6 +661,7 @@ def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, ope
     expect(page).to_have_url(f"{host.address}es/embed/#scenario=overlap")
 
 
+@pytest.mark.release("static-site")
 def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder: Path, open_page: Open) -> None:
     def save(page: Page, code: str) -> None:
         page.click("#more > summary")
@@ -688,6 +698,7 @@ def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost,
     assert fetch_lines(page, "staleness?r=99")[0]["error"]["field"] == "r"
 
 
+@pytest.mark.release("static-site")
 def test_five_clusters_in_another_sites_page_use_one_engine(host: StaticHost, open_page: Open) -> None:
     with course_page(host.address, TEXT + FIVE_CLUSTERS) as address:
         page = open_page(address, ready=lambda _: None)
@@ -723,6 +734,7 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
     watch_a_deleted_value_return(page, is_patient=False)
 
 
+@pytest.mark.release("static-site")
 def test_a_link_to_check_my_cluster_opens_cassandra(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.address + MOODLE_SITE["my_cluster"].replace("#", "/?from=chat#"))
     assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
@@ -745,6 +757,7 @@ def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser:
         Victim(page.evaluate).check_recovered()
 
 
+@pytest.mark.release("static-site")
 def test_the_lab_works_if_the_host_sends_the_policy_and_has_its_own_snapshot(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}lab/one-node/", ready=loaded)
     Victim(page.evaluate).check_recovered()
@@ -761,6 +774,7 @@ def test_the_lab_works_if_the_host_sends_the_policy_and_has_its_own_snapshot(hos
     assert snapshot_marks(page) == [False, True], "a new one leaves the rooms' alone"
 
 
+@pytest.mark.release("static-site")
 def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}lab/", ready=lambda page: page.wait_for_selector(".cm-editor"))
     expect(page).to_have_url(f"{host.address}lab/one-node/")
@@ -784,6 +798,7 @@ def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, pa
         assert not [file for file in host.sent if "leak" in file.name]
 
 
+@pytest.mark.release("static-site")
 def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
     page = open_page(f"{host.address}console/")
     page.wait_for_selector(".console-empty")
@@ -793,6 +808,7 @@ def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
     expect(page.locator(".console-empty")).to_be_visible(timeout=30_000)
 
 
+@pytest.mark.release("static-site")
 @each_way
 def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
     finish(browser, host, slug, device)

@@ -65,7 +65,7 @@ def test_page(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     run(request, scripts, r"--test-skip-pattern=/\(long\)$/")
 
 
-@pytest.mark.release("captions")
+@pytest.mark.release("scripts")
 @SCRIPTS
 def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     """Run the tests whose names end in "(long)"."""
@@ -81,7 +81,7 @@ def test_protocols_from_files(tmp_path: Path) -> None:
         run_with(server, [PROTOCOLS])
 
 
-@pytest.mark.release("captions")
+@pytest.mark.release("scripts")
 def test_site_lesson(tmp_path: Path) -> None:
     (lessons := tmp_path / "lessons").mkdir()
     (lessons / "22-mine.html").write_text(PROSE)

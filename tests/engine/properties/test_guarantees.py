@@ -71,7 +71,7 @@ def test_the_random_runs_are_nasty_enough_to_find_each_violation(rule: Rule, cha
     assert find(rule, range(TRIES), change) is not None
 
 
-@pytest.mark.slow
+@pytest.mark.release("random-runs")
 def test_the_random_runs_really_use_every_command() -> None:
     unused = set(CLUSTER_COMMANDS)
     with_leader = next(rule for rule in RULES if "leader" in rule.strategies)

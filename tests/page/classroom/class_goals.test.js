@@ -22,7 +22,7 @@ async function liveAt(step) {
   return { week, teacher };
 }
 
-test("the class finds that it can't be done, votes on the reason, and sees the closest try in its cluster", async () => {
+test("the class finds that it can't be done, votes on the reason, and sees the closest try in its cluster (long)", async () => {
   const { week, teacher } = await liveAt("write");
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
   await teacher.app.actions.send(PEAR);

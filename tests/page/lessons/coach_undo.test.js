@@ -297,7 +297,7 @@ test("Play after a pause continues time with one request", async () => {
   assert.deepEqual([sent, page.texts("#toasts > *"), coachOf(page).state.isPaused], [["run"], [], false]);
 });
 
-test("after an early move that's still in effect, a learner is asked neither to repeat nor to undo it", async () => {
+test("after an early move that's still in effect, a learner is asked neither to repeat nor to undo it (long)", async () => {
   const page = await openAt("five-masters", "write");
   await page.command({ type: "set_speed", speed: 0.0001 });
   await page.app.actions.send(write("apple"));
