@@ -1,32 +1,8 @@
 /** Data centers and consistency levels: their controls, and what the page says about them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { read, START, write } from "../../support/page/datacenters.js";
 import { openPage, runAt, until } from "../../support/page/page.js";
-
-const write = (value, more = {}) => ({ type: "write", client: "A", key: "x", value, ...more });
-const read = (more = {}) => ({ type: "read", client: "B", key: "x", ...more });
-const place = (name, first, clients) => ({ name, n: 3, racks: [[0, 1, 2].map((i) => `n${first + i}`)], clients });
-const SETTINGS = {
-  type: "configure",
-  strategy: "cassandra",
-  datacenters: [place("Virginia", 1, ["A"]), place("Frankfurt", 4, []), place("Tokyo", 7, ["B"])],
-  write_level: "LOCAL_QUORUM",
-  read_level: "LOCAL_QUORUM",
-  versions: "counter",
-  timeout_us: 20_000,
-  far_us: 6000,
-  latency: "EVEN",
-};
-const script = [
-  [0, write("apple")],
-  [16_000, write("plum")],
-  [20_500, read()],
-  [26_000, read()],
-].map(([at_us, command]) => ({ at_us, command }));
-const START = {
-  scenario: JSON.stringify({ name: "places", title: "", claim: "", nodes: 9, settings: SETTINGS, script }),
-  seed: 1,
-};
 
 test("a label cuts off its data center, and the panel sets levels and copies", async () => {
   const page = await openPage(await runAt(40, [], START));
@@ -113,39 +89,5 @@ test("captions and “Why?” count by level", async () => {
   ]) {
     page.app.explain(operation);
     await page.shows("#why", text);
-  }
-});
-
-test("at ANY, a hint is enough, and no quorum is drawn", async () => {
-  const commands = [
-    [40, { type: "crash", node: "n9" }],
-    [41, write("fig", { level: "ANY" })],
-  ];
-  const page = await openPage(await runAt(44, commands, START));
-  await page.shows("#caption", "No replica acknowledged it, but ANY is OK without one.");
-  await page.shows("#caption", "keeps it as a hint for n9.");
-  await page.gone(".area");
-});
-
-const apart = (...group) => ({
-  type: "partition",
-  groups: [group, [..."AB", ...Array.from({ length: 9 }, (_, i) => `n${i + 1}`)].filter((id) => !group.includes(id))],
-});
-const crash = (node) => ({ type: "crash", node });
-
-test("the table says which levels Ada can write at, and the engine agrees", async () => {
-  const levels = ["LOCAL_QUORUM", "QUORUM", "EACH_QUORUM", "ALL"];
-  for (const [faults, working] of [
-    [[crash("n9")], 3],
-    [[apart("n7", "n8", "n9", "B")], 2],
-    [[apart("n1", "n2", "n3", "A")], 1],
-  ]) {
-    const writes = levels.map((level, i) => [50 + 30 * i, write("fig", { level })]);
-    const page = await openPage(await runAt(200, [...faults.map((fault) => [40, fault]), ...writes], START));
-    await until(() => page.all(".level").length && page.app.timeline.invoked.length === 8);
-    const expected = levels.map((_, i) => i < working);
-    const outcomes = page.app.timeline.all("operation", Infinity).map(([, { outcome }]) => outcome === "ok");
-    const marks = page.all(".level").map((row) => row.querySelector(".pill.ok") !== null);
-    assert.deepEqual([marks, [...outcomes.slice(4)]], [expected, expected]);
   }
 });
