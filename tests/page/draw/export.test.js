@@ -201,11 +201,13 @@ test("exported pictures are as recorded, and leave nothing in the page", async (
   assert.match(parsed(stages[1]).querySelector("title").textContent, /^Ada’s write of pear v2 is OK/);
 
   const paragraph = { text: "Ben reads pear, and then apple. ".repeat(4), weight: 700, color: "--ink" };
+  const longCaption = { headline: ["Ben reads apple"], detail: paragraph.text.repeat(3) };
   const stripes = '<defs><pattern id="p" width="12"><rect width="5" opacity="0.3"/></pattern></defs>';
   const pictures = {
     "a write in flight": parsed(stages[0]),
     "its end": parsed(stages[1]),
     "a diagram": parsed(await spacetimePicture(end)),
+    "a caption of three lines": parsed(await spacetimePicture(viewOf(timeline, 0), longCaption)),
     "text below a picture": parsed(withText(plain(530, 100), [paragraph])),
     stripes: copyOf(
       `${stripes}<g opacity="0.5"><rect x="7" y="3" width="30" height="20" fill="url(#p)" transform="scale(2)"/></g>`,

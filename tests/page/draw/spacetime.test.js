@@ -15,8 +15,9 @@ import {
 import { captionText } from "../../../static/js/model/caption.js";
 import { pictureOf } from "../../../static/js/model/picture.js";
 import { isRefusal } from "../../../static/js/model/scene.js";
+import { Timeline } from "../../../static/js/model/timeline.js";
 import { textOf } from "../../support/page/elements.js";
-import { forgetStyles, timelineOf } from "../../support/page/runs.js";
+import { changesOf, forgetStyles, timelineOf } from "../../support/page/runs.js";
 import { showRun, viewOf } from "../../support/page/screen.js";
 
 const { Diagram, drawAll, drawRuler } = await import("../../../static/js/draw/spacetime/diagram.js");
@@ -320,4 +321,19 @@ test("there's no excerpt until all its goals are met", async () => {
     assert.equal(spanOf(goals), null);
   timeline.forget(3000);
   assert.equal(spanOf(["early"]), null);
+});
+
+test("a message that a node sends to itself is a curve that returns to its lane", async () => {
+  const changes = await changesOf("coordinator-dies");
+  const isFirst = ({ kind, id }) => kind === "message" && id === "m1";
+  const toItself = (change) => ({ ...change, fields: { ...change.fields, source: change.fields.target } });
+  const timeline = Timeline.of(changes.map((change) => (isFirst(change) ? toItself(change) : change)));
+  const svg = drawAll(viewOf(timeline, timeline.until_us), 0);
+  const [loop, line] = ["m1", "m2"].map((id) => svg.querySelector(`[data-flight=${id}] .st-line`).getAttribute("d"));
+  assert.deepEqual(
+    [loop, line].map((d) => /[CQ]/i.test(d)),
+    [true, false],
+  );
+  const numbers = loop.match(/-?[\d.]+/g);
+  assert.equal(numbers[1], numbers.at(-1));
 });

@@ -66,6 +66,8 @@ test("a wiped node says so until it stores a value, and the write's quorum stays
   assert.equal(screen.one("#stage .area").dataset.kind, "write");
   const refilled = await showRun(900, [...wiped, [200, { ...WRITE, value: "pear" }]]);
   assert.equal(refilled.text("#stage [data-node=n2]"), "n2 pear v2 newest");
+  const withOtherKey = await showRun(900, [...wiped, [200, { ...WRITE, key: "y" }]]);
+  assert.doesNotMatch(withOtherKey.text("#stage [data-node=n2]"), /wiped/);
 });
 
 test("the status of each node, and its part in an operation", async () => {

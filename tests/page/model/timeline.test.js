@@ -164,6 +164,10 @@ test("an animation has ten frames for a flight, and one for each wait", () => {
     frames.map(({ at_us, isStill }) => (isStill ? `still ${at_us}` : `${at_us}`)),
     ["still 0", ...flight(500), "still 1500", ...flight(90_000), "still 91000"],
   );
+  assert.deepEqual(
+    framesOf(Timeline.of(flights([0])), 50).map(({ at_us }) => at_us),
+    [0, 50],
+  );
 });
 
 test("a long animation starts with a wait, unless that would take half of it", () => {
