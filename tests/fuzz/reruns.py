@@ -28,8 +28,8 @@ SIGKILL = TESTS / "webapp" / "server" / "transport" / "test_sigkill.py"
 # Some tests run for every lesson, or every kind of question. A case only takes this many of a test's variants.
 VARIANTS_MAX = 8
 PRINTED_LINES_MAX = 25
-# Pytest's heading, and what Node says about the tests that pass.
-NOISE = re.compile(r"\s*($|-+ Captured Out|[✔▶ℹ])")
+# Pytest's heading, and what Node says about the checks that pass.
+NOISE = re.compile(r"\s*($|-+ Captured Out|Checked |[✔▶ℹ])")
 
 
 def captions(seed: int) -> list[str]:
