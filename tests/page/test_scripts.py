@@ -115,6 +115,13 @@ def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
     run_node([GOSSIP], {"GOSSIP_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
+@pytest.mark.slow
+# Short lines without room for their labels, and a timer that's due at the moment of a restart.
+@pytest.mark.parametrize("runs", ["7396779541 1,7396779561 1", "880052 1"])
+def test_gossip_that_was_once_wrong(runs: str) -> None:
+    run_node([GOSSIP], {"GOSSIP_SEEDS": runs})
+
+
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
     server: Server = request.getfixturevalue("abroad" if TRANSLATIONS in scripts else "below_path")

@@ -34,8 +34,8 @@ export function gossipCaption(picture, line) {
   const isAboutGossip = isGossip(line.note.code);
   if (!round) return isAboutGossip ? captionFromNotes(picture) : null;
   // A lost message leaves no note, and a restart may leave its own after the questions.
-  const isLater =
-    round.ended_us < Infinity ? line.at_us < round.ended_us : round.isCatchUp && line.at_us === round.at_us;
+  const hasRestart = round.exchanges.some(({ isCatchUp }) => isCatchUp);
+  const isLater = round.ended_us < Infinity ? line.at_us < round.ended_us : hasRestart && line.at_us === round.at_us;
   if (!isAboutGossip && !isLater) return null;
   return round.isRunning ? ruleCaption(picture, round) : resultCaption(picture, round);
 }

@@ -6,6 +6,8 @@ const KEY = "x";
 const RUMOR_NODES = 10;
 /** With more lines, or above the row, there may be no room for a label. */
 const LABELED_MAX = 16;
+/** A line between neighbors is short, so fewer lines can take the room for its label. */
+const SHORT_LABELED_MAX = 10;
 const CURVE_ROUNDS = 10;
 
 export const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").trim();
@@ -327,6 +329,11 @@ export class Judge {
     return this.truth.chains.some((chain) => this.truth.receiversOf(chain).includes(node));
   }
 
+  joinsNeighbors({ trail }) {
+    const [first, second] = trail.split(">").map((id) => [...this.cards.keys()].indexOf(id));
+    return Math.abs(first - second) === 1;
+  }
+
   checkNothingIsMissing() {
     const { truth, lines } = this;
     const isOnStage = ({ source, target }) => this.cards.has(source) && this.cards.has(target);
@@ -346,7 +353,8 @@ export class Judge {
         /didn’t ask|not called|coordinator/.test(card.getAttribute("aria-label")) ||
         own.some((message) => truth.underWay.includes(message) || !isOnStage(message)) ||
         ownLines.some(hasLabel);
-      const isCrowded = lines.length > LABELED_MAX || ownLines.every(({ isArch }) => isArch);
+      const mayLackRoom = (line) => line.isArch || (lines.length > SHORT_LABELED_MAX && this.joinsNeighbors(line));
+      const isCrowded = lines.length > LABELED_MAX || ownLines.every(mayLackRoom);
       if (!hasReason && isCrowded)
         this.expect(ownLines.length, "complete: a crowded node that's behind has its line", node);
       else this.expect(hasReason, "complete: a node that's behind has its reason", node);
