@@ -618,7 +618,9 @@ function isCutOff(picture, operation) {
 
 /** Say which nodes were down, silent, or beyond a cut; "": the stage doesn't show that. @param {Picture} picture @param {Operation} operation */
 function whoDidNotAnswer(picture, operation) {
-  const { state, replies } = operation;
+  const { state } = operation;
+  // A node may have left the cluster since it was asked.
+  const replies = operation.replies.filter(({ node }) => picture.nodes.some(({ id }) => id === node));
   const nodesWith = (/** @type {Reply["status"][]} */ ...statuses) =>
     replies.filter(({ status }) => statuses.includes(status)).map(({ node }) => node);
   const refused = nodesWith("refused");
