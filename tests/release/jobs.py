@@ -64,12 +64,12 @@ JOBS = {
     "keyboard": Job("the tab stops of all lessons"),
     "layout": Job("all pages in all windows", ("fonts",)),
     "long-words": Job("all lessons in a language with long words"),
-    "pages": Job("the other pages on more screens"),
+    "pages": Job("the other pages on more screens, and their longest stories", ("fonts",)),
     "monkey": Job("that the monkey of `make fuzz` notices each kind of fault"),
     "lab": Job("the lab, with Python in the browser"),
     # The site without a server
     "static-site": Job("building it, its downloads, and offline use"),
-    "static-pages": _without_a_server("its pages", *_PAGES_OF_THE_SITE, programs=("firefox", "webkit")),
+    "static-pages": _without_a_server("its pages", *_PAGES_OF_THE_SITE, programs=("firefox", "fonts", "webkit")),
     "static-lessons": _without_a_server("its lessons on all screens", "lessons"),
     # Other people's software
     "firefox": Job("the essay, the sandbox, and the lab in Firefox", ("firefox",)),

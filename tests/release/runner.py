@@ -54,7 +54,8 @@ def run_jobs(jobs: Mapping[str, Job], logs: Path) -> bool:
             print(f"[{number}/{len(jobs)}] {name}, with its output in {log} ... ", end="", flush=True)
             results[name] = _run_job(name, job, log)
         except KeyboardInterrupt:
-            results[name] = Result("STOPPED")
+            so_far = _read_result(log.with_suffix(".xml"), pytest.ExitCode.INTERRUPTED)
+            results[name] = Result("STOPPED", counts=so_far.counts)
             break
         finally:
             seconds[name] = time.monotonic() - began_s
@@ -116,7 +117,8 @@ def _read_result(report: Path, status: int) -> Result:
         return Result("FAILED", ["it selects no test"])
     counts: Counter[str] = Counter()
     skipped: Counter[str] = Counter()
-    for test in ElementTree.parse(report).iter("testcase") if report.exists() else ():
+    # A test that was interrupted has no name.
+    for test in ElementTree.parse(report).iterfind(".//testcase[@name]") if report.exists() else ():
         skip = test.find("skipped")
         if test.find("failure") is not None or test.find("error") is not None:
             counts["failed"] += 1

@@ -83,10 +83,10 @@ def test_a_job_does_not_pass_without_all_of_its_tests(
 
 @pytest.mark.slow
 def test_ctrl_c_stops_the_job_and_still_gives_the_table(logs: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert not run_jobs({"first": job("good"), "second": job("ctrl_c"), "third": job("good")}, logs)
+    assert not run_jobs({"first": job("good"), "second": job("bad or ctrl_c"), "third": job("good")}, logs)
     assert rows(capsys.readouterr().out) == [
         "first passed 1 0 0",
-        "second STOPPED 0 0 0",
+        "second STOPPED 0 1 0",
         "third NOT RUN 0 0 0 you stopped the run before it",
     ]
     process_id = (logs / "second.log").read_text().partition("Process ")[2].split()[0]
