@@ -2,12 +2,16 @@
 
 import importlib
 import random
-import secrets
 from pathlib import Path
 
 import pytest
 from hypothesis import given, seed, settings
 from hypothesis import strategies as st
+
+from tests.support.clients import Client
+from tests.support.rooms import Site
+from tests.support.server import Server
+from tools.fork_server import CAN_FORK
 
 
 def examples() -> list[str]:
@@ -33,5 +37,14 @@ def test_examples_do_not_depend_on_what_other_tests_have_imported(
     assert examples() == before
 
 
-def test_the_seeds_of_new_rooms_and_questions_depend_only_on_the_test(request: pytest.FixtureRequest) -> None:
-    assert secrets.randbits(53) == random.Random(request.node.nodeid).getrandbits(53)
+def test_the_seed_of_a_new_room_depends_only_on_the_test(request: pytest.FixtureRequest, tmp_path: Path) -> None:
+    rooms = Site(tmp_path).rooms
+    room = rooms.open("five-masters", seed=None)
+    assert rooms.row(room).seed == random.Random(request.node.nodeid).getrandbits(53)
+    rooms.close()
+
+
+@pytest.mark.skipif(not CAN_FORK, reason="servers only start from a fork on Linux")
+def test_a_server_gives_each_new_room_the_same_seed(tmp_path: Path) -> None:
+    with Server(tmp_path) as server, Client(server) as client:
+        assert client.ask("open", {})["seed"] == client.ask("open", {})["seed"]

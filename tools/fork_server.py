@@ -1,7 +1,7 @@
 """Start the server in a tenth of a second.
 
 Nine tenths of a start are imports. This process does them once, and becomes a new server with each ``fork``. Everything
-that a server does after its imports, it does as usual.
+that a server does after its imports, it does as usual. Only in a test, it doesn't pick random seeds.
 
 ``python -m tools.fork_server`` reads requests from the socket at stdin, and ends with it.
 """
@@ -10,6 +10,7 @@ import atexit
 import gc
 import json
 import os
+import secrets
 import shutil
 import signal
 import socket
@@ -22,6 +23,7 @@ from importlib import import_module
 # These must be the original functions. The imports below replace some of them with green ones.
 from os import _exit, fork, pipe, waitpid, waitstatus_to_exitcode, write
 from pathlib import Path
+from random import Random
 from select import select
 from typing import IO, cast
 
@@ -160,6 +162,9 @@ def _become_server(request: tuple[str, dict[str, str]], out: int, err: int) -> N
     os.chdir(folder)
     os.environ.clear()
     os.environ.update(environment)
+    if "PYTEST_CURRENT_TEST" in environment:
+        # Tests share a server in any order. So all its rooms and questions get the same seed, not the next of a series.
+        secrets.randbits = lambda bits: Random(1).getrandbits(bits)  # type: ignore[assignment]
     # The hub's epoll object belongs to the parent. This makes a new one.
     from eventlet import hubs
 

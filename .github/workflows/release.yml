@@ -10,11 +10,31 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    name: Choose the jobs
+    runs-on: ubuntu-latest
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: >
+          python3 -c 'import json, sys; from tests.release.jobs import JOBS;
+          print("jobs=" + json.dumps(sys.argv[1].split() or list(JOBS)))' "$JOBS" >> "$GITHUB_OUTPUT"
+        env:
+          JOBS: ${{ inputs.jobs }}
+
+  # Together, the jobs take longer than a runner may. So each has its own.
   # As root, the jobs install the programs that they need. A runner is thrown away afterward.
   test-release:
-    name: make test-release
+    name: ${{ matrix.job }}
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ${{ fromJSON(needs.list.outputs.jobs) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 360
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
       # One test sets up a Debian machine, and clones this checkout into it.
@@ -22,9 +42,9 @@ jobs:
       - run: sudo git config --system --add safe.directory '*'
       - run: sudo make test-release JOBS="$JOBS"
         env:
-          JOBS: ${{ inputs.jobs }}
+          JOBS: ${{ matrix.job }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: ${{ matrix.job }}
           path: dist/test-release

@@ -3,9 +3,8 @@
 import argparse
 import time
 
-import quorumscope as qs
 from engine.checks.guarantees import RULES
-from engine.counterexamples import SearchSpace
+from engine.counterexamples import SearchSpace, find
 from engine.model.commands import Configure
 from tests.support.delivery_orders import STATE, explore
 from tests.support.search_cases import CLASSICS, space_for, unsafe
@@ -17,7 +16,7 @@ FAST_S = 2.0
 def row(name: str, space: SearchSpace, **limits: int) -> float | None:
     """Print the result of a search. Return its CPU time in seconds, or None if it found no counterexample."""
     start_s = time.process_time()
-    result = qs.find(space, **limits)
+    result = find(space, **limits)
     duration_s = time.process_time() - start_s
     found = result.counterexample
     outcome = f"none up to depth {result.depth}"

@@ -22,8 +22,6 @@ from multiprocessing.connection import Connection, wait
 
 import psutil
 
-# When the time is up, the cases that are running get this long to end.
-GRACE_S = 20
 POLL_S = 0.25
 # One bug can fail in many ways. A fuzzer's further kinds of failures only get their command and their first line.
 DETAILED_MAX = 2
@@ -87,7 +85,7 @@ class FuzzerProgress:
             words = f"NOT RUN, because {self.cannot_run}"
         else:
             words = "ok" if self.ended else "NOT RUN, because the time was too short"
-        return f"{words}; no time to finish {_listed(self.stopped_seeds)}" if self.stopped_seeds else words
+        return f"{words}; stopped during {_listed(self.stopped_seeds)}" if self.stopped_seeds else words
 
 
 def _listed(seeds: list[int]) -> str:
@@ -180,9 +178,10 @@ class FuzzSearch:
         self._busy: list[CaseWorker] = []
 
     def run(self, seconds: float, workers: int) -> None:
+        """Start cases until the time is up. Then wait for the last ones, because one that hangs must still fail."""
         end_s = self._began_s + seconds
         try:
-            while time.monotonic() < end_s + GRACE_S:
+            while True:
                 while len(self._busy) < workers and (progress := self._next(end_s - time.monotonic())):
                     self._begin(progress)
                 if not self._busy:
@@ -237,10 +236,12 @@ class FuzzSearch:
             self._report(progress, worker.seed, outcome)
 
     def _report(self, progress: FuzzerProgress, seed: int, problems: list[str]) -> None:
-        """Print a failure, unless an earlier one began with the same words."""
+        """Print a failure. If an earlier one began with the same words, only print its command, and only at first."""
         lines = "\n".join(problems).splitlines()
         kind = re.sub(r"\d+", "", lines[0])[:100]
         if kind in progress.kinds:
+            if len(progress.failed_seeds) <= SEEDS_LISTED_MAX:
+                print(f"\n{progress.fuzzer.name} failed again:\n{self._command(progress.fuzzer, seed)}", flush=True)
             return
         progress.kinds.add(kind)
         shown = lines[: DETAIL_LINES_MAX if len(progress.kinds) <= DETAILED_MAX else 1]

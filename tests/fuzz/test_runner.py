@@ -10,7 +10,7 @@ from math import inf
 import psutil
 import pytest
 
-from tests.fuzz.runner import GRACE_S, Fuzzer, FuzzerProgress
+from tests.fuzz.runner import Fuzzer, FuzzerProgress
 from tests.support import ROOT
 
 
@@ -33,6 +33,7 @@ def test_it_goes_on_after_a_failure_and_prints_each_kind_once_with_a_command_tha
     ran = search("fails --seed 100 --cases 30")
     assert row_of("fails", ran.stdout).startswith("30 6 FAILED")
     assert (ran.stdout.count("ends in 3"), ran.stdout.count("Traceback")) == (1, 1)
+    assert ran.stdout.count("fails failed again:\n.venv/bin/python -m tests.fuzz.planted fails --seed 1") == 3
     ((seed, arguments),) = re.findall(r"(\d+) ends in 3\n.venv/bin/python -m tests.fuzz.planted (.*)", ran.stdout)
     again = search(arguments)
     assert (again.returncode, row_of("fails", again.stdout)) == (1, f"1 1 FAILED with seed {seed}")
@@ -56,8 +57,15 @@ def test_a_hang_is_a_failure_and_leaves_no_process() -> None:
 def test_it_ends_when_the_time_is_up() -> None:
     began_s = time.monotonic()
     ran = search("passes --seconds 2")
-    assert 1.9 < time.monotonic() - began_s < GRACE_S
+    assert 1.9 < time.monotonic() - began_s < 20
     assert (ran.returncode, row_of("passes", ran.stdout)[-4:]) == (0, "0 ok")
+
+
+@pytest.mark.slow
+def test_a_case_that_hangs_when_the_time_is_up_is_still_a_failure() -> None:
+    ran = search("hangs --seed 1 --seconds 1")
+    assert ran.returncode == 1
+    assert row_of("hangs", ran.stdout).endswith("1 FAILED with seed 1")
 
 
 @pytest.mark.slow

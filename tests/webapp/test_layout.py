@@ -46,7 +46,8 @@ def test_no_packages_or_modules_import_each_other(imports: dict[str, set[str]], 
 def test_the_app_has_every_feature_and_each_has_its_own_templates() -> None:
     names = {feature.name for feature in FEATURES}
     assert names == {file.parent.name for file in WEBAPP.glob("*/views.py")}
-    assert names | {"server"} == {path.name for path in (ROOT / "templates").glob("[!.]*")}
+    # Runs have no page. LTI has no ``Feature``, because its libraries are optional.
+    assert (names - {"runs"}) | {"lti", "server"} == {path.name for path in (ROOT / "templates").glob("[!.]*")}
 
 
 def test_a_browser_has_the_same_endpoints_as_a_server() -> None:

@@ -675,6 +675,15 @@ _WRITTEN = etree.XPath(".//text()[not(ancestor::code or ancestor::cite or parent
 
 def wording_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings if the text isn't easy to follow."""
+    for block in lesson.prose.blocks():
+        has_children = len(block) > 0
+        if not _sentences(block) and not has_children:
+            yield lesson.prose.warning(block, f"<{block.tag}> is empty")
+    yield from length_advice(lesson)
+
+
+def length_advice(lesson: Lesson) -> Iterator[LessonProblem]:
+    """Yield warnings about how long the sentences, paragraphs, and steps are."""
     prose = lesson.prose
     for block in prose.blocks():
         for reason in _block_warnings(block):
@@ -688,9 +697,6 @@ def wording_problems(lesson: Lesson) -> Iterator[LessonProblem]:
 
 def _block_warnings(block: Element) -> Iterator[str]:
     sentences = _sentences(block)
-    has_children = len(block) > 0
-    if not sentences and not has_children:
-        yield f"<{block.tag}> is empty"
     for words in map(_word_count, sentences):
         if words > SENTENCE_WORDS_MAX:
             yield f"this sentence has {words} words. Aim for {SENTENCE_WORDS_MAX} at most"

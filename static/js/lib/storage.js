@@ -55,7 +55,7 @@ export function clearStored(prefix, session = false) {
   }
 }
 
-/** In a learning platform, the page around this one is its storage (assignments/frame_page.js). */
+/** In a learning platform, the page around this one is its storage (lti/frame_page.js). */
 export const platformFrame = /** @type {any} */ (globalThis.frameElement)?.platformFrame;
 
 /** Throws if the browser blocks it. @returns {Storage} */

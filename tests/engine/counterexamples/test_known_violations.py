@@ -75,10 +75,12 @@ def judge_objects(space: SearchSpace, scenario: Scenario) -> bool:
 )
 def test_a_few_runs_find_a_counterexample_that_check_and_the_judge_confirm(name: str) -> None:
     space = UNSAFE[name]
-    found = qs.find(space, runs_max=1 if name in HARD else RUNS_MAX).counterexample
+    found = find(space, runs_max=1 if name in HARD else RUNS_MAX).counterexample
     assert judge_objects(space, found.scenario)
     if found.verdict.code != "siblings":
-        verdict = qs.check(found.replay(), space.guarantee)
+        replayed = qs.Simulation(found.scenario, seed=found.seed)
+        replayed.run_until(found.scenario.ends_us)
+        verdict = qs.check(replayed, space.guarantee)
         assert (verdict.word, verdict.code) == ("violated", found.verdict.code)
 
 

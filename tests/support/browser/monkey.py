@@ -65,13 +65,11 @@ class Monkey:
     Attributes:
         presses: How often it has pressed each kind of control. Interruptions, such as reloads, don't count.
         used: How often it has pressed each control or key, by its name.
-        interruptions: How often each kind has happened.
     """
 
     def __init__(self, browser: Browser, contexts: list[BrowserContext], server: Server, seed: int) -> None:
         self.presses: Counter[str] = Counter()
         self.used: Counter[str] = Counter()
-        self.interruptions: Counter[str] = Counter()
         self.stuck_after_s = STUCK_AFTER_S
         self._browser = browser
         self._contexts = contexts
@@ -131,7 +129,6 @@ class Monkey:
     def _interrupt(self, visitor: Visitor, kind: str, presses: int) -> None:
         """Reload, go back, go offline for a few presses, or kill and restart the server."""
         self._log.append(f"{visitor.role}: {kind}")
-        self.interruptions[kind] += 1
         page = visitor.page
         if kind == "restart":
             self._server.kill()

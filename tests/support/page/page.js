@@ -261,12 +261,6 @@ export async function runAt(until_ms, commands = [], start = {}) {
   return `run#${await ask("link", { until_ms, commands, ...start })}`;
 }
 
-/**
- * The address of the run of an incident, such as `stale-leader`, or of its fix, `stale-leader/fix`.
- * @param {string} name
- */
-export const incidentRun = (name) => runAt(0, [], { incident: name });
-
 /** What happy-dom doesn't have. @param {any} window */
 function fillGaps(window) {
   drawLessOften(window, FRAME_MS, (draw) => draw(window.performance.now()));

@@ -7,13 +7,11 @@ from webapp.cli.translations import messages
 
 pytestmark = [pytest.mark.release("translations"), pytest.mark.parametrize("code", TRANSLATIONS_BY_CODE)]
 
-# A translation leaves this empty once a native speaker has reviewed it.
-OPTIONAL = "language.unreviewed"
-
 
 def test_every_text_is_translated(code: str) -> None:
+    """That includes the notice "language.unreviewed", as long as no native speaker has reviewed them."""
     known = TRANSLATIONS_BY_CODE[code].known
-    missing = [message.context for message in messages() if message.key not in known and message.context != OPTIONAL]
+    missing = [message.context for message in messages() if message.key not in known]
     assert missing == [], "`make generate` lists them. See docs/guides/translating.md."
 
 
