@@ -54,7 +54,7 @@ JOBS = {
     "pictures": Job("the previews, stills, and screenshots are current"),
     # More cases of what CI samples
     "engine": Job("the checkers, the lab's runner, and staleness, with large inputs"),
-    "random-runs": Job("that random runs are nasty enough to find each known violation"),
+    "random-runs": Job("random terms and gradebooks, and that random runs find each known violation"),
     "counterexamples": Job("the search for counterexamples, for every rule"),
     "course": Job("every goal, question, challenge, and incident, without a browser"),
     "server": Job("the server with large inputs, and on gevent"),

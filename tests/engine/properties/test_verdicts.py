@@ -210,7 +210,7 @@ def renamed(change: Change) -> Change:
     return structs.replace(change, fields=structs.replace(state, client="DCBA"["ABCD".index(state.client)], **new))
 
 
-@pytest.mark.slow
+@pytest.mark.release("random-runs")
 def test_the_small_runs_use_every_command_and_protocol_and_many_are_not_linearizable() -> None:
     runs = 500
     counts = Counter[tuple[str, str]]()

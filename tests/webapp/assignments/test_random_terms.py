@@ -324,7 +324,7 @@ def new_term(tmp_path: Path) -> Iterator[Callable[[], RandomTerm]]:
         yield lambda: RandomTerm(app, pages)
 
 
-@pytest.mark.slow
+@pytest.mark.release("random-runs")
 @pytest.mark.hypothesis
 def test_random_terms_keep_access_and_points(new_term: Callable[[], RandomTerm]) -> None:
     # A history takes a few seconds.

@@ -440,7 +440,7 @@ class RandomCourse(RuleBasedStateMachine):
         assert not self.moodle.exchanges
 
 
-@pytest.mark.slow
+@pytest.mark.release("random-runs")
 @pytest.mark.hypothesis
 def test_random_courses_get_our_grades_or_a_reason() -> None:
     reached = Counter[str]()
