@@ -155,14 +155,11 @@ export class GuaranteesCard {
 
     const shownRows = this.showsWinner && winner ? [winner, ...rows] : rows;
     const hasSharedCounter = cluster.versions === "counter" && uses(cluster, "versions");
-    const finePrint = [
-      hasSharedCounter && t("guarantees.shared_counter"),
-      t("guarantees.fine_print"),
-      hasLevels(cluster) && t("guarantees.real_members"),
-    ];
+    const finePrint = [hasSharedCounter && t("guarantees.shared_counter"), t("guarantees.fine_print")];
+    const aboutCassandra = hasLevels(cluster) ? html`<p>${t("guarantees.real_members")}</p>` : nothing;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft reason">${t("guarantees.leader")}</p>` : nothing}
       <ul class="guarantee-rows" aria-label=${t("guarantees.title")}>${shownRows.map((row) => this.row(row, cluster))}</ul>
-      <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${joinSentences(finePrint)}</details>`;
+      <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${joinSentences(finePrint)} ${aboutCassandra}</details>`;
   }
 
   /** @param {CardRow} row @param {ClusterState} cluster */
