@@ -223,6 +223,7 @@ class EventFuzz:
         self._receive()
         for attendee in self._attendees:
             self._check_access(attendee)
+        self._check_viewer_counts()
 
     def _send(self, attendee: Attendee, event: str, argument: Any) -> None:
         self.sent.append(f"{attendee.name} ({attendee.role or 'in no class'}): {event} {argument}")
@@ -297,6 +298,11 @@ class EventFuzz:
             apply_change(attendee.world, change)
 
     # Checks
+
+    def _check_viewer_counts(self) -> None:
+        watching = Counter(attendee.viewer.room for attendee in self._attendees)
+        for room in self._rooms.loaded:
+            _expect(room.viewers == watching[room.row.id], "a room counts exactly the connections that watch it")
 
     def _check_access(self, attendee: Attendee) -> None:
         room = attendee.viewer.room

@@ -14,15 +14,20 @@ def have_converged(key: Key, replicas: Iterable[str]) -> bool:
 
 
 def is_durable(key: Key) -> bool:
-    """Some disk has the value of each acknowledged write, its expired record, or a higher version."""
+    """Some disk has the value of each acknowledged write, its expired record, or a higher version.
+
+    A write needs none of these if an acknowledged write with a higher version has one.
+    """
     records = [record for disk in key.disks.values() for record in disk.items()]
-    return all(
-        any(
+
+    def is_on_disk(write: Call) -> bool:
+        return any(
             value == write.value or (version,) > write.versions or key.authors[version] == write.name
             for version, value in records
         )
-        for write in _acknowledged(key)
-    )
+
+    kept = [write for write in _acknowledged(key) if is_on_disk(write)]
+    return all(write in kept or any(later.versions > write.versions for later in kept) for write in _acknowledged(key))
 
 
 def keeps_concurrent_writes(key: Key, now: float) -> bool:

@@ -413,7 +413,9 @@ function fanOutCode({ cluster }, operation, isLeaderCopying) {
 function waitingCode(picture, operation, isLeaderCopying) {
   const { by, counted, level } = operation;
   const phase = phaseOf(operation);
-  if (!showsCount(picture, operation)) return "caption.waits";
+  // A retry can switch to quorums that are complete already. The operation then ends with the next answer.
+  const hasEnough = operation.have >= (operation.needed ?? Infinity);
+  if (!showsCount(picture, operation) || hasEnough) return "caption.waits";
   if (!by)
     return phase === "read" && hasSiblings(picture.cluster) ? "caption.collect.detail" : `caption.${phase}.detail`;
   if (isLeaderCopying && counted.includes(by)) return "caption.copies.detail";

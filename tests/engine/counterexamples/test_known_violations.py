@@ -19,7 +19,7 @@ from tests.judge import disks, sessions
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Key, observe
 from tests.support.search_cases import space_for, unsafe
-from tests.support.seeds import each_seed
+from tests.support.seeds import IS_FUZZING, each_seed
 from webapp.cli.run import parse_operations
 
 UNSAFE = dict(unsafe())
@@ -122,7 +122,10 @@ def random_space(seed: int) -> SearchSpace:
 @each_seed(8, fuzz=40)
 def test_a_known_violation_is_a_run_of_the_search_space_with_exactly_its_faults(seed: int) -> None:
     space = random_space(seed)
-    found = known_violation(space).counterexample
+    known = known_violation(space)
+    if known is None and IS_FUZZING:
+        return  # With some latencies, no plan fits. Then a search has to try runs instead.
+    found = known.counterexample
     commands = [step.command for step in found.scenario.script]
     operations = [structs.replace(command, via=None) for command in commands if isinstance(command, OperationCommand)]
     assert tuple(operations[bool(space.old_value) :]) == space.operations

@@ -35,3 +35,12 @@ test("a read of a value that came back names the purge as its cause", async () =
   const screen = await showIncident("deleted-row-returns");
   screen.shows("#caption .detail", /^n1 and n2 had already purged the tombstone t=6/);
 });
+
+test("a value expires earlier on a node whose clock is ahead", async () => {
+  const skew = { type: "skew", actor: "n2", skew_us: 200_000 };
+  const write = { type: "write", client: "A", key: "x", value: "pear", via: "n1", ttl_us: 500_000 };
+  const commands = [{ type: "configure", strategy: "cassandra" }, skew, write].map((command) => [0, command]);
+  const screen = await showRun(50, commands);
+  const expiry_ms = (node) => Number(screen.text(`[data-node=${node}]`).match(/([\d.]+)\sms/)[1]);
+  assert.equal(Math.round(expiry_ms("n1") - expiry_ms("n2")), 200);
+});

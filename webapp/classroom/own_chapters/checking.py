@@ -1,6 +1,7 @@
 """Check a teacher's own chapter, so that its mistakes show before the class starts. Pure."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
+from typing import Any
 
 import msgspec
 from msgspec import structs
@@ -29,11 +30,14 @@ CHALLENGE_BYTES_MAX = 1_500_000
 OWN_LESSONS_MAX = 5
 # For all sandboxes of a chapter together, in changes. Otherwise, one request could cost as much as 50 of the largest.
 CHAPTER_WORK_MAX = 3 * WORK_MAX
+# For free-form JSON. A much deeper value could be decoded here, and still fail to be encoded further down the stack.
+NESTING_MAX = 32
 
 
 def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> ClassChapter:
     """Return the chapter with clean texts. Raises Refused, with a field like ``items[2].title``."""
     title = line(given.title, "title", TITLE_MAX)
+    _check_nesting(given.items)
     _check_totals(given.items)
     work = 0
 
@@ -52,6 +56,17 @@ def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[
         except Refused as refused:
             raise Refused(refused.code, f"items[{place}].{refused.field or 'packed'}", **refused.facts) from None
     return ClassChapter(1, title, tuple(items))
+
+
+def _check_nesting(items: Sequence[Item]) -> None:
+    """Raise Refused("invalid") if the free-form JSON in some item is nested too deeply."""
+    level: list[Any] = [item.custom for item in items if isinstance(item, chapters.ChallengeItem)]
+    level += [item.operation for item in items if isinstance(item, chapters.QuestionItem)]
+    for _ in range(NESTING_MAX):
+        containers = (value for value in level if isinstance(value, (dict, list)))
+        level = [child for value in containers for child in (value.values() if isinstance(value, dict) else value)]
+    if level:
+        raise Refused("invalid", "items", reason=f"Expected at most {NESTING_MAX} levels of nesting")
 
 
 def _check_totals(items: Collection[Item]) -> None:

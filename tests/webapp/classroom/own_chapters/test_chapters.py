@@ -19,7 +19,7 @@ from webapp.challenges.catalog import BREAK
 from webapp.classroom import registry
 from webapp.classroom.model import commands as c
 from webapp.classroom.model.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX
-from webapp.classroom.own_chapters.checking import NOTES_MAX, PICTURES_MAX
+from webapp.classroom.own_chapters.checking import NESTING_MAX, NOTES_MAX, PICTURES_MAX
 from webapp.classroom.own_chapters.editing import OWN_CHAPTERS_MAX
 from webapp.i18n.text_validation import PICTURE_MAX, picture
 from webapp.lab.exercises import FILE_MAX
@@ -101,6 +101,17 @@ def test_a_chapter_has_limits(known: Class) -> None:
     assert known.call("POST", "chapters", chapter_of(half, half)).error["code"] == "long_exercises"
     nested = {"kind": "challenge", "custom": CUSTOM | {"extra": [[[]]] * 2_000}}
     assert known.call("POST", "chapters", chapter_of(nested, nested)).error["field"] == "items"
+
+
+@pytest.mark.parametrize("kind", ["challenge", "question"])
+def test_deeply_nested_json_is_refused(known: Class, kind: str) -> None:
+    nested: list[Any] = []
+    for _ in range(NESTING_MAX):
+        nested = [nested]
+    fields = {"custom": CUSTOM | {"extra": nested}} if kind == "challenge" else {"operation": {"extra": nested}}
+    error = known.call("POST", "chapters", chapter_of({"kind": kind} | fields)).error
+    assert (error["code"], error["field"]) == ("invalid", "items")
+    assert "levels of nesting" in error["sentence"]
 
 
 @pytest.mark.release("server")
