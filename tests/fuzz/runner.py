@@ -45,7 +45,7 @@ class Fuzzer:
     An exception is a problem, too, except for ``CannotRun``. The first line of a problem should say what kind it is.
 
     Attributes:
-        function: Where it is, as "module:name". Only the workers import it.
+        function: Its location, as "module:name". Only the workers import it.
         share: Its part of the time, relative to the others.
         usual_s: About how long a case takes.
         limit_s: A case that takes longer hangs. Waiting for a free core doesn't count.

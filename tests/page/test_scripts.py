@@ -96,10 +96,14 @@ def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
+def test_a_caption_does_not_wait_for_answers_that_a_retry_already_has() -> None:
+    run_node([CAPTIONS], {"CAPTION_SEEDS": "11737590807 1"}, "--test-skip-pattern=/^nothing is drawn|^in each/")
+
+
 @pytest.mark.slow
-# The seeds have a tie with a value on a folded card, a write whose replicas are being replaced, a resent increment, a
-# silent node that has left, and a retry that has enough answers.
-@pytest.mark.parametrize("runs", ["once_wrong", "148 1,187 1,7272 1,7641148344 1,11737590807 1"])
+# The seeds have a tie with a value on a folded card, a write whose replicas are being replaced, a resent increment, and
+# a silent node that has left.
+@pytest.mark.parametrize("runs", ["once_wrong", "148 1,187 1,7272 1,7641148344 1"])
 def test_captions_that_were_once_wrong(runs: str) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": runs})
 

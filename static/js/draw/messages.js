@@ -109,7 +109,7 @@ const PAUSE = { radius: 7, overhang: 11 };
 const MARGIN = 4;
 /** How often labels give way to each other in a frame. */
 const SEPARATION_ROUNDS = 24;
-/** How far a gossip label may slide along its line if leaning isn't enough, as parts of that line. */
+/** How far a gossip label may slide along its line if moving apart isn't enough, as parts of that line. */
 const SLIDES = [0.03, 0.06, 0.1, 0.15, 0.2, 0.26, 0.33].flatMap((part) => [-part, part]);
 /** Each label in a rumor's circle needs this much of its height. */
 const CIRCLE_ROOM = 40;
