@@ -69,6 +69,10 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
         """Whether the operation gives the key a new version."""
         return OPERATION_TYPES[self.kind].writes
 
+    @property
+    def only_reads(self) -> bool:
+        return not self.writes
+
     def record(self, version: Version) -> Record:
         """Return what an operation that ``writes`` stores, with this version.
 

@@ -18,6 +18,7 @@ from engine.cluster.placement import Topology
 from engine.cluster.protocol import Protocol, changed_settings, first_settings, protocol_of
 from engine.cluster.workload import ArrivalDue, WorkloadGenerator
 from engine.kernel.copying import without
+from engine.kernel.distance import ends_of
 from engine.kernel.journal import Journal
 from engine.kernel.links import Faults, Groups
 from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
@@ -290,6 +291,7 @@ class Cluster:
         self.clients[name] = self.actors[name] = Client(name, self.topology.placements, self.settings)
         self.clients[name].storage = self.protocol.storage()
         self._install(self.clients[name])
+        self._locate()
         self._note("client_joins", client=name)
         self._show_client(name)
 
@@ -381,7 +383,7 @@ class Cluster:
             node.detect(unreachable, recovery_us)
 
     def _locate(self) -> None:
-        """Tell the network which data center each actor is in."""
+        """Tell the network where each actor is: in which data center, or at which end of the cluster."""
         datacenters = self.settings.datacenters
         places: dict[str, int] = {}
         if len(datacenters) > 1:
@@ -392,6 +394,8 @@ class Cluster:
                     places[actor] = place
         self.network.places = places
         self.network.far_us = self.settings.far_us
+        self.network.distance_us = self.settings.across_us
+        self.network.ends = ends_of(list(self.nodes), list(self.clients)) if self.settings.across_us else {}
 
     def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
         """Add the notes about changed settings."""
@@ -586,6 +590,7 @@ class Cluster:
         self._journal.gone(self._schedule.now_us, "node", name)
         self._note("node_gone", node=name)
         self.network.slow.pop(name, None)
+        self._locate()
         self._show_faults()
 
     def __getstate__(self) -> dict[str, object]:

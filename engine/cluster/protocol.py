@@ -35,9 +35,9 @@ class Protocol:
 
     Attributes:
         name: The value of the setting ``strategy``: up to 32 lowercase letters, digits, and underscores.
-        settings: The settings that have an effect, besides ``strategy`` and ``latency``. Without ``n``, every node
-            stores every key. Without ``w`` or ``r``, there is no such quorum. Without ``gossip_every_us``, there is no
-            gossip.
+        settings: The settings that have an effect, besides ``strategy``, ``latency``, and ``distance_us``. Without
+            ``n``, every node stores every key. Without ``w`` or ``r``, there is no such quorum. Without
+            ``gossip_every_us``, there is no gossip.
         own_settings: The settings that it adds. They get a control on the page, and work wherever the others do.
         has_leader: Whether one node leads, and a learner can ``promote`` another.
         has_coordinator: Whether a client sends each operation to one node, and not to the replicas.

@@ -178,7 +178,7 @@ def _with_even_latency(settings: ClusterState) -> SearchSpace:
         timeout_us = max(timeout_us, TIMEOUT_MIN_FAR_HOPS * far_us)
 
     fields: dict[str, Any] = {field: getattr(settings, field) for field in SETTINGS}
-    fields.update(own=settings.own or None, latency="EVEN", timeout_us=timeout_us, far_us=far_us)
+    fields.update(own=settings.own or None, latency="EVEN", timeout_us=timeout_us, far_us=far_us, distance_us=0)
     return SearchSpace(nodes=settings.nodes, settings=Configure(**fields))
 
 

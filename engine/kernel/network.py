@@ -14,6 +14,7 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from engine.kernel.copying import without
+from engine.kernel.distance import End, are_apart, crossing_us
 from engine.kernel.journal import Journal
 from engine.kernel.latency import PROFILES, Leg, Profile, as_mixture, without_ties
 from engine.kernel.links import Links
@@ -66,6 +67,11 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
             return None, None
         record = as_shown(self.records)[-1]
         return record.value, record.version
+
+    @property
+    def only_reads(self) -> bool:
+        """Whether it's a request that stores nothing, which makes it quicker over a distance."""
+        return self.leg == "R"
 
     def objection(self) -> str | None:
         """Return the code for why a reply turns its request down, if it does."""
@@ -132,6 +138,8 @@ class Network:
         slow: The factor of each slow actor.
         places: The data center of each actor, if there are several. The default is 0.
         far_us: How much longer a message takes between data centers.
+        ends: The end of the cluster that each actor is at, if there's a distance between the ends.
+        distance_us: How much longer a write takes from one end to the other.
     """
 
     def __init__(self, latency: str) -> None:
@@ -144,6 +152,8 @@ class Network:
         self.slow: dict[str, int] = {}
         self.places: dict[str, int] = {}
         self.far_us: Us = 0
+        self.ends: dict[str, End] = {}
+        self.distance_us: Us = 0
         self.profile = PROFILES[latency]
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
@@ -212,10 +222,17 @@ class Network:
         latency_ms = model.sample_ms(choice, quantile)
         if self.links.faulty or slowdown != 1 or self._has_sites or self.places:
             latency_ms = self._delayed_ms(latency_ms, source, target, body, slowdown)
-        return round(latency_ms * 1000) or 1  # No message arrives in the moment of its sending.
+        latency_us = round(latency_ms * 1000) or 1  # No message arrives in the moment of its sending.
+        return latency_us + self._crossing_us(source, target, body) if self.ends else latency_us
+
+    def _crossing_us(self, source: str, target: str, body: Message) -> Us:
+        """Return what the cluster's distance adds. No fault multiplies it, so timeouts can allow for it."""
+        if body.role == "request" and are_apart(self.ends, source, target):
+            return crossing_us(self.distance_us, only_reads=body.only_reads)
+        return 0
 
     def _delayed_ms(self, ms: float, source: str, target: str, body: Message, slowdown: int) -> float:
-        """Add the effects of distance, slow actors, and reordering to a latency."""
+        """Add the effects of data centers, slow actors, and reordering to a latency."""
         profile = self.profile
         if self.places:
             if self.places.get(source, 0) != self.places.get(target, 0):

@@ -19,6 +19,7 @@ from engine.model.values import ReadLevel, SerialLevel, WriteLevel
 NODES_MAX = 50
 CLIENTS_MAX = 26
 TIMEOUT_MAX_US = 60 * SECOND
+DISTANCE_MAX_US = 10 * MS
 # The longest round trip within a data center, with the latencies that are made for watching.
 NEAR_ROUND_TRIP_US = 3 * MS
 # A transaction takes four rounds, and three more if the commit of the one before is still on its way.
@@ -184,6 +185,17 @@ class Settings(Struct, frozen=True, kw_only=True):
     far_us: Annotated[
         Period, setting("network", "How much longer a message takes between data centers.", needs="datacenters")
     ] = 3 * MS
+    distance_us: Annotated[
+        Us,
+        setting(
+            "network",
+            "How much longer a write takes to the other end of the cluster. A read takes half of that longer. The first"
+            " client is at the left nodes, and the second at the right ones. Timeouts allow for it. With data centers,"
+            " it has no effect.",
+            ge=0,
+            le=DISTANCE_MAX_US,
+        ),
+    ] = 0
     latency: Annotated[str, setting("expert", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
     vnodes: Annotated[int, setting("expert", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16
 
@@ -191,6 +203,11 @@ class Settings(Struct, frozen=True, kw_only=True):
     def quorums(self) -> tuple[int, int, int]:
         """The settings n, w, and r."""
         return self.n, self.w, self.r
+
+    @property
+    def across_us(self) -> Us:
+        """The ``distance_us`` that is in effect. Data centers have ``far_us`` instead."""
+        return 0 if self.datacenters else self.distance_us
 
 
 SETTINGS: dict[str, Any] = {field.name: field.type for field in structs.fields(Settings)}

@@ -10,6 +10,9 @@ from engine.scenarios.databases import THREE_DATACENTERS
 from engine.scenarios.presets import PRESETS, for_watching
 from engine.scenarios.quorums import FIVE_NODES
 
+# Without a distance, a write has arrived everywhere before any read after its OK, and no quorum would be too small.
+DISTANCE_US = 2_500
+
 
 class Start(Struct, frozen=True):
     """A starting point. ``view`` is the view that shows its subject; ``None``: the user's own choice stays."""
@@ -85,3 +88,13 @@ STARTS = (
     ),
     *(Start(for_watching(PRESETS[name])) for name in ("dynamo", "cassandra", "riak")),
 )
+
+
+def in_sandbox(scenario: Scenario) -> Scenario:
+    """Return a scenario as a new sandbox gets it: a starting point without data centers has a distance.
+
+    The scenarios themselves have none, because stored rooms and links name them.
+    """
+    if scenario.settings.datacenters or not any(start.scenario == scenario for start in STARTS):
+        return scenario
+    return replace(scenario, settings=replace(scenario.settings, distance_us=DISTANCE_US))

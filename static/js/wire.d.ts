@@ -735,6 +735,7 @@ export interface ClusterState {
   readonly speculate_after_us: number;
   readonly detect_after_us: number;
   readonly far_us: number;
+  readonly distance_us: number;
   readonly latency: string;
   readonly vnodes: number;
   readonly nodes: number;
@@ -871,6 +872,7 @@ export interface ConfigureCommand {
   readonly speculate_after_us?: number | null;
   readonly detect_after_us?: number | null;
   readonly far_us?: number | null;
+  readonly distance_us?: number | null;
   readonly latency?: string | null;
   readonly vnodes?: number | null;
   readonly own?: Record<string, boolean | number | number | string> | null;
@@ -2089,7 +2091,9 @@ export interface OpenLessonRequest {
 }
 
 /**
- * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
+ * Event `open`: create a room and join it.
+ *
+ * Without a `seed`, the server picks a random one, and a starting point gets the sandbox's `distance_us`.
  */
 export interface OpenRequest {
   readonly scenario?: string;

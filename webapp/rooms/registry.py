@@ -19,6 +19,7 @@ import msgspec
 from engine import ENGINE_VERSION
 from engine.model.outcomes import Refused
 from engine.model.units import Us
+from engine.scenarios.starts import in_sandbox
 from webapp.rooms.answers import Accepted, Digest, Joined
 from webapp.rooms.ownership import Owned
 from webapp.rooms.quotas import NEW_ROOM_BYTES, Quotas, RunCache
@@ -27,7 +28,7 @@ from webapp.runs.commands import Compare, Pause, RoomCommand
 from webapp.runs.frames import Frame
 from webapp.runs.replay import Checkpoint, CommonPrefix, never_yield, replay, replay_stored
 from webapp.runs.run import Run, comparison_for
-from webapp.runs.scenarios import RoomStart, built_in, is_from_other_engine
+from webapp.runs.scenarios import RoomStart, built_in, is_from_other_engine, text_of
 from webapp.server.listeners import Listeners
 from webapp.server.locks import LocksByKey
 from webapp.server.memory import memory_full
@@ -97,13 +98,17 @@ class Rooms:
     def open(self, scenario: str, seed: int | None, realm: str | None = None, shard: str = "") -> str:
         """Create a room and return its ID.
 
-        The ID begins like the ID of its realm, or like ``shard``.
+        The ID begins like the ID of its realm, or like ``shard``. A name and a seed always mean the same run. Without a
+        seed, it's a new sandbox: see ``in_sandbox``.
 
         Raises:
             Refused: unknown_scenario, or like ``create``.
         """
-        seed = secrets.randbits(53) if seed is None else seed
-        row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
+        setup = built_in(scenario)
+        if seed is None:
+            setup = in_sandbox(setup)
+            seed = secrets.randbits(53)
+        row = RoomRow(new_id(realm or shard), ENGINE_VERSION, text_of(setup), seed, realm=realm)
         with self.quotas.reserving_memory(realm, is_new=True):
             self.create(row)
         return row.id

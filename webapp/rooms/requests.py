@@ -31,7 +31,10 @@ register_status(409, "log_outdated", "moved")
 
 
 class Open(SocketRequest, frozen=True):
-    """Event `open`: create a room and join it. Without a `seed`, the server picks a random one."""
+    """Event `open`: create a room and join it.
+
+    Without a `seed`, the server picks a random one, and a starting point gets the sandbox's `distance_us`.
+    """
 
     scenario: Annotated[str, Meta(max_length=64)] = "five-masters"
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None

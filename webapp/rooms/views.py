@@ -17,7 +17,7 @@ from engine.kernel.latency import PROFILES
 from engine.model.commands import AddNode, Configure, RemoveNode
 from engine.model.scenario import Scenario
 from engine.model.settings import named
-from engine.scenarios import STARTS
+from engine.scenarios.starts import STARTS, in_sandbox
 from engine.simulation import SEED_MAX
 from webapp.rooms.broadcast import Broadcaster
 from webapp.rooms.clock import RoomTicker
@@ -107,7 +107,7 @@ def sandbox() -> str:
 
 @cache
 def _first_frame() -> Any:
-    return first_frame(RoomStart(scenario=next(iter(SCENARIOS.values())), seed=0))
+    return first_frame(RoomStart(scenario=in_sandbox(STARTS[0].scenario), seed=0))
 
 
 @feature.get("/r/<room_id>")

@@ -55,7 +55,7 @@ def described_protocols() -> list[dict[str, Any]]:
     for protocol in PROTOCOLS.values():
         own_defaults = {setting.name: setting.default for setting in protocol.own_settings}
         description = {field: getattr(protocol, field) for field in fields}
-        description["settings"] = ["strategy", "latency", *protocol.settings, *own_defaults]
+        description["settings"] = ["strategy", "latency", "distance_us", *protocol.settings, *own_defaults]
         description["own"] = own_defaults
         descriptions.append(description)
     return descriptions
