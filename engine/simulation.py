@@ -8,18 +8,20 @@ from engine.cluster.actor import Wake
 from engine.cluster.cluster import Cluster
 from engine.cluster.inspection import inspect, walk_ring
 from engine.cluster.preconditions import check
+from engine.cluster.traffic import TrafficDue, TrafficGenerator
 from engine.cluster.workload import ArrivalDue
 from engine.kernel.copying import fork
 from engine.kernel.journal import Journal
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import SCRIPT, Schedule
-from engine.model.changes import Change, LineState, State
-from engine.model.commands import COMMANDS, Command, EnterLine
+from engine.model.changes import Change, ClusterState, LineState, State
+from engine.model.commands import COMMANDS, Command, EnterLine, Traffic
 from engine.model.inspection import Inspection, RingWalk
 from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario, Scripted
 from engine.model.settings import NODES_MAX
+from engine.model.traffic import TrafficState
 from engine.model.units import Us
 from engine.model.values import Record
 from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
@@ -59,6 +61,7 @@ class Simulation:
         self._streams = Streams(seed)
         self._journal = Journal(OWN_DEFAULTS, has_details=has_details)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
+        self._traffic = TrafficGenerator(self._cluster, self._schedule, self._journal)
         self._console: Console | None = None
         if scenario.has_console:
             from engine import console  # Other runs don't have to load it.
@@ -84,7 +87,7 @@ class Simulation:
         """The time of the next event, or None if nothing happens until the next command."""
         schedule = self._schedule
         while (event := schedule.peek()) is not None:
-            if self._cluster.is_expected(event):
+            if self._traffic.expects(event) if type(event) is TrafficDue else self._cluster.is_expected(event):
                 break
             schedule.discard()  # It's void, like a timer from before a crash.
         return schedule.next_us()
@@ -146,7 +149,7 @@ class Simulation:
         return True
 
     def _dispatch(self, event: object) -> None:
-        """Run one event: a message, a timer, a command of the script, a workload's operation, or the console's."""
+        """Run one event: a message, a timer, or a step of the script, a workload, the traffic, or the console."""
         cluster = self._cluster
         if type(event) is Envelope:
             cluster.deliver(event)
@@ -158,10 +161,14 @@ class Simulation:
             self._attempt(event.command)
         elif isinstance(event, ArrivalDue) and cluster.is_expected(event):
             cluster.arrive()
+        elif type(event) is TrafficDue:
+            self._traffic.wake(event)
         elif self._console and event is self._console:
             self._console.wake()
         if cluster.is_changing or cluster.network.loopback:
             cluster.settle()
+        if self._traffic.awaited:
+            self._traffic.follow()
 
     def _attempt(self, command: Command) -> None:
         """Run a command of the scenario's script, unless it's refused."""
@@ -181,10 +188,12 @@ class Simulation:
         self._check_possible(command)
 
     def _check_possible(self, command: Command) -> None:
-        if not isinstance(command, EnterLine):
+        if not isinstance(command, EnterLine | Traffic):
             check(command, self._cluster)
-        elif self._console:
+        elif isinstance(command, EnterLine) and self._console:
             self._console.check()
+        elif isinstance(command, Traffic) and not self._console:
+            self._traffic.check(command)
         else:
             raise Refused("unsupported", strategy=self._cluster.settings.strategy)
 
@@ -216,9 +225,23 @@ class Simulation:
                 self._console.enter(command.text)
                 return
             self._console.notice(command)
-        cluster = self._cluster
-        cluster.do(command)
-        cluster.settle()
+        if isinstance(command, Traffic):
+            self._traffic.do(command)
+            return
+        self._cluster.do(command)
+        self._traffic.notice(command)
+        self._cluster.settle()
+        if self._traffic.awaited:
+            self._traffic.follow()
+
+    @property
+    def settings(self) -> ClusterState:
+        return self._cluster.settings
+
+    @property
+    def traffic(self) -> TrafficState | None:
+        """The traffic, while it's on."""
+        return self._traffic.state
 
     @property
     def last_operation(self) -> str:

@@ -7,6 +7,7 @@ from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.read_reports import LiveReadReports
 from engine.checks.sessions import LiveSessions
+from engine.checks.strip import LiveStrip
 from engine.model.changes import Change, GoalState
 from engine.model.units import Us
 from engine.simulation import Simulation
@@ -32,6 +33,7 @@ class MonitoredCluster:
         self._reads = LiveReadReports()
         self._guarantees = LiveGuarantees()
         self._sessions = LiveSessions()
+        self._strip = LiveStrip()
         self._goals = LiveGoals(simulation.scenario)
         self._match_cost = 0
         self._undrained: list[Change] = []
@@ -62,7 +64,7 @@ class MonitoredCluster:
         if not changes:
             return 0
         # Each check adds its own changes. The goals come last, so that they can match those, too.
-        for check in (self._reads, self._sessions, self._verdict, self._guarantees, self._goals):
+        for check in (self._reads, self._sessions, self._verdict, self._guarantees, self._strip, self._goals):
             changes = check.watch(changes)
         self._undrained += changes
 
@@ -89,4 +91,4 @@ class MonitoredCluster:
         entities = [*self.simulation.snapshot(), *reads, *self._sessions.present(), *self._guarantees.present()]
         if verdict := self._verdict.present():
             entities.append(verdict)
-        return entities + self._goals.present()
+        return entities + self._strip.present() + self._goals.present()

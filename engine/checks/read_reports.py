@@ -53,6 +53,12 @@ class _ReportedRead(Struct):
     quorum: CountedAnswers | None = None
     unread_writes: tuple[str, ...] = ()
 
+    def reply_us(self, node: str) -> Us:
+        """Return when a node of its quorum replied. A coordinator's own reply is no message, and takes no time."""
+        assert self.quorum
+        arrived_us = self.quorum.answers[node].at_us
+        return min(arrived_us, self.replied_us.get(node, arrived_us))
+
 
 class LiveReadReports:
     """Judge and explain the reads of a run while it continues. It needs all changes from the start, in order."""
@@ -149,7 +155,9 @@ class LiveReadReports:
         candidates = [missed_write, *finished.writes[-1:], finished.newest, *reversed(read.unread_writes)]
         write_ids = [write_id for write_id in dict.fromkeys(candidates) if write_id in self._writes]
         compared = [self._compare(finished, read, write_id) for write_id in write_ids]
-        report = ReadReportState(tuple(compared), self._stale_reads.already_read(finished) or UNSET)
+        lacking = compared[0].lacking if compared and compared[0].write == missed_write else {}
+        replied_us = min((read.reply_us(node) for node in lacking), default=UNSET)
+        report = ReadReportState(tuple(compared), self._stale_reads.already_read(finished) or UNSET, replied_us)
         return [report, stale] if stale else [report]
 
     def _was_among_replies(self, write_id: str, read: _ReportedRead) -> bool:
@@ -166,7 +174,7 @@ class LiveReadReports:
         if read.quorum is None:
             return ComparedWrite(write_id, relation, None, {})
 
-        lacking = self._lacking(read.quorum, read.replied_us, write_id, relation)
+        lacking = self._lacking(read, write_id, relation)
         was_ok = write.ok_us is not None and write.ok_us < finished.operation.start_us
         acknowledgers = write_quorum.answers if write_quorum else {}
         # If the two are concurrent, a node may have replied before it got the write. That's not an overlap.
@@ -179,16 +187,16 @@ class LiveReadReports:
         overlap = self._quorums.overlap(write_quorum, read.quorum, tuple(both), was_ok=was_ok)
         return ComparedWrite(write_id, relation, overlap, lacking)
 
-    def _lacking(
-        self, quorum: CountedAnswers, sent_us: dict[str, Us], write_id: str, relation: Relation
-    ) -> dict[str, LackCause]:
-        """Return the nodes that replied without a write, each with the cause. ``sent_us`` is when each one replied."""
+    def _lacking(self, read: _ReportedRead, write_id: str, relation: Relation) -> dict[str, LackCause]:
+        """Return the nodes that replied without a write, each with the cause."""
+        quorum = read.quorum
+        assert quorum
         has_vectors = has_siblings(quorum.settings)
         lacking: dict[str, LackCause] = {}
         for node, reply in quorum.answers.items():
             if _lacks(reply, self._writes[write_id], relation, has_vectors=has_vectors):
-                replied_us = min(reply.at_us, sent_us.get(node, reply.at_us))
-                if cause := self._copies.why_lacking(write_id, node, replied_us):
+                cause = self._copies.why_lacking(write_id, node, read.reply_us(node))
+                if cause:
                     lacking[node] = cause
         return lacking
 

@@ -16,6 +16,16 @@ from engine.model.datatypes import Part
 from engine.model.operations import OperationKind
 from engine.model.outcomes import Word
 from engine.model.settings import OwnSettings, Settings, named
+from engine.model.traffic import (
+    BarState,
+    CutState,
+    LaneState,
+    MarkState,
+    PhaseState,
+    StripState,
+    TrafficState,
+    TrafficStopState,
+)
 from engine.model.units import Us
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version, WriteLevel
 from engine.model.vectors import Vectors, vectors_of
@@ -590,11 +600,13 @@ class ReadReportState(Struct, frozen=True, gc=False, tag_field="kind", tag="read
 
     ``writes`` has the one that it missed, the one that it returned, the newest one that was OK before it began, and
     the latest ones since the previous read. If it goes backward, an earlier read had returned ``already_read``.
+    If it has missed a write, ``replied_us`` is when the first node replied without it. That moment shows the cause.
     """
 
     kind: ClassVar[str] = "read_report"
     writes: tuple[ComparedWrite, ...]
     already_read: str | UnsetType = UNSET
+    replied_us: Us | UnsetType = UNSET
 
 
 BreachCause: TypeAlias = Literal[
@@ -685,6 +697,14 @@ State: TypeAlias = (
     | CoordinationState
     | AnswerState
     | WorkloadState
+    | TrafficState
+    | TrafficStopState
+    | StripState
+    | PhaseState
+    | MarkState
+    | BarState
+    | LaneState
+    | CutState
     | ConsoleState
     | LineState
     | VerdictState

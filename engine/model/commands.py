@@ -273,6 +273,25 @@ class Workload(_Command, frozen=True, tag="workload"):
     value: Annotated[str, Meta(max_length=40, pattern=r"^[^#]*#[^#]*\Z")] = "w#"
 
 
+class Traffic(_Command, frozen=True, tag="traffic"):
+    """Let the cluster run by itself, change the pace of that, or turn it ``off``. It replaces a workload.
+
+    In each beat of 7.5 ms, the first client writes ``key``, the second one reads it 0.3 ms after that outcome, and one
+    node gossips. Slow requests stretch the beat. The pace ``fast`` lasts for 200 requests, which a room shows 60 times
+    as fast. Nothing else differs. After 3,000 beats, the traffic stops for good.
+
+    A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
+    ``shared_beat_us``. If it has to turn the traffic off, it gives a ``reason``.
+
+    Refusals: ``no_traffic``, ``ran_too_long``, ``unsupported``.
+    """
+
+    pace: Literal["off", "steady", "fast"]
+    key: Key = "x"
+    shared_beat_us: Annotated[Us, Meta(ge=1_000, le=SECOND)] | None = None
+    reason: Literal["memory"] | None = None
+
+
 class AddClient(_Command, frozen=True, tag="add_client"):
     """Add a client. Its name is the next letter.
 
@@ -605,7 +624,9 @@ def reconfigured(settings: Configure, changes: Mapping[str, Any]) -> Configure:
 FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
 MessageCommand: TypeAlias = Hold | Release | Drop | Duplicate | Deliver | Mishandle
 AdminCommand: TypeAlias = Gossip | Repair | Compact | SkipTime | Promote | AddNode | RemoveNode | Configure
-Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand | EnterLine
+Command: TypeAlias = (
+    OperationCommand | Workload | Traffic | AddClient | FaultCommand | MessageCommand | AdminCommand | EnterLine
+)
 
 ProtocolCommand: TypeAlias = Repair | Compact | Mishandle
 """The commands that the cluster hands to its protocol: see ``Protocol.commands``."""

@@ -350,6 +350,20 @@ export interface Bar {
 }
 
 /**
+ * The requests of one phase while they're too many for marks. `to_us` is null until the bar is complete.
+ *
+ * `stale_percent` says for how much of that time a node was up and had a stale copy. It leaves out those with 0.
+ */
+export interface BarState {
+  readonly kind: "bar";
+  readonly from_us: number;
+  readonly to_us: number | null;
+  readonly writes: Counts;
+  readonly reads: Counts;
+  readonly stale_percent: Record<string, number>;
+}
+
+/**
  */
 export interface BeTheNodeItem {
   readonly kind: "be_the_node";
@@ -482,6 +496,14 @@ export type Change =
   { readonly at_us: number; readonly kind: "coordination"; readonly id: string; readonly fields: CoordinationState | null } |
   { readonly at_us: number; readonly kind: "answer"; readonly id: string; readonly fields: AnswerState | null } |
   { readonly at_us: number; readonly kind: "workload"; readonly id: string; readonly fields: WorkloadState | null } |
+  { readonly at_us: number; readonly kind: "traffic"; readonly id: string; readonly fields: TrafficState | null } |
+  { readonly at_us: number; readonly kind: "traffic_stop"; readonly id: string; readonly fields: TrafficStopState | null } |
+  { readonly at_us: number; readonly kind: "strip"; readonly id: string; readonly fields: StripState | null } |
+  { readonly at_us: number; readonly kind: "phase"; readonly id: string; readonly fields: PhaseState | null } |
+  { readonly at_us: number; readonly kind: "mark"; readonly id: string; readonly fields: MarkState | null } |
+  { readonly at_us: number; readonly kind: "bar"; readonly id: string; readonly fields: BarState | null } |
+  { readonly at_us: number; readonly kind: "lane"; readonly id: string; readonly fields: LaneState | null } |
+  { readonly at_us: number; readonly kind: "cut"; readonly id: string; readonly fields: CutState | null } |
   { readonly at_us: number; readonly kind: "console"; readonly id: string; readonly fields: ConsoleState | null } |
   { readonly at_us: number; readonly kind: "line"; readonly id: string; readonly fields: LineState | null } |
   { readonly at_us: number; readonly kind: "verdict"; readonly id: string; readonly fields: VerdictState | null } |
@@ -816,6 +838,25 @@ export interface ComparedWrite {
 }
 
 /**
+ * What requests meet. `w` and `r` are how many nodes they need, and `r` is null if reads have no quorum.
+ *
+ * `levels` has the consistency levels of writes and reads, if the protocol has levels. `leader` may be down.
+ */
+export interface Conditions {
+  readonly strategy: string;
+  readonly nodes: number;
+  readonly n: number;
+  readonly w: number;
+  readonly r: number | null;
+  readonly levels: readonly string[];
+  readonly leader: string | null;
+  readonly down: readonly string[];
+  readonly frozen: readonly string[];
+  readonly slow: readonly string[];
+  readonly network: "cut" | "faulty_links" | "whole";
+}
+
+/**
  * Change any of the cluster's settings. The others stay the same.
  *
  * Operations in progress keep the old settings. `versions`, `datatype`, `merge`, and `vnodes` can only be set
@@ -951,6 +992,16 @@ export interface CountLateWork {
 }
 
 /**
+ * How many requests have had each result.
+ */
+export interface Counts {
+  readonly ok: number;
+  readonly stale: number;
+  readonly fail: number;
+  readonly unknown: number;
+}
+
+/**
  * How many operations a verdict covers, and how many of those definitely failed, or never got an answer.
  */
 export interface Coverage {
@@ -981,6 +1032,16 @@ export interface CreatedClass {
   readonly code: string;
   readonly token: string;
   readonly account?: string | null;
+}
+
+/**
+ * A partition of the network, for the strip. `to_us` is null while it lasts.
+ */
+export interface CutState {
+  readonly kind: "cut";
+  readonly groups: readonly (readonly string[])[];
+  readonly from_us: number;
+  readonly to_us: number | null;
 }
 
 /**
@@ -1130,6 +1191,22 @@ export interface EditMember {
   readonly member: string;
   readonly name: string;
   readonly student_id: string;
+}
+
+/**
+ * What a phase has cost so far, without a number that keeps changing.
+ *
+ * `failures` says which requests didn't succeed: one, some, or all writes, all reads, or all of both. Each of these
+ * got FAIL, or each got UNKNOWN, or they're `mixed`. If a stale read `was_early`, the write hadn't reached the
+ * nodes that replied. `sample` has the reads of the phase's last fast-forward.
+ */
+export interface Effect {
+  readonly failures: "all" | "none" | "one" | "reads" | "some" | "writes";
+  readonly outcome: "fail" | "mixed" | "unknown" | null;
+  readonly obstacle: Obstacle | null;
+  readonly has_stale_reads: boolean;
+  readonly was_early: boolean;
+  readonly sample: Counts | null;
 }
 
 /**
@@ -1689,6 +1766,17 @@ export interface LabRuntime {
 }
 
 /**
+ * A piece of a node's lane, until the next one begins. A `gone` node has left the cluster.
+ */
+export interface LaneState {
+  readonly kind: "lane";
+  readonly node: string;
+  readonly from_us: number;
+  readonly status: "down" | "frozen" | "gone" | "up";
+  readonly copy: "fresh" | "none" | "stale" | "varies";
+}
+
+/**
  * A chapter of a lecture. Its `number` and `due_ms` are as in `ChapterSummary`.
  */
 export interface LectureChapter {
@@ -1912,6 +2000,18 @@ export interface MapCells {
 }
 
 /**
+ * A request, with the id of its operation. A stale read's `replied_us` is as in its `read_report`.
+ */
+export interface MarkState {
+  readonly kind: "mark";
+  readonly is_read: boolean;
+  readonly from_us: number;
+  readonly to_us: number | null;
+  readonly result: "fail" | "ok" | "stale" | "unknown" | null;
+  readonly replied_us: number | null;
+}
+
+/**
  * A result that the scenario measures, with the measure's id. `value` is null if there is nothing to measure.
  *
  * `count` is the number of entities measured. Fractions have at most six decimals.
@@ -2075,6 +2175,20 @@ export interface NoteState {
   readonly kind: "note";
   readonly code: string;
   readonly facts: Record<string, string | number>;
+}
+
+/**
+ * Why none of a client's requests can succeed.
+ *
+ * too_few_up: only `count` of the `among` nodes that could answer are up, and it needs more. too_few_reached: it
+ * only reaches that many.
+ */
+export interface Obstacle {
+  readonly code: "leader_cut_off" | "leader_down" | "too_few_reached" | "too_few_up";
+  readonly client: string;
+  readonly count: number;
+  readonly among: number;
+  readonly needed: number;
 }
 
 /**
@@ -2296,6 +2410,27 @@ export interface PendingJoin {
 }
 
 /**
+ * The time from one change to the next. The latest two phases always exist.
+ *
+ * Changes in quick succession are one: the first was at `from_us`, and the last at `changed_us`. They were about
+ * these `subjects`, which the first phase doesn't have. `settings` names the other ones that have changed, and
+ * `wiped` the nodes that have lost their disks. The `effect` is null at first, until there is enough to tell.
+ */
+export interface PhaseState {
+  readonly kind: "phase";
+  readonly number: number;
+  readonly from_us: number;
+  readonly changed_us: number;
+  readonly conditions: Conditions;
+  readonly subjects: readonly ("clocks" | "disks" | "leader" | "members" | "network" | "nodes" | "quorums" | "settings" | "slow" | "strategy")[];
+  readonly settings: readonly string[];
+  readonly wiped: readonly string[];
+  readonly writes: Counts;
+  readonly reads: Counts;
+  readonly effect: Effect | null;
+}
+
+/**
  * The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
  *
  * - `choices`: The teacher's texts, or IDs from the card or lesson.
@@ -2467,11 +2602,13 @@ export interface ReadCommand {
  *
  * `writes` has the one that it missed, the one that it returned, the newest one that was OK before it began, and
  * the latest ones since the previous read. If it goes backward, an earlier read had returned `already_read`.
+ * If it has missed a write, `replied_us` is when the first node replied without it. That moment shows the cause.
  */
 export interface ReadReportState {
   readonly kind: "read_report";
   readonly writes: readonly ComparedWrite[];
   readonly already_read: string;
+  readonly replied_us: number;
 }
 
 /**
@@ -2826,6 +2963,15 @@ export interface Saved {
 }
 
 /**
+ * From `from_us` on, `unit_us` is as wide as a steady beat. If it `has_bars`, requests get no marks.
+ */
+export interface Scale {
+  readonly from_us: number;
+  readonly unit_us: number;
+  readonly has_bars: boolean;
+}
+
+/**
  * The last line of a search. If it has found a run, it has its `faults`, `verdict`, and `packed` log.
  */
 export interface SearchEnd {
@@ -2930,7 +3076,7 @@ export interface SetMode {
 }
 
 /**
- * Set the speed of the room's clock.
+ * Set the speed of the room's clock. Traffic multiplies it while it's on, and then the earlier speed returns.
  *
  * Refusals: only the common ones.
  */
@@ -3180,6 +3326,19 @@ export interface StoryEvent {
 }
 
 /**
+ * The strip of the traffic or a workload, whose lanes are about `key`. The id is always `strip`.
+ *
+ * It reaches back 18 units of its `scales`. Only plain values have a newest write, so it only `finds_stale` copies
+ * and reads of those.
+ */
+export interface StripState {
+  readonly kind: "strip";
+  readonly key: string;
+  readonly scales: readonly Scale[];
+  readonly finds_stale: boolean;
+}
+
+/**
  * A student's live answers, and their access token, in case they've lost it.
  */
 export interface StudentDetails {
@@ -3298,6 +3457,52 @@ export interface TokenIdentity {
   readonly title: string;
   readonly role: "student" | "teacher" | "viewer";
   readonly name: string;
+}
+
+/**
+ * Let the cluster run by itself, change the pace of that, or turn it `off`. It replaces a workload.
+ *
+ * In each beat of 7.5 ms, the first client writes `key`, the second one reads it 0.3 ms after that outcome, and one
+ * node gossips. Slow requests stretch the beat. The pace `fast` lasts for 200 requests, which a room shows 60 times
+ * as fast. Nothing else differs. After 3,000 beats, the traffic stops for good.
+ *
+ * A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
+ * `shared_beat_us`. If it has to turn the traffic off, it gives a `reason`.
+ *
+ * Refusals: `no_traffic`, `ran_too_long`, `unsupported`.
+ */
+export interface TrafficCommand {
+  readonly type: "traffic";
+  readonly pace: "fast" | "off" | "steady";
+  readonly key?: string;
+  readonly shared_beat_us?: number | null;
+  readonly reason?: "memory" | null;
+}
+
+/**
+ * The traffic on `key`. The id is always `traffic`.
+ *
+ * At the `steady` pace, `beat_us` is meant to be shown in five seconds, and at the `fast` one 60 times as fast.
+ * If there is a `shared_beat_us`, beats only begin at its multiples. `by_hand` is an operation that the writer
+ * or the reader was told to run. The traffic waits for it, and a little longer.
+ */
+export interface TrafficState {
+  readonly kind: "traffic";
+  readonly pace: "fast" | "steady";
+  readonly key: string;
+  readonly writer: string;
+  readonly reader: string;
+  readonly beat_us: number;
+  readonly shared_beat_us: number | null;
+  readonly by_hand: string | null;
+}
+
+/**
+ * Why the traffic had to stop: it has had its 3,000 `beats`, or `memory` is short. The id is `traffic`.
+ */
+export interface TrafficStopState {
+  readonly kind: "traffic_stop";
+  readonly reason: "beats" | "memory";
 }
 
 /**
@@ -3546,6 +3751,14 @@ export interface States {
   readonly coordination: CoordinationState;
   readonly answer: AnswerState;
   readonly workload: WorkloadState;
+  readonly traffic: TrafficState;
+  readonly traffic_stop: TrafficStopState;
+  readonly strip: StripState;
+  readonly phase: PhaseState;
+  readonly mark: MarkState;
+  readonly bar: BarState;
+  readonly lane: LaneState;
+  readonly cut: CutState;
   readonly console: ConsoleState;
   readonly line: LineState;
   readonly verdict: VerdictState;
@@ -3621,6 +3834,7 @@ export type RoomCommand =
   RemoveItemCommand |
   ClearCommand |
   WorkloadCommand |
+  TrafficCommand |
   AddClientCommand |
   CrashCommand |
   RestartCommand |

@@ -14,6 +14,7 @@ from engine.model.commands import COMMANDS, Command
 from engine.model.datacenters import Datacenter, lay_out
 from engine.model.datatypes import ITEMS_MAX
 from engine.model.settings import CLIENTS_MAX, NODES_MAX
+from engine.model.traffic import BEATS_MAX
 from tests.support import ROOT
 from tests.support.catalog import documented_refusals, refusal_codes
 from tests.support.engine import Story, story_of
@@ -64,6 +65,8 @@ def clusters() -> Iterator[Story]:
     yield after(*[WRITE] * PENDING_MAX)
     yield after(*[qs.AddClient()] * (CLIENTS_MAX - 2), nodes=NODES_MAX)
     yield after(*(qs.AddItem("A", "x", f"item {number}") for number in range(ITEMS_MAX)), datatype="set")
+    # Its only node is down, so that its beats are cheap.
+    yield after(qs.Crash("n1"), qs.Traffic("steady"), 8 * BEATS_MAX, nodes=1)
     crowded = after(WRITE)
     network = crowded.sim._cluster.network
     while not network.is_full:
@@ -88,6 +91,7 @@ def operations() -> Iterator[Command]:
 def other_commands() -> Iterator[Command]:
     yield from (qs.Workload(0), qs.AddClient(), qs.RestartAll(), qs.Heal(), qs.Repair(), qs.Compact())
     yield from (qs.SkipTime(1), qs.AddNode(), qs.AddNode("mars"), qs.EnterLine("sleep 1"))
+    yield from (qs.Traffic("off"), qs.Traffic("steady"))
     for node in NODES:
         yield from (kind(node) for kind in (qs.Crash, qs.Restart, qs.Wipe, qs.Freeze, qs.Thaw))
         yield from (kind(node) for kind in (qs.Gossip, qs.Repair, qs.Compact, qs.Promote, qs.RemoveNode))

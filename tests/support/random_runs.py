@@ -425,6 +425,12 @@ def _workload(run: Run) -> Steps:
     yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
 
 
+def _traffic(run: Run) -> Steps:
+    """Let it run for a beat or two."""
+    if run.rule.guarantee != "one_winner":
+        yield from (commands.Traffic("steady"), run.rng.choice((4 * MS, 12 * MS)), commands.Traffic("off"))
+
+
 def _add_client(run: Run) -> Steps:
     if len(run.clients) < 4:
         yield commands.AddClient()
@@ -763,6 +769,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.CompareAndSet: (None, _write),
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
+    commands.Traffic: (None, _traffic),
     commands.AddClient: (None, _add_client),
     commands.Gossip: (None, lambda run: [commands.Gossip(run.rng.choice((None, run.node())))]),
     commands.Repair: ("skipped_days", _maintain),

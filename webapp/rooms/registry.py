@@ -316,7 +316,7 @@ class Rooms:
         if is_from_other_engine(row):
             run = replay_stored(row, entries, self.yield_control)
             # Its clock is stored, too, and so it has to stay where it is.
-            run.pace = run.pace.after(Pause())
+            run.pause_unlogged()
         elif row.realm:
             # Only a realm has many copies of one room. Elsewhere, sharing their beginning isn't worth the memory.
             run = self._replay_with_prefix(row, entries)

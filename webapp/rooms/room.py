@@ -2,12 +2,18 @@
 
 import math
 import secrets
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TypeAlias
 
+from msgspec import structs
+
 from engine.checks.monitored import SLICE
 from engine.model.changes import Change
+from engine.model.commands import Traffic
+from engine.model.outcomes import Refused
+from engine.model.traffic import SHARED_BEAT_US, beat_for
 from engine.model.units import SECOND, Us
 from webapp.rooms.answers import Accepted
 from webapp.rooms.ownership import Loaded
@@ -82,9 +88,7 @@ class Room(Loaded):
         self.waiting = 0
         self.last_tick = 0
         self._store = store
-        # A wall-clock time, and the virtual time that belongs to it. The clock counts from there.
-        self._anchor_s = wall_s
-        self._anchor_us = run.now_us
+        self.anchor(wall_s)
         self._epoch = secrets.token_urlsafe(6)
         self._frame_number = 0
         # When viewers last got something new.
@@ -148,10 +152,24 @@ class Room(Loaded):
             comparison: The comparison cluster that ``comparison_for`` has created for the command.
         """
         was_resting = self.now_us == self._rests_at_us()
+        if isinstance(command, Traffic) and command.pace != "off":
+            command = structs.replace(command, shared_beat_us=self._shared_beat_us)
         entry = self.run.apply(actor, command, comparison, partial(self._store.append, self.row.id))
         if was_resting or isinstance(command, PaceCommand):
             self.anchor(wall_s)
+        traffic = self.run.traffic
+        if traffic and traffic.shared_beat_us != self._shared_beat_us:
+            # The command is accepted, even if this one isn't. Then the next command tries again.
+            with suppress(Refused):
+                self.submit("room", Traffic("steady"), wall_s)
         return Accepted(entry.seq, entry.at_us)
+
+    @property
+    def _shared_beat_us(self) -> Us | None:
+        """The beat that's long enough for both clusters, if there are two."""
+        if self.run.comparison is None:
+            return None
+        return max(beat_for(cluster.simulation.settings, SHARED_BEAT_US) for cluster in self.run.clusters)
 
     def pause_at_stop(self, wall_s: float) -> None:
         """Pause the clock if it has reached a stop. Raises like ``submit``, and then the clock waits there anyway."""
@@ -172,13 +190,20 @@ class Room(Loaded):
         """Make ``due_us`` count from the current virtual time at ``wall_s``. The room won't catch up on lost time."""
         self._anchor_s = wall_s
         self._anchor_us = self.now_us
+        self._anchor_speed = self.run.pace.speed
+
+    def _follow_speed(self, wall_s: float) -> None:
+        """Continue from here at the new speed, if the traffic has changed it."""
+        if self.run.pace.speed != self._anchor_speed:
+            self.anchor(wall_s)
 
     def due_us(self, wall_s: float) -> Us:
         """Return the time to advance to. The clock stops without viewers, and while a request waits for this moment."""
         if self.waiting or not self.viewers or not self.run.pace.running:
             return self.now_us
+        self._follow_speed(wall_s)
         elapsed_s = max(0.0, wall_s - self._anchor_s)
-        due_us = self._anchor_us + int(elapsed_s * self.run.pace.speed * SECOND)
+        due_us = self._anchor_us + int(elapsed_s * self._anchor_speed * SECOND)
         if rests_at_us := self._rests_at_us():
             due_us = min(due_us, rests_at_us)
         return max(self.now_us, due_us)
@@ -201,12 +226,13 @@ class Room(Loaded):
     def skip(self) -> None:
         """Skip the room until the next event is due. All changes must have been published."""
         next_us = self._next_us
-        if self.waiting or (next_us is not None and next_us <= self.now_us):
+        has_new_speed = self.run.pace.running and self.viewers > 0 and self.run.pace.speed != self._anchor_speed
+        if self.waiting or has_new_speed or (next_us is not None and next_us <= self.now_us):
             self.idle_until_s = 0.0
         elif next_us is None or not self.viewers or not self.run.pace.running:
             self.idle_until_s = math.inf
         else:
-            self.idle_until_s = self._anchor_s + (next_us - self._anchor_us) / (self.run.pace.speed * SECOND)
+            self.idle_until_s = self._anchor_s + (next_us - self._anchor_us) / (self._anchor_speed * SECOND)
 
     def sync_clock(self, wall_s: float) -> None:
         """Advance the clock of a skipped room, but stop before the next event."""

@@ -53,7 +53,7 @@ class Step(_PaceCommand, frozen=True, tag="step"):
 
 
 class SetSpeed(_PaceCommand, frozen=True, tag="set_speed"):
-    """Set the speed of the room's clock.
+    """Set the speed of the room's clock. Traffic multiplies it while it's on, and then the earlier speed returns.
 
     Refusals: only the common ones.
     """

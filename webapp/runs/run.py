@@ -22,17 +22,21 @@ from engine.model.changes import Change, MessageState, NoteState
 from engine.model.commands import Command, Configure, OperationCommand, combined
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
-from engine.model.units import HOUR, MS, Us
+from engine.model.traffic import FAST_SPEEDUP, TrafficState, far_speedup
+from engine.model.units import HOUR, SECOND, Us
 from webapp.i18n.text_validation import mark_hidden
 from webapp.runs.commands import (
     COMMAND_DECODER,
     SPEED_DEFAULT,
+    SPEED_MAX,
+    SPEED_MIN,
     Compare,
     Pace,
     PaceCommand,
     Pause,
     RoomCommand,
     RunClock,
+    SetSpeed,
     SetStops,
     Step,
     Stop,
@@ -62,10 +66,8 @@ NAMES_MAX = 100
 # At a stop, the clock runs on until a message has come this far. At their sender, messages would cover each other.
 SPREAD = 0.4
 
-# At the usual speed, a message would take most of a minute to cross an ocean. So the clock runs faster, until that
-# looks like a latency of this length, but not so fast that local messages are invisible.
-FAR_LOOKS_LIKE_US = 7 * MS
-FAR_SPEEDUP_MAX = 10
+# At the usual speed, a beat of the traffic lasts this many seconds.
+BEAT_S = 5
 
 T = TypeVar("T")
 
@@ -219,8 +221,8 @@ class Run:
         scenario = with_settings(setup.scenario, settings or Configure())
         self.first = MonitoredCluster(_simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
-        speedup = (scenario.settings.far_us or 0) / FAR_LOOKS_LIKE_US
-        self.pace = Pace(speed=SPEED_DEFAULT * min(FAR_SPEEDUP_MAX, max(1, speedup)))
+        self._usual_speed = SPEED_DEFAULT * far_speedup(scenario.settings.far_us or 0)
+        self._chosen_pace = Pace(speed=self._usual_speed)
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
@@ -233,6 +235,30 @@ class Run:
     @property
     def scenario(self) -> Scenario:
         return self.first.simulation.scenario
+
+    @property
+    def traffic(self) -> TrafficState | None:
+        """The traffic of the first cluster, while it's on."""
+        return self.first.simulation.traffic
+
+    @property
+    def pace(self) -> Pace:
+        if self.traffic is None:
+            return self._chosen_pace
+        return _times(self._chosen_pace, self._speedup)
+
+    @property
+    def _speedup(self) -> float:
+        """How many times as fast as chosen the clock runs, because of the traffic."""
+        traffic = self.traffic
+        if traffic is None:
+            return 1
+        speed = traffic.beat_us / SECOND / BEAT_S * (FAST_SPEEDUP if traffic.pace == "fast" else 1)
+        return speed / self._usual_speed
+
+    def pause_unlogged(self) -> None:
+        """Pause the clock of a log that can't get another entry."""
+        self._chosen_pace = self._chosen_pace.after(Pause())
 
     @property
     def memory_bytes(self) -> int:
@@ -388,6 +414,10 @@ class Run:
     def _has_workload(self) -> bool:
         return self.first.simulation.get("workload", "workload") is not None
 
+    @property
+    def _is_fast_forwarding(self) -> bool:
+        return self.traffic is not None and self.traffic.pace == "fast"
+
     def _is_met(self, goal_id: str) -> bool:
         goal = self.first.goal(goal_id)
         if goal is None or goal.done_us is None:
@@ -400,15 +430,18 @@ class Run:
         return not is_still_counting
 
     def advance_to_stop(self, until_us: Us) -> Iterator[int]:
-        """Advance like ``advance``, but not beyond the next stop."""
-        # Any moment may meet a goal, so go through them one by one.
-        while self.stops:
+        """Advance like ``advance``, but not beyond the next stop, or the end of a fast-forward."""
+        was_fast = self._is_fast_forwarding
+        # Any moment may meet a goal, or end the fast-forward, so go through them one by one.
+        while self.stops or was_fast:
             if (stop_us := self.stop_us) is not None:
                 until_us = min(until_us, stop_us)
             next_us = self.next_event_us
             if next_us is None or next_us > until_us:
                 break
             yield from self.advance(next_us)
+            if was_fast and not self._is_fast_forwarding:
+                return
         yield from self.advance(until_us)
 
     # Commands from a log
@@ -477,7 +510,9 @@ class Run:
     def _execute(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
         message_route = route(self.first.simulation, command)
         if isinstance(command, PaceCommand):
-            self.pace = self.pace.after(command)
+            self._chosen_pace = self._chosen_pace.after(command)
+            if isinstance(command, SetSpeed) and self.traffic:
+                self._chosen_pace = _times(self._chosen_pace, 1 / self._speedup)
             if isinstance(command, SetStops):
                 self.stops = command.stops
         elif isinstance(command, Compare):
@@ -489,6 +524,12 @@ class Run:
             if self.comparison is not None:
                 self.comparison.follow(command, message_route)
         self._past.append((at_us, command, message_route))
+
+
+def _times(pace: Pace, factor: float) -> Pace:
+    """Return a pace whose speed is multiplied, within its limits."""
+    speed = round(pace.speed * factor, 9)
+    return structs.replace(pace, speed=min(max(speed, SPEED_MIN), SPEED_MAX))
 
 
 def _spread_us(message: MessageState) -> Us:

@@ -23,7 +23,10 @@ export const CHANGES_MAX = 60_000;
 const CHANGES_RETAINED = CHANGES_MAX * 0.8;
 
 /** Checks put these between the cluster's own changes. They don't count, so that a run has the same order in a lesson. */
-const FINDINGS = new Set(["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "session"]);
+const FINDINGS = new Set([
+  ...["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "session"],
+  ...["strip", "phase", "mark", "bar", "lane", "cut"],
+]);
 
 /** Flights are searched in blocks of this size. */
 const BLOCK = 64;

@@ -103,6 +103,7 @@ TABLE: dict[str, Rules] = {
     **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip line", _change, _try),
     **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _change, _try),
     **_each("command.", "repair compact skip_time add_client add_node remove_node workload configure", _change, _try),
+    **_each("command.", "traffic", _change, _try),
     **_each("command.", "run pause step set_speed set_stops compare", _pace, _try),
     # The class
     **_for_teachers("class.", "rename_class replace_link set_door admit edit_member remove_members merge_members"),

@@ -1,0 +1,133 @@
+"""Count each request for one phase, and sum up what a phase has cost.
+
+A request that spans a change counts for the side that explains its result. So “3 of 5 down” doesn't get the OK that
+was already on its way, and “All up” doesn't get the failure that began before the restart.
+"""
+
+from collections.abc import Sequence
+from typing import Literal
+
+from msgspec import Struct, structs
+
+from engine.checks.conditions import Difference
+from engine.model.traffic import Conditions, Counts, Effect, Obstacle, PhaseState, Result
+from engine.model.units import Us
+
+# Without an obstacle, it takes this many failures and no OK to say that all such requests fail.
+FAILURES_MIN = 3
+# An effect needs the results of a write and a read, or else this many results.
+RESULTS_MIN = 4
+# A fast-forward needs this many reads in a phase to be its sample.
+SAMPLE_MIN = 10
+
+
+class Request(Struct, eq=False):
+    """A request that has begun. A stale read has missed the write that began at ``missed_us``, if that's the latest."""
+
+    is_read: bool
+    from_us: Us
+    to_us: Us = 0
+    result: Result | None = None
+    missed_us: Us | None = None
+
+
+class Phase(Struct, eq=False):
+    """A phase, and the change that began it."""
+
+    number: int
+    from_us: Us
+    changed_us: Us
+    conditions: Conditions
+    difference: Difference = Difference()
+    writes: Counts = Counts()
+    reads: Counts = Counts()
+    effect: Effect | None = None
+    # Whether each of its stale reads got a reply from a node that the write hadn't reached yet.
+    were_early: bool = True
+    sample_bar: str | None = None
+
+    def state(self) -> PhaseState:
+        change = self.difference
+        times_us = self.from_us, self.changed_us
+        changes = change.subjects, change.settings, change.wiped
+        return PhaseState(self.number, *times_us, self.conditions, *changes, self.writes, self.reads, self.effect)
+
+
+def added(counts: Counts, result: Result, amount: int) -> Counts:
+    return structs.replace(counts, **{result: getattr(counts, result) + amount})
+
+
+def phase_of(request: Request, phases: Sequence[Phase]) -> Phase:
+    """Return the phase that a finished request counts for. The phases are in order."""
+    chosen = phases[0]
+    for phase in phases[1:]:
+        if phase.from_us < request.to_us and _is_explained_by(phase, request, before=chosen):
+            chosen = phase
+    return chosen
+
+
+def _is_explained_by(phase: Phase, request: Request, before: Phase) -> bool:
+    """Return True if a request counts for a phase that began before its end, and not for an earlier one."""
+    change = phase.difference
+    only_helps = change.helps and not change.harms
+    if request.from_us <= phase.changed_us:
+        return only_helps if request.result == "ok" else change.harms
+    missed_earlier_write = request.missed_us is not None and request.missed_us <= phase.changed_us
+    has_higher_w = phase.conditions.w > before.conditions.w
+    return not (missed_earlier_write and (only_helps or has_higher_w))
+
+
+def effect_of(
+    phase: Phase, of_writes: Obstacle | None, of_reads: Obstacle | None, sample: Counts | None
+) -> Effect | None:
+    """Return what a phase has cost so far, given the obstacles to its writes and its reads. None: it's too early."""
+    writes = phase.writes
+    reads = phase.reads
+    has_both = writes.total > 0 and reads.total > 0
+    if not has_both and not reads.stale and writes.total + reads.total < RESULTS_MIN:
+        return None
+
+    failures = _failures(writes, reads, _all_fail(writes, of_writes), _all_fail(reads, of_reads))
+    described = {"writes": [writes], "reads": [reads]}.get(failures, [writes, reads])
+    obstacle = {"writes": of_writes, "reads": of_reads, "all": of_writes}.get(failures)
+    return Effect(
+        failures=failures,
+        outcome=_outcome(described),
+        obstacle=obstacle,
+        has_stale_reads=reads.stale > 0,
+        was_early=reads.stale > 0 and phase.were_early,
+        sample=sample if sample and sample.total >= SAMPLE_MIN else None,
+    )
+
+
+def _all_fail(counts: Counts, obstacle: Obstacle | None) -> bool:
+    return not counts.succeeded and counts.unsuccessful >= (1 if obstacle else FAILURES_MIN)
+
+
+def _failures(
+    writes: Counts, reads: Counts, all_writes_fail: bool, all_reads_fail: bool
+) -> Literal["none", "one", "some", "writes", "reads", "all"]:
+    if all_writes_fail:
+        return "all" if all_reads_fail else "writes"
+    if all_reads_fail:
+        return "reads"
+    unsuccessful = writes.unsuccessful + reads.unsuccessful
+    return "none" if not unsuccessful else "one" if unsuccessful == 1 else "some"
+
+
+def _outcome(described: list[Counts]) -> Literal["fail", "unknown", "mixed"] | None:
+    has_fail = any(counts.fail for counts in described)
+    has_unknown = any(counts.unknown for counts in described)
+    if has_fail:
+        return "mixed" if has_unknown else "fail"
+    return "unknown" if has_unknown else None
+
+
+def is_refuted(effect: Effect, by: Effect | None) -> bool:
+    """Return True if an effect speaks of every request, and a later one shows an exception."""
+    if by is None:
+        return True
+    if effect.failures in ("writes", "reads", "all"):
+        return (effect.failures, effect.outcome) != (by.failures, by.outcome)
+    is_flawless = effect.failures == "none" and not effect.has_stale_reads
+    return is_flawless and (by.failures != "none" or by.has_stale_reads)
