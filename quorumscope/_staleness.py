@@ -53,6 +53,8 @@ def staleness(
     n: int = 3,
     r: int = 1,
     w: int = 1,
+    distance_us: int = 0,
+    nodes: int | None = None,
     trials: int = 1_000_000,
     seed: int = 1,
     at_ms: Iterable[float] | None = (0, 10),
@@ -62,6 +64,8 @@ def staleness(
 
     Args:
         latency: The name of a latency profile. It's a setting of a ``Simulation``, as are ``n``, ``r``, and ``w``.
+        distance_us: The setting of that name. The first client writes, and the second one reads.
+        nodes: The size of the cluster, by default n. It only matters with a distance.
         trials: How many pairs of a write and a read to simulate. With n = 3, a million take 10 to 20 seconds. For a
             quick answer, 100,000 give probabilities within 0.005.
         at_ms: The times for ``consistent_at``, in ms after the commit. With None, the times go from 0 until nearly all
@@ -87,8 +91,10 @@ def staleness(
     if not isinstance(latency, Profile) and checked("latency", latency, str) not in PROFILES:
         raise Refused("unknown_latency", "latency", profiles=", ".join(PROFILES))
     counts = {"n": n, "r": r, "w": w, "trials": trials, "seed": seed}
+    size = checked("n", n, int) if nodes is None else checked("nodes", nodes, int)
     estimate = pbs.staleness(
         latency,
+        distance=pbs.Distance(checked("distance_us", distance_us, int), size),
         at_ms=checked("at_ms", at_ms, tuple[int | float, ...] | None),
         progress=progress,
         **{name: checked(name, count, int) for name, count in counts.items()},

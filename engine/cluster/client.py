@@ -11,14 +11,15 @@ from typing import Any
 
 from msgspec import UNSET, Struct, UnsetType, structs
 
-from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
+from engine.cluster.actor import Actor, Outbox, Role, Timer, handles, handles_refusal
 from engine.kernel.network import Message
 from engine.model.changes import Answer, Fact, OperationState, siblings
 from engine.model.commands import NO_OPTIONS, OperationCommand, Options
 from engine.model.datatypes import as_read
+from engine.model.distance import crossing_us
 from engine.model.operations import OPERATION_TYPES, OperationKind, OperationType, visible
 from engine.model.outcomes import OUTCOMES, ProtocolError, Refused
-from engine.model.settings import Settings
+from engine.model.settings import ROUNDS_MAX, Settings
 from engine.model.units import Us
 from engine.model.values import Context, Record, ReplyKind, Siblings, Version
 from engine.model.vectors import vectors_of
@@ -69,9 +70,8 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
         """Whether the operation gives the key a new version."""
         return OPERATION_TYPES[self.kind].writes
 
-    @property
-    def only_reads(self) -> bool:
-        return not self.writes
+    def crossing_us(self, distance_us: Us) -> Us:
+        return crossing_us(distance_us, only_reads=not self.writes)
 
     def record(self, version: Version) -> Record:
         """Return what an operation that ``writes`` stores, with this version.
@@ -126,6 +126,7 @@ class Invocation(Struct, eq=False):
         context: What the client has seen of the key.
         quorum: The operation's own w or r, if it has one.
         asks_one: Whether this read asks one random replica, whatever the settings say.
+        extension_us: How much longer it may wait after its timeout, because its requests have a distance to cross.
     """
 
     id: str
@@ -145,6 +146,7 @@ class Invocation(Struct, eq=False):
     answers: tuple[Answer, ...] = ()
     code: str = "pending"
     pending: bool = True
+    extension_us: Us = 0
 
     @property
     def writes(self) -> bool:
@@ -172,6 +174,14 @@ class Invocation(Struct, eq=False):
         else:
             answer = Answer(node, at_us, number, reply_kind, None, None)
         self.answers += (answer,)
+
+    def extends(self, timeout: Timer, out: Outbox) -> bool:
+        """Set a timeout that is due once more, and return True, if there's an extension to use up."""
+        if not self.extension_us:
+            return False
+        out.wake_after(self.extension_us, timeout)
+        self.extension_us = 0
+        return True
 
     def conclude(self, code: str, at_us: Us) -> None:
         self.code = code
@@ -330,6 +340,10 @@ class ClientRPC(ClientRole):
     def may_ask_anyone(self, request: Request) -> bool:
         return request.asks_one
 
+    def rounds_max(self, request: Request) -> int:
+        """Return how many rounds of requests a node may need for an operation. Each can have a distance to cross."""
+        return ROUNDS_MAX
+
     @property
     def pending(self) -> Collection[str]:
         return self.requests
@@ -373,6 +387,9 @@ class ClientRPC(ClientRole):
             request.tried += (node,)
         self._show(request)
         self.note("requests", request, node=node, key=request.key)
+        settings = self.host.settings
+        request.extension_us += settings.crossing_us(only_reads=not request.writes)
+        request.extension_us += self.rounds_max(request) * settings.crossing_us()
         self.out.send(
             node,
             ClientRequest(
@@ -433,6 +450,8 @@ class ClientRPC(ClientRole):
     def on_deadline_due(self, timer: DeadlineDue) -> None:
         """Send the operation again, or end it as UNKNOWN if no retry is left."""
         request = self.requests[timer.operation]
+        if request.extends(timer, self.out):
+            return
         if request.attempt > request.settings.retries:
             self.conclude(request, "no_answer")
             return

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from string import ascii_uppercase
 from typing import Any
 
-from msgspec import structs
+from msgspec import UNSET, structs
 
 from engine.cluster.actor import Actor, Outbox, Refusal, Storage, Wake
 from engine.cluster.client import Client, ClientRequest
@@ -18,7 +18,6 @@ from engine.cluster.placement import Topology
 from engine.cluster.protocol import Protocol, changed_settings, first_settings, protocol_of
 from engine.cluster.workload import ArrivalDue, WorkloadGenerator
 from engine.kernel.copying import without
-from engine.kernel.distance import ends_of
 from engine.kernel.journal import Journal
 from engine.kernel.links import Faults, Groups
 from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
@@ -27,6 +26,7 @@ from engine.kernel.schedule import Schedule
 from engine.model import commands
 from engine.model.changes import ClientState, ClusterState, Fate, LinkState, PartitionState, ReplicasState
 from engine.model.datacenters import Datacenters, with_node, without_node
+from engine.model.distance import are_apart, ends_of
 from engine.model.outcomes import ProtocolError
 from engine.model.scenario import Scenario
 from engine.model.settings import named
@@ -129,7 +129,8 @@ class Cluster:
             actor.end()
 
     def _show_client(self, client: str) -> None:
-        state = ClientState(list(self.clients).index(client), self.clients[client].skew_us)
+        far_nodes = tuple(node for node in self.nodes if are_apart(self.network.ends, client, node))
+        state = ClientState(list(self.clients).index(client), self.clients[client].skew_us, far_nodes or UNSET)
         self._journal.show(self._schedule.now_us, client, state)
 
     def _show_replicas(self, keys: Iterable[str]) -> None:
@@ -394,8 +395,16 @@ class Cluster:
                     places[actor] = place
         self.network.places = places
         self.network.far_us = self.settings.far_us
-        self.network.distance_us = self.settings.across_us
-        self.network.ends = ends_of(list(self.nodes), list(self.clients)) if self.settings.across_us else {}
+        self.network.distance_us = self.settings.crossing_us()
+        self.network.ends = ends_of(list(self.nodes), list(self.clients)) if self.network.distance_us else {}
+
+    def _relocate(self) -> None:
+        """Locate the actors after a change, and show the clients if other nodes may be far from them now."""
+        ends_before = self.network.ends
+        self._locate()
+        if self.network.ends != ends_before:
+            for client in self.clients:
+                self._show_client(client)
 
     def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
         """Add the notes about changed settings."""
@@ -421,8 +430,12 @@ class Cluster:
                 self._note("gossip_runs", every_us=value)
             case "gossip_every_us":
                 self._note("gossip_by_hand")
+            case "timeout_us" if self.settings.crossing_us():
+                self._note("timeout_set_with_distance", timeout_us=value)
             case "timeout_us":
                 self._note("timeout_set", timeout_us=value)
+            case "distance_us":
+                self._note("distance_set", distance_us=value)
             case "latency":
                 self._note("latency_set", latency=value)
             case _ if isinstance(value, bool):
@@ -505,7 +518,7 @@ class Cluster:
             self._interrupt()
             settings = structs.replace(settings, earlier_operations=self.operations)
         self.settings = settings
-        self._locate()
+        self._relocate()
         self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
 
@@ -590,7 +603,7 @@ class Cluster:
         self._journal.gone(self._schedule.now_us, "node", name)
         self._note("node_gone", node=name)
         self.network.slow.pop(name, None)
-        self._locate()
+        self._relocate()
         self._show_faults()
 
     def __getstate__(self) -> dict[str, object]:

@@ -14,7 +14,6 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from engine.kernel.copying import without
-from engine.kernel.distance import End, are_apart, crossing_us
 from engine.kernel.journal import Journal
 from engine.kernel.latency import PROFILES, Leg, Profile, as_mixture, without_ties
 from engine.kernel.links import Links
@@ -22,6 +21,7 @@ from engine.kernel.rng import Streams
 from engine.kernel.schedule import DELIVERY, Schedule
 from engine.model.changes import Fate, MessageState
 from engine.model.datatypes import as_shown
+from engine.model.distance import End, are_apart, crossing_us
 from engine.model.units import Us
 from engine.model.values import Siblings, Version
 
@@ -68,10 +68,9 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
         record = as_shown(self.records)[-1]
         return record.value, record.version
 
-    @property
-    def only_reads(self) -> bool:
-        """Whether it's a request that stores nothing, which makes it quicker over a distance."""
-        return self.leg == "R"
+    def crossing_us(self, distance_us: Us) -> Us:
+        """Return how much longer it takes to the cluster's other end. No fault multiplies that."""
+        return crossing_us(distance_us, only_reads=self.leg == "R") if self.role == "request" else 0
 
     def objection(self) -> str | None:
         """Return the code for why a reply turns its request down, if it does."""
@@ -91,7 +90,8 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
 class Envelope(Struct, frozen=True, gc=False):
     """A message in flight. In the schedule, it is the event of its arrival.
 
-    ``slowdown`` is the factor of its slower end, at the time of sending.
+    ``slowdown`` is the factor of its slower end, at the time of sending. ``distance_us`` is the part of its latency
+    that comes from crossing the cluster.
     """
 
     id: str
@@ -101,6 +101,7 @@ class Envelope(Struct, frozen=True, gc=False):
     sent_us: Us
     due_us: Us
     slowdown: int = 1
+    distance_us: Us = 0
 
     def state(self, fate: Fate, earlier: MessageState | None = None) -> MessageState:
         """Return the message in the form that's shown. With an ``earlier`` state of it, that's several times faster."""
@@ -126,6 +127,7 @@ class Envelope(Struct, frozen=True, gc=False):
             body.objection() or UNSET,
             tuple(islice(carried, NAMED_KEYS_MAX)) if carried else UNSET,
             tuple(islice(requested, NAMED_KEYS_MAX)) if requested else UNSET,
+            self.distance_us or UNSET,
         )
 
 
@@ -188,10 +190,11 @@ class Network:
         self._sent += 1
         now_us = self._schedule.now_us
         slowdown = max(self.slow.get(source, 1), self.slow.get(target, 1)) if self.slow else 1
-        due_us = now_us + self._latency_us(source, target, body, slowdown)
+        distance_us = body.crossing_us(self.distance_us) if self.ends and are_apart(self.ends, source, target) else 0
+        due_us = now_us + self._latency_us(source, target, body, slowdown) + distance_us
 
         name = f"m{self._sent}"
-        envelope = Envelope(name, source, target, body, now_us, due_us, slowdown)
+        envelope = Envelope(name, source, target, body, now_us, due_us, slowdown, distance_us)
         if len(self._in_flight) + len(self._held) >= MESSAGES_MAX:
             self._record(envelope, "lost")
         else:
@@ -210,7 +213,7 @@ class Network:
     def redrawn_us(self, envelope: Envelope) -> Us:
         """Return when a message in flight would arrive with a new random latency. That's never in the past."""
         latency_us = self._latency_us(envelope.source, envelope.target, envelope.body, envelope.slowdown)
-        return max(envelope.sent_us + latency_us, self._schedule.now_us + 1)
+        return max(envelope.sent_us + latency_us + envelope.distance_us, self._schedule.now_us + 1)
 
     def _latency_us(self, source: str, target: str, body: Message, slowdown: int) -> Us:
         """Draw a message's latency."""
@@ -222,14 +225,7 @@ class Network:
         latency_ms = model.sample_ms(choice, quantile)
         if self.links.faulty or slowdown != 1 or self._has_sites or self.places:
             latency_ms = self._delayed_ms(latency_ms, source, target, body, slowdown)
-        latency_us = round(latency_ms * 1000) or 1  # No message arrives in the moment of its sending.
-        return latency_us + self._crossing_us(source, target, body) if self.ends else latency_us
-
-    def _crossing_us(self, source: str, target: str, body: Message) -> Us:
-        """Return what the cluster's distance adds. No fault multiplies it, so timeouts can allow for it."""
-        if body.role == "request" and are_apart(self.ends, source, target):
-            return crossing_us(self.distance_us, only_reads=body.only_reads)
-        return 0
+        return round(latency_ms * 1000) or 1  # No message arrives in the moment of its sending.
 
     def _delayed_ms(self, ms: float, source: str, target: str, body: Message, slowdown: int) -> float:
         """Add the effects of data centers, slow actors, and reordering to a latency."""

@@ -120,11 +120,15 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
 
 
 class ClientState(Struct, frozen=True, tag_field="kind", tag="client"):
-    """A client. ``place`` counts from 0. Its wall clock is ``skew_us`` ahead."""
+    """A client. ``place`` counts from 0. Its wall clock is ``skew_us`` ahead.
+
+    If the cluster has a distance, the ``far_nodes`` are at its other end. They're neighbors, in the order of places.
+    """
 
     kind: ClassVar[str] = "client"
     place: int
     skew_us: Us = 0
+    far_nodes: tuple[str, ...] | UnsetType = UNSET
 
 
 class Sibling(Struct, frozen=True, gc=False):
@@ -256,7 +260,8 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     ``count`` is the number of records, versions, or hashes in the message, or null if it has at most one record.
     ``bytes`` is its size as JSON. In Paxos, the ``version`` of a message is its ballot, except in a read's reply.
     A reply that turns a request down has a ``code`` for the reason. Gossip names the first 16 keys whose records it
-    has ``carried``, and those that it has ``requested``.
+    has ``carried``, and those that it has ``requested``. If it goes to the cluster's other end, it takes
+    ``distance_us`` longer.
     """
 
     kind: ClassVar[str] = "message"
@@ -276,6 +281,7 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     code: str | UnsetType = UNSET
     carried: tuple[str, ...] | UnsetType = UNSET
     requested: tuple[str, ...] | UnsetType = UNSET
+    distance_us: Us | UnsetType = UNSET
 
 
 class Answer(Struct, frozen=True, gc=False):

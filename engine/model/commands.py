@@ -69,6 +69,11 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     expected: str | None = None
     serial_level: SerialLevel | None = None
 
+    @property
+    def is_serial(self) -> bool:
+        """Whether the operation takes Paxos."""
+        return self.serial_level is not None or self.level in ("SERIAL", "LOCAL_SERIAL")
+
 
 NO_OPTIONS = Options()
 

@@ -11,6 +11,7 @@ from msgspec import Meta, Struct, structs
 
 from engine.model.datacenters import DATACENTERS_MAX, Datacenters
 from engine.model.datatypes import Merge
+from engine.model.distance import crossing_us
 from engine.model.operations import Datatype
 from engine.model.outcomes import Refused, validated
 from engine.model.units import DAY, HOUR, MS, SECOND, Us
@@ -204,10 +205,14 @@ class Settings(Struct, frozen=True, kw_only=True):
         """The settings n, w, and r."""
         return self.n, self.w, self.r
 
+    def crossing_us(self, *, only_reads: bool = False) -> Us:
+        """Return how much longer a request takes to the cluster's other end. Add it to any wait for the reply."""
+        return 0 if self.datacenters else crossing_us(self.distance_us, only_reads=only_reads)
+
     @property
-    def across_us(self) -> Us:
-        """The ``distance_us`` that is in effect. Data centers have ``far_us`` instead."""
-        return 0 if self.datacenters else self.distance_us
+    def election_timeout_us(self) -> Us:
+        """``failover_us``, and the time for a request for votes and the winner's heartbeat to cross the cluster."""
+        return self.failover_us + 2 * self.crossing_us() if self.failover_us else 0
 
 
 SETTINGS: dict[str, Any] = {field.name: field.type for field in structs.fields(Settings)}

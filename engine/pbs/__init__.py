@@ -6,6 +6,8 @@ Quorums", VLDB 2012, sections 3.1 (versions) and 4.1 (WARS).
 A write request takes W to reach a replica, and its acknowledgment takes A. A read request takes R, and its response
 takes S. All are independent. The write commits at the w-th acknowledgment. A read that starts t later uses the first r
 responses. It sees the write if the write reached one of these replicas before the read did.
+
+With a ``Distance``, the first client writes and the second one reads, as in the sandbox.
 """
 
 import math
@@ -20,8 +22,10 @@ from msgspec import Struct
 
 from engine.kernel.latency import PROFILES, Model, Profile
 from engine.kernel.rng import Streams
+from engine.model.distance import are_apart, crossing_us, ends_of
 from engine.model.outcomes import Refused
-from engine.model.settings import NODES_MAX
+from engine.model.settings import DISTANCE_MAX_US, NODES_MAX
+from engine.model.units import MS, Us
 
 TRIALS_MAX = 20_000_000
 AT_MAX_MS = 1_000_000_000
@@ -84,6 +88,24 @@ class QuorumStaleness(Struct, frozen=True):
     overlaps: bool
 
 
+class Distance(Struct, frozen=True):
+    """The setting ``distance_us``, in a cluster of ``nodes``. Each trial's key has n random ones as its replicas."""
+
+    distance_us: Us
+    nodes: int
+
+    def delays_ms(self) -> list[tuple[float, float]]:
+        """Return for each node how much longer the write takes to reach it, and how much longer the read does."""
+        nodes = [f"n{place + 1}" for place in range(self.nodes)]
+        ends = ends_of(nodes, ("writer", "reader"))
+        write_ms = crossing_us(self.distance_us, only_reads=False) / MS
+        read_ms = crossing_us(self.distance_us, only_reads=True) / MS
+        return [
+            (write_ms if are_apart(ends, "writer", node) else 0, read_ms if are_apart(ends, "reader", node) else 0)
+            for node in nodes
+        ]
+
+
 def staleness(
     profile: str | Profile,
     *,
@@ -93,6 +115,7 @@ def staleness(
     trials: int = 1_000_000,
     seed: int = 1,
     at_ms: Sequence[float] | None = (0, 10),
+    distance: Distance | None = None,
     progress: _Progress = lambda trials: None,
 ) -> Staleness:
     """Estimate the staleness of reads with the WARS model (Bailis et al., VLDB 2012).
@@ -111,8 +134,8 @@ def staleness(
     Raises:
         Refused: An argument is invalid ("unknown_latency" or "out_of_range").
     """
-    model = checked(profile, n, r, w, trials, seed, at_ms or ())
-    samples = _sample(model, n, [r], [w], trials, seed, progress)
+    model = checked(profile, n, r, w, trials, seed, at_ms or (), distance)
+    samples = _sample(model, distance, n, [r], [w], trials, seed, progress)
     visibility_ms = samples.visibility_ms(r, w)
     times = _curve_times_ms(visibility_ms) if at_ms is None else at_ms
     consistent = {str(at): bisect_right(visibility_ms, at) / trials for at in times}
@@ -128,12 +151,18 @@ def staleness(
 
 
 def cells(
-    profile: str | Profile, *, n: int = 3, trials: int = 50_000, seed: int = 1, progress: _Progress = lambda _: None
+    profile: str | Profile,
+    *,
+    n: int = 3,
+    trials: int = 50_000,
+    seed: int = 1,
+    distance: Distance | None = None,
+    progress: _Progress = lambda _: None,
 ) -> Iterator[QuorumStaleness]:
     """Yield the cell of every pair of r and w from 1 to n, sorted by r. Raises Refused like ``staleness``."""
-    model = checked(profile, n, 1, 1, trials, seed)
+    model = checked(profile, n, 1, 1, trials, seed, distance=distance)
     sizes = range(1, n + 1)
-    samples = _sample(model, n, sizes, sizes, trials, seed, progress)
+    samples = _sample(model, distance, n, sizes, sizes, trials, seed, progress)
     write_ms = {w: _quantile(sorted(samples.write_ms[w])) for w in sizes}
     for r in sizes:
         read_ms = _quantile(sorted(samples.read_ms[r]))
@@ -152,14 +181,24 @@ def k_staleness(n: int, r: int, w: int, k: int) -> float:
 
 
 def checked(
-    profile: str | Profile, n: int, r: int, w: int, trials: int, seed: int, at_ms: Sequence[float] = ()
+    profile: str | Profile,
+    n: int,
+    r: int,
+    w: int,
+    trials: int,
+    seed: int,
+    at_ms: Sequence[float] = (),
+    distance: Distance | None = None,
 ) -> Profile:
     """Return the latency profile. Raises Refused if an argument is invalid ("unknown_latency" or "out_of_range")."""
     model = profile if isinstance(profile, Profile) else PROFILES.get(str(profile))
     if model is None:
         raise Refused("unknown_latency", "profile", profiles=", ".join(PROFILES))
+    distance = distance or Distance(0, n)
     for field, value, low, high in (
         ("n", n, 1, NODES_MAX),
+        ("nodes", distance.nodes, n, NODES_MAX),
+        ("distance_us", distance.distance_us, 0, DISTANCE_MAX_US),
         ("r", r, 1, n),
         ("w", w, 1, n),
         ("trials", trials, 1, TRIALS_MAX),
@@ -186,16 +225,24 @@ class _Samples(Struct, frozen=True):
 
 
 def _sample(
-    model: Profile, n: int, rs: Sequence[int], ws: Sequence[int], trials: int, seed: int, progress: _Progress
+    model: Profile,
+    distance: Distance | None,
+    n: int,
+    rs: Sequence[int],
+    ws: Sequence[int],
+    trials: int,
+    seed: int,
+    progress: _Progress,
 ) -> _Samples:
     """Run all trials, in chunks. Only keep the results for the read quorums ``rs`` and the write quorums ``ws``."""
     seen_ms = {r: array("d") for r in rs}
     read_ms = {r: array("d") for r in rs}
     write_ms = {w: array("d") for w in ws}
     draw = Streams(seed).endless(("wars",)).__next__
+    delays_ms = distance.delays_ms() if distance and distance.distance_us else [(0.0, 0.0)] * n
     for start in range(0, trials, _CHUNK):
         count = min(_CHUNK, trials - start)
-        new_seen_ms, new_read_ms, new_write_ms = _simulate(model, n, count, draw)
+        new_seen_ms, new_read_ms, new_write_ms = _simulate(model, delays_ms, n, count, draw)
         for r in rs:
             seen_ms[r].extend(new_seen_ms[r - 1 :: n])
             read_ms[r].extend(new_read_ms[r - 1 :: n])
@@ -205,8 +252,12 @@ def _sample(
     return _Samples(seen_ms, read_ms, write_ms)
 
 
-def _simulate(model: Profile, n: int, trials: int, draw: Callable[[], float]) -> tuple[list[float], ...]:
+def _simulate(
+    model: Profile, delays_ms: list[tuple[float, float]], n: int, trials: int, draw: Callable[[], float]
+) -> tuple[list[float], ...]:
     """Simulate a write and a read many times, for all quorum sizes together.
+
+    ``delays_ms`` is from ``Distance.delays_ms``.
 
     Returns:
         Three lists of times in ms. Each has n values for each trial, for the quorum sizes from 1 to n:
@@ -219,12 +270,12 @@ def _simulate(model: Profile, n: int, trials: int, draw: Callable[[], float]) ->
     # The extra latency from each site to each replica.
     distances_ms = [[0.0 if other == site else model.far_ms for other in replica_sites] for site in range(model.sites)]
 
-    def round_trips(there: Model, back: Model) -> list[tuple[float, float]]:
+    def round_trips(there: Model, back: Model, crossings_ms: Sequence[float]) -> list[tuple[float, float]]:
         """Return when a request from a random site reaches each replica, and when its reply is back."""
         site = int(draw() * model.sites)
         trips: list[tuple[float, float]] = []
-        for distance_ms in distances_ms[site]:
-            arrival_ms = distance_ms + there.sample_ms(draw(), draw())
+        for distance_ms, crossing_ms in zip(distances_ms[site], crossings_ms, strict=True):
+            arrival_ms = distance_ms + crossing_ms + there.sample_ms(draw(), draw())
             reply_ms = arrival_ms + distance_ms + back.sample_ms(draw(), draw())
             trips.append((arrival_ms, reply_ms))
         return trips
@@ -232,9 +283,13 @@ def _simulate(model: Profile, n: int, trials: int, draw: Callable[[], float]) ->
     seen_ms: list[float] = []
     read_ms: list[float] = []
     write_ms: list[float] = []
+    write_delays_ms, read_delays_ms = zip(*delays_ms, strict=True)
     for _ in range(trials):
-        writes = round_trips(model.W, model.A)
-        reads = round_trips(model.R, model.S)
+        if len(delays_ms) > n:
+            shuffled = sorted(delays_ms, key=lambda _: draw())
+            write_delays_ms, read_delays_ms = zip(*shuffled[:n], strict=True)
+        writes = round_trips(model.W, model.A, write_delays_ms)
+        reads = round_trips(model.R, model.S, read_delays_ms)
         # For each replica: when its reply to the read is back, and the head start that the write needs to be in it.
         replies = [
             (reply_ms, write_arrival_ms - read_arrival_ms)

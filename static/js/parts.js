@@ -18,6 +18,7 @@ import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
 import { CONSOLE, onFirstView } from "./rooms/on_demand.js";
 import { Presentation } from "./rooms/presentation.js";
+import { DistanceSlider } from "./rooms/settings/distance.js";
 import { NodeCount } from "./rooms/settings/node_count.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
@@ -96,6 +97,7 @@ export function parts(app) {
     clients,
     new SettingsControls(app),
     new NodeCount(app),
+    new DistanceSlider(app),
     ...(document.getElementById("strategy") ? [new StrategySwitch(app)] : []),
     new WorkloadControls(app),
     new ActiveFaults(app),

@@ -702,11 +702,14 @@ export interface ClearCommand {
 
 /**
  * A client. `place` counts from 0. Its wall clock is `skew_us` ahead.
+ *
+ * If the cluster has a distance, the `far_nodes` are at its other end. They're neighbors, in the order of places.
  */
 export interface ClientState {
   readonly kind: "client";
   readonly place: number;
   readonly skew_us: number;
+  readonly far_nodes: readonly string[];
 }
 
 /**
@@ -2069,7 +2072,8 @@ export interface MerkleLeaf {
  * `count` is the number of records, versions, or hashes in the message, or null if it has at most one record.
  * `bytes` is its size as JSON. In Paxos, the `version` of a message is its ballot, except in a read's reply.
  * A reply that turns a request down has a `code` for the reason. Gossip names the first 16 keys whose records it
- * has `carried`, and those that it has `requested`.
+ * has `carried`, and those that it has `requested`. If it goes to the cluster's other end, it takes
+ * `distance_us` longer.
  */
 export interface MessageState {
   readonly kind: "message";
@@ -2089,6 +2093,7 @@ export interface MessageState {
   readonly code: string;
   readonly carried: readonly string[];
   readonly requested: readonly string[];
+  readonly distance_us: number;
 }
 
 /**

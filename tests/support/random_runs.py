@@ -51,6 +51,7 @@ SETTINGS: dict[str, Sequence[Any]] = {
     "timeout_us": (5 * MS, 50 * MS),
     "retries": (0, 1, 2),
     "latency": ("EVEN", "UNIFORM", "LNKD-DISK"),
+    "distance_us": (0, 0, 2_500, 10 * MS),
     "vnodes": (1, 16),
 }
 # Those that only Cassandra's protocol uses.

@@ -9,6 +9,7 @@ from engine.kernel.latency import PROFILES
 from engine.model.commands import Configure
 from engine.model.outcomes import Refused
 from engine.model.settings import named
+from engine.pbs import Distance
 from engine.pbs import staleness as measure
 from webapp.cli.console import ProgressBar, fail, json_option, warn
 from webapp.cli.options import refusal_of_option, seed_option, takes_settings
@@ -48,8 +49,8 @@ def staleness(
     \b
       quorumscope staleness --latency LNKD-DISK --n 3 --w 1 --r 1 --at 0,5,10,50
     """
-    if unused := [name for name in named(settings) if name not in ("n", "w", "r", "latency")]:
-        fail(f"--set {unused[0]}: The model only has the settings n, w, r, and latency.")
+    if unused := [name for name in named(settings) if name not in ("n", "w", "r", "latency", "distance_us")]:
+        fail(f"--set {unused[0]}: The model only has the settings n, w, r, latency, and distance_us.")
     if profile:
         warn("--profile is deprecated. Use --latency.")
     profile = settings.latency or profile or "LNKD-DISK"
@@ -59,6 +60,7 @@ def staleness(
     if nodes and nodes < n:
         fail(f"--nodes: n = {n} needs at least {n} nodes.")
     seed = 1 if seed is None else seed
+    distance = Distance(settings.distance_us or 0, nodes or n)
 
     texts = [text.strip() for text in at.split(",")]
     try:
@@ -67,7 +69,17 @@ def staleness(
         fail(f"--at {at!r}: expected numbers of milliseconds, separated by commas")
     try:
         with ProgressBar("Trials", trials) as progress:
-            result = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
+            result = measure(
+                profile,
+                n=n,
+                r=r,
+                w=w,
+                trials=trials,
+                seed=seed,
+                at_ms=times,
+                distance=distance,
+                progress=progress.advance,
+            )
     except Refused as refused:
         field = {"at_ms": "at", "profile": "latency"}.get(refused.field or "", refused.field)
         fail(refusal_of_option(Refused(refused.code, field, **refused.facts)))

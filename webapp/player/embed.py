@@ -267,7 +267,8 @@ def _reaction_time_us(run: Run) -> Us:
     cluster = next(state for state in states if isinstance(state, ClusterState))
     has_hints = any(isinstance(state, HintState) for state in states)
     handoff_us = cluster.handoff_every_us if has_hints else 0
-    return max(handoff_us, cluster.gossip_every_us, _TIMEOUTS_PER_ELECTION * cluster.failover_us)
+    election_us = _TIMEOUTS_PER_ELECTION * cluster.election_timeout_us
+    return max(handoff_us, cluster.gossip_every_us, election_us)
 
 
 def _is_busy(run: Run) -> bool:

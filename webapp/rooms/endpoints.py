@@ -5,8 +5,10 @@ from typing import Annotated
 from msgspec import Meta
 
 from engine.model.inspection import Inspection, RingWalk
+from engine.model.settings import DISTANCE_MAX_US, Count
 from engine.model.units import Us
 from engine.model.values import Key
+from engine.pbs import Distance
 from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Moment
 from webapp.runs import jobs
@@ -52,6 +54,8 @@ class StalenessArguments(Arguments, frozen=True):
     n: Copies = 3
     r: Copies = 1
     w: Copies = 1
+    distance_us: Annotated[Us, Meta(ge=0, le=DISTANCE_MAX_US)] = 0
+    nodes: Count | None = None
     trials: Annotated[int, Meta(ge=1, le=TRIALS_MAX)] = 20_000
     seed: Seed = 1
     room: Annotated[str, Meta(max_length=32)] | None = None
@@ -105,7 +109,10 @@ def staleness(call: ApiCall, query: StalenessArguments) -> JobStream[jobs.Predic
 
     def job() -> jobs.PredictStaleness:
         row, entries = readable_log(call, query.room) if query.room is not None else (None, [])
-        return jobs.PredictStaleness(query.latency, query.n, query.r, query.w, query.trials, query.seed, row, entries)
+        distance = Distance(query.distance_us, query.nodes or query.n)
+        return jobs.PredictStaleness(
+            query.latency, query.n, query.r, query.w, query.trials, query.seed, row, entries, distance
+        )
 
     return JobStream(job)
 

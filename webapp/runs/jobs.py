@@ -10,7 +10,7 @@ from engine.checks.stale_reads import LiveStaleReads
 from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from engine.model.units import Us
-from engine.pbs import QuorumStaleness, cells, checked, staleness
+from engine.pbs import Distance, QuorumStaleness, cells, checked, staleness
 from webapp.runs import replay
 from webapp.runs.commands import Pace
 from webapp.runs.replay import numbering_refusals, unpack
@@ -151,10 +151,11 @@ class PredictStaleness(Job, frozen=True):
     seed: int = 1
     row: RoomRow | None = None
     entries: Sequence[Entry] = ()
+    distance: Distance | None = None
 
     def run(self, emit: Emit[TrialProgress | MapCells | StalenessCurve | MeasuredReads]) -> StalenessEnd:
         try:
-            checked(self.latency, self.n, self.r, self.w, self.trials, self.seed)
+            checked(self.latency, self.n, self.r, self.w, self.trials, self.seed, distance=self.distance)
         except Refused as refused:
             field = "latency" if refused.field == "profile" else refused.field
             raise Refused(refused.code, field, **refused.facts) from None
@@ -168,7 +169,9 @@ class PredictStaleness(Job, frozen=True):
             emit(TrialProgress(round(done / trials_total, 4)))
 
         # Start with the map: it's fast, and already gives a rough answer.
-        for cell in cells(self.latency, n=self.n, trials=map_trials, seed=self.seed, progress=progress):
+        for cell in cells(
+            self.latency, n=self.n, trials=map_trials, seed=self.seed, distance=self.distance, progress=progress
+        ):
             emit(MapCells([cell]))
         prediction = staleness(
             self.latency,
@@ -178,6 +181,7 @@ class PredictStaleness(Job, frozen=True):
             trials=self.trials,
             seed=self.seed,
             at_ms=None,
+            distance=self.distance,
             progress=progress,
         )
         curve = [(float(at_ms), share, prediction.margin[at_ms]) for at_ms, share in prediction.consistent_at.items()]

@@ -13,7 +13,7 @@ from engine.model.changes import ClusterState, Thresholds
 from engine.model.commands import OperationCommand, Options
 from engine.model.operations import OPERATION_TYPES, writes
 from engine.model.outcomes import Refused
-from engine.model.settings import Settings
+from engine.model.settings import ROUNDS_MAX, Settings
 from engine.model.units import MS, Us
 from engine.model.values import Level, Siblings
 from engine.protocols.cassandra.coordinator import CassandraCoordinator
@@ -42,6 +42,12 @@ class Driver(CoordinatorClient):
     def nodes_for(self, request: Request) -> Sequence[str]:
         home = self.host.datacenter
         return [node for node in self.host.members if not home or node in home.nodes]
+
+    def rounds_max(self, request: Request) -> int:
+        """Allow for Paxos, and for a speculative retry."""
+        if request.options.is_serial:
+            return ROUNDS_MAX
+        return super().rounds_max(request) + (1 if request.settings.speculate_after_us else 0)
 
     def check(self, command: OperationCommand) -> None:
         """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite).

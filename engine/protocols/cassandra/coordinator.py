@@ -25,7 +25,6 @@ from engine.protocols.paxos import Proposer
 from engine.protocols.quorum.coordinator import Coordinator
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.operation import Phase, QuorumOperation
-from engine.protocols.quorum.request import AttemptTimeout
 from engine.protocols.tally import Quorum, Tally
 
 
@@ -91,8 +90,7 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
 
     def on_client_request(self, client: str, request: ClientRequest) -> None:
         """Leave compare-and-set and serial reads to the node's proposer."""
-        options = request.options
-        if options and (options.serial_level or options.level in ("SERIAL", "LOCAL_SERIAL")):
+        if request.options and request.options.is_serial:
             self.host.role(Proposer).begin(client, request)
         else:
             super().on_client_request(client, request)
@@ -157,13 +155,12 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
     def _impossible(self, operation: LevelOperation) -> None:
         """Wait for the timeout. If a replica refuses the connection, Cassandra keeps trying to connect."""
 
-    def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
+    def time_out(self, operation: LevelOperation) -> None:
         """Keep hints for a write's silent replicas first, because at ANY, that makes it OK."""
-        operation = self.operations[timer.operation]
         if operation.phase == "put":
             self._keep_hints(operation, operation.tally.silent)
         if operation.pending:
-            super().on_attempt_timeout(timer)
+            super().time_out(operation)
 
     def conclude(self, operation: LevelOperation, code: str) -> None:
         """Conclude an operation. A write at ANY can't fail, even if no node has it or a hint (StorageProxy.mutate)."""

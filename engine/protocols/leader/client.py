@@ -3,6 +3,9 @@
 from engine.cluster import Client, ClientReply, ClientRequest, Request
 from engine.protocols.sessions import SessionRPC
 
+# About as many round trips fit into the sandbox's timeout.
+APPENDS_MAX = 3
+
 
 class LeaderClient(SessionRPC):
     """A client that remembers who leads. A follower tells it, if it asks the wrong node."""
@@ -24,6 +27,11 @@ class LeaderClient(SessionRPC):
 
     def may_ask_anyone(self, request: Request) -> bool:
         return request.type.reads and (request.settings.follower_reads or request.asks_one)
+
+    def rounds_max(self, request: Request) -> int:
+        """Allow for a follower whose log doesn't fit, as after a failover. The leader then sends it earlier entries."""
+        needs_followers = request.writes or request.settings.confirmed_reads
+        return APPENDS_MAX if needs_followers else 0
 
     def on_client_reply(self, node: str, reply: ClientReply) -> None:
         request = self.requests.get(reply.operation)

@@ -5,6 +5,7 @@ from typing import NamedTuple, TypeAlias
 from msgspec import Struct
 
 from engine.cluster import Message, Node, Storage
+from engine.model.units import Us
 from engine.model.values import Record, Version
 
 
@@ -87,6 +88,11 @@ class Append(Message, frozen=True, gc=False, kw_only=True):
     def shown(self) -> tuple[str | None, Version | None]:
         records = [entry.record for entry in self.entries if entry.key]
         return (records[-1].value, records[-1].version) if records else (None, None)
+
+    def crossing_us(self, distance_us: Us) -> Us:
+        """Don't delay the news of a new leader. Far followers would send clients to the old one, which fails them."""
+        is_announcement = not self.entries and self.after != self.ballot
+        return 0 if is_announcement else distance_us
 
 
 class AppendReply(Message, frozen=True, gc=False, kw_only=True):

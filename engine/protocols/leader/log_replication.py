@@ -148,7 +148,7 @@ class Leadership(Role):
         self._last_ok = ()
 
     def configured(self, before: Settings) -> None:
-        if before.failover_us != self.host.settings.failover_us and self.host.up:
+        if before.election_timeout_us != self.host.settings.election_timeout_us and self.host.up:
             self.restart_timer()
         if self._is_reconfiguring and self.confirmations.epoch != self.host.placements[-1].epoch:
             self._collect_confirmations()
@@ -201,8 +201,9 @@ class Leadership(Role):
         if failover_us and self.role == "leader":
             self.out.wake_after(max(1, failover_us // HEARTBEATS), HeartbeatDue())
         elif failover_us:
+            timeout_us = self.host.settings.election_timeout_us
             # Nodes wait for different times, so that they rarely become candidates together.
-            self.out.wake_within(failover_us, failover_us, ElectionDue(), "election")
+            self.out.wake_within(timeout_us, timeout_us, ElectionDue(), "election")
 
     @handles(HeartbeatDue)
     def on_heartbeat_due(self, timer: HeartbeatDue) -> None:
@@ -263,10 +264,9 @@ class Leadership(Role):
         invocation = request.invocation(client, host.settings, now_us)
         records = host.storage.records.get(request.key, ())
         read = LeaderOperation(*invocation, records=records, length=len(log), tally=tally)
-        self._waiting[read.id] = read
 
         self.out.note("leader_confirms", node=host.id, operation=read.id, needed=tally.needed)
-        self.out.wake_after(read.settings.timeout_us, LeaderTimeout(read.id))
+        self._wait(read)
         for node in self.others:
             self._send_log(node, read.id)
         read.acknowledge(host.id, now_us)
@@ -315,8 +315,7 @@ class Leadership(Role):
         quorums = [Quorum(placement.members, min(own_w or placement.w, placement.n)) for placement in host.placements]
         write = LeaderOperation(*invocation, records=(record,), length=len(self._log), tally=Tally(tuple(quorums)))
         self._note_record("leader_accepts", request.key, record, needed=write.tally.needed)
-        self._waiting[write.id] = write
-        self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))
+        self._wait(write)
 
         for node in self.others:
             self._send_log(node)
@@ -325,6 +324,12 @@ class Leadership(Role):
         write.acknowledge(host.id, now_us)
         if not self._settle(write):
             write.show_at(host)
+
+    def _wait(self, operation: LeaderOperation) -> None:
+        """Wait for the followers, until the operation times out."""
+        self._waiting[operation.id] = operation
+        operation.extension_us = operation.settings.crossing_us()
+        self.out.wake_after(operation.settings.timeout_us, LeaderTimeout(operation.id))
 
     def _note_record(self, code: str, key: str, record: Record, **facts: int) -> None:
         node = self.host.id
@@ -347,7 +352,9 @@ class Leadership(Role):
 
     @handles(LeaderTimeout)
     def on_leader_timeout(self, timer: LeaderTimeout) -> None:
-        self._conclude(self._waiting[timer.operation], "timeout")
+        operation = self._waiting[timer.operation]
+        if not operation.extends(timer, self.out):
+            self._conclude(operation, "timeout")
 
     # The log, on the leader
 
@@ -400,6 +407,8 @@ class Leadership(Role):
         if not reply.accepted:
             self._sent[source] = reply.matched
             self._send_log(source)
+            for operation in self._waiting.values():
+                operation.extension_us += self.host.settings.crossing_us()
             return
         self._matched[source] = max(self._matched.get(source, 0), reply.matched)
         self.confirmations.add(source, reply.epoch)

@@ -14,8 +14,8 @@ from msgspec import UNSET, field, structs
 
 from engine.cluster import ClientRequest, Invocation, Node, OperationRole, Timer, handles, handles_refusal
 from engine.model.changes import Answer, AnswerState, CoordinationState, Fact
-from engine.model.settings import Settings
-from engine.model.units import MS, SECOND
+from engine.model.settings import ROUNDS_MAX, Settings
+from engine.model.units import MS, SECOND, Us
 from engine.model.values import Level, Record, ReplyKind, Siblings, Step, Version
 from engine.protocols.levels import (
     LevelTally,
@@ -187,7 +187,9 @@ class Proposer(OperationRole):
         elif self._is_unavailable(transaction, transaction.serial_level):
             self.conclude(transaction, "unavailable")
         else:
-            self.out.wake_after(transaction.settings.timeout_us, TransactionTimeout(transaction.id))
+            # Rivals can make it begin again any number of times, so it can't get an extension for every round.
+            timeout_us = transaction.settings.timeout_us + ROUNDS_MAX * transaction.settings.crossing_us()
+            self.out.wake_after(timeout_us, TransactionTimeout(transaction.id))
             self.prepare(transaction)
 
     def prepare(self, transaction: Transaction) -> None:
@@ -223,7 +225,11 @@ class Proposer(OperationRole):
         transaction.proposal = committed
         self._begin_round(transaction, "catch_up", Tally((Quorum(behind, len(behind)),)))
         patience_us = max(ROUND_TRIP_US, transaction.settings.timeout_us // CATCH_UPS_MAX)
-        self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round))
+        self._end_round_after(patience_us, transaction)
+
+    def _end_round_after(self, patience_us: Us, transaction: Transaction) -> None:
+        crossing_us = self.host.settings.crossing_us()
+        self.out.wake_after(patience_us + crossing_us, RoundDue(transaction.id, transaction.round))
 
     def _has_expired(self, proposal: Proposal) -> bool:
         """Return True after the grace period. Storing the record again could bring a deleted value back.
@@ -356,7 +362,7 @@ class Proposer(OperationRole):
         transaction.begin_round(step, tally)
         patience_us = transaction.settings.speculate_after_us
         if patience_us and step in ("read", "repair"):
-            self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round))
+            self._end_round_after(patience_us, transaction)
         records = transaction.proposal.records
         name = "propose_nothing" if step == "propose" and not records else step
         self.note("paxos", transaction, step=name, value=records[-1].value if records else "", needed=tally.needed)

@@ -106,6 +106,18 @@ class CoordinatorClient(CausalClient, SessionRPC):
             command = structs.replace(command, timestamp_us=self._timestamp_us)
         super().begin(operation, command)
 
+    def rounds_max(self, request: Request) -> int:
+        """Count the rounds that the settings call for. With sloppy quorums, any other node may be asked after those."""
+        settings = request.settings
+        if request.writes:
+            rounds = 2 if settings.versions == "ask" or request.type.compares else 1
+        else:
+            rounds = 2 if settings.read_repair == "blocking" else 1
+            if settings.session != "none":
+                rounds += 1
+        fallbacks = len(self.host.members) - settings.n if settings.sloppy else 0
+        return rounds + fallbacks
+
     def is_bound(self, request: Request) -> bool:
         """Return True if a retry has to go to the same coordinator."""
         return request.type.writes and not _is_increment(request)

@@ -191,9 +191,12 @@ class QuorumRequest(MergingRole, Generic[Op]):
         for node in nodes:
             replica = operation.tally.fallback_for.get(node)
             self.out.send(node, operation.request(replica) if replica else plain_request)
-        patience_us = self.patience_us(operation)
-        if nodes and patience_us:
-            self.out.wake_after(patience_us, SuspectDue(operation.id, operation.round, nodes))
+        if not nodes:
+            return
+        crossing_us = self.host.settings.crossing_us(only_reads=plain_request.leg == "R")
+        operation.extension_us += crossing_us
+        if patience_us := self.patience_us(operation):
+            self.out.wake_after(patience_us + crossing_us, SuspectDue(operation.id, operation.round, nodes))
 
     def patience_us(self, operation: Op) -> Us:
         """Return how long the current round waits for a node before ``replace``. 0: until it times out."""
@@ -392,8 +395,12 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     @handles(AttemptTimeout)
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
-        """Fail if no retry is left. Otherwise, ask every replica that hasn't answered positively."""
         operation = self.operations[timer.operation]
+        if not operation.extends(timer, self.out):
+            self.time_out(operation)
+
+    def time_out(self, operation: Op) -> None:
+        """Fail if no retry is left. Otherwise, ask every replica that hasn't answered positively."""
         if operation.attempt > operation.settings.retries:
             self.conclude(operation, "timeout")
             return

@@ -634,8 +634,9 @@ for (const fault of ["cut", "lost", "down", "frozen"])
     [source, target].some((id) => seen.ids(isBehind).includes(id));
 for (const cause of ["held", "left_out", "nothing", "early", "known", "skipped"])
   CLAIMS[`caption.round.why.${cause}`] = ({ node }, seen) => isBehind(seen.node(node));
-const NOT_DRAWN = "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped switched";
-for (const code of NOT_DRAWN.split(" ")) CLAIMS[`note.${code}`] = notDrawn;
+const NOT_DRAWN = `settings setting gossip_runs copies_set timeout_set timeout_set_with_distance distance_set latency_set
+  skewed time_skipped switched`;
+for (const code of NOT_DRAWN.split(/\s+/)) CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
 
 const NODE = "n\\d+";

@@ -62,8 +62,7 @@ export class Staleness {
       card.hidden = card.id === "no-staleness" ? hasModel : !hasModel;
     }
     if (!hasModel) return;
-    const { latency, n, r, w, strategy, write_to, read_from } = cluster;
-    const settingsKey = [latency, n, r, w, strategy, write_to, read_from].join();
+    const settingsKey = `${modelQuery(cluster)} ${describe(cluster)}`;
     if (settingsKey !== this.settingsKey) {
       const isFirst = this.settingsKey === "";
       this.settingsKey = settingsKey;
@@ -113,9 +112,9 @@ export class Staleness {
    * Show each line of the server's answer, and throw its refusal.
    *  @param {ClusterState} cluster  @param {AbortSignal} signal
    */
-  async streamModel({ latency, n, r, w }, signal) {
-    const trials = String(Math.round(SAMPLES / n));
-    const query = new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials });
+  async streamModel(cluster, signal) {
+    const { n } = cluster;
+    const query = modelQuery(cluster);
     /** @type {QuorumStaleness[]} */
     const cells = [];
     for await (const line of lines(`staleness?${query}`, { signal })) {
@@ -168,6 +167,8 @@ export class Staleness {
     if (!cluster || cells.length !== cluster.n ** 2) return;
     const map = heatMap(cells, cluster, (quorums) => void app.actions.configure(quorums));
     show(map, byId("staleness-map", HTMLElement));
+    const isAlwaysFresh = cluster.n > 1 && cells.every(({ fresh }) => fresh === 1);
+    byId("map-all-fresh", HTMLElement).hidden = !isAlwaysFresh || cluster.datacenters.length > 0;
   }
 
   /** Draw the curve, and show its value at the slider's position. */
@@ -216,10 +217,35 @@ export class Staleness {
   }
 }
 
+/** Data centers replace the distance, and the model doesn't have them. @param {ClusterState} cluster */
+const distanceOf = ({ distance_us, datacenters }) => (datacenters.length ? 0 : distance_us);
+
+/** Return the settings that the model has. @param {ClusterState} cluster */
+function modelQuery(cluster) {
+  const { latency, n, r, w, nodes } = cluster;
+  const distance_us = distanceOf(cluster);
+  const settings = { latency, n, r, w, ...(distance_us && { distance_us, nodes }), trials: Math.round(SAMPLES / n) };
+  return new URLSearchParams(Object.entries(settings).map(([name, value]) => [name, String(value)]));
+}
+
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
 function describe(cluster) {
-  const { n, r, w, latency, write_to, read_from } = cluster;
-  const about = t("staleness.about", { n, r, w, latency: textOr(`setting.latency.is_${latency}`, latency) });
-  if (protocolOf(cluster).has_leader) return `${about} ${t("staleness.led")}`;
-  return write_to === "all" && read_from === "all" ? about : `${about} ${t("staleness.not_all")}`;
+  const { n, r, w, nodes, latency } = cluster;
+  const distance_us = distanceOf(cluster);
+  const sentences = [
+    t("staleness.about", { n, r, w, latency: textOr(`setting.latency.is_${latency}`, latency) }),
+    distance_us && t("staleness.distance", { distance_us }),
+    distance_us && n < nodes && t("staleness.any_key"),
+    difference(cluster),
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+/** Return the most important thing that the model leaves out, if any. @param {ClusterState} cluster */
+function difference(cluster) {
+  const { has_leader, has_coordinator } = protocolOf(cluster);
+  if (has_leader) return t("staleness.led");
+  if (cluster.datacenters.length > 1) return t("staleness.no_datacenters");
+  if (cluster.write_to !== "all" || cluster.read_from !== "all") return t("staleness.not_all");
+  return has_coordinator && distanceOf(cluster) ? t("staleness.coordinated") : "";
 }

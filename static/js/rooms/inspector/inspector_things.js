@@ -23,7 +23,7 @@ import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
 import { hasLeaderQuorum, hasSiblings, highestName, protocolOf, uses } from "../../lib/protocols.js";
 import { announced, facts, more, table, unlessTyped } from "../../lib/templates.js";
-import { clientName, dataText, milliseconds, t } from "../../lib/words.js";
+import { clientName, dataText, milliseconds, t, withClientNames } from "../../lib/words.js";
 import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { recordStandings } from "../../model/node_cards.js";
@@ -106,7 +106,7 @@ function messageDetails(card, view, thing) {
   const { timeline, at_us, selection } = view;
   const state = timeline.at("message", thing.id, at_us);
   if (!state) return null;
-  const { type, operation, source, target, fate, due_us, bytes } = state;
+  const { type, operation, source, target, fate, due_us, bytes, distance_us } = state;
   const versions = timeline.versions("message", thing.id);
   // When a held message is released, its `sent_us` moves forward. So take the time from the first version.
   const { sent_us } = versions[0].fields;
@@ -121,6 +121,10 @@ function messageDetails(card, view, thing) {
         { name: t("inspector.sent"), text: at(sent_us) },
         { name: t("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
         { name: t("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
+        {
+          name: t("inspector.distance"),
+          text: distance_us ? t("inspector.distance_adds", withClientNames({ distance_us, source, target })) : "",
+        },
         { name: t("inspector.size"), text: t("inspector.size_bytes", { bytes }) },
         {
           name: t("inspector.operation"),
