@@ -21,7 +21,7 @@ RESULTS_MIN = 4
 SAMPLE_MIN = 10
 
 
-class Request(Struct, eq=False):
+class TimedRequest(Struct, eq=False):
     """A request that has begun. A stale read has missed the write that began at ``missed_us``, if that's the latest."""
 
     is_read: bool
@@ -57,7 +57,7 @@ def added(counts: Counts, result: Result, amount: int) -> Counts:
     return structs.replace(counts, **{result: getattr(counts, result) + amount})
 
 
-def phase_of(request: Request, phases: Sequence[Phase]) -> Phase:
+def phase_of(request: TimedRequest, phases: Sequence[Phase]) -> Phase:
     """Return the phase that a finished request counts for. The phases are in order."""
     chosen = phases[0]
     for phase in phases[1:]:
@@ -66,7 +66,7 @@ def phase_of(request: Request, phases: Sequence[Phase]) -> Phase:
     return chosen
 
 
-def _is_explained_by(phase: Phase, request: Request, before: Phase) -> bool:
+def _is_explained_by(phase: Phase, request: TimedRequest, before: Phase) -> bool:
     """Return True if a request counts for a phase that began before its end, and not for an earlier one."""
     change = phase.difference
     only_helps = change.helps and not change.harms
@@ -94,6 +94,7 @@ def effect_of(
         failures=failures,
         outcome=_outcome(described),
         obstacle=obstacle,
+        others_succeed=failures in ("writes", "reads") and writes.succeeded + reads.succeeded > 0,
         has_stale_reads=reads.stale > 0,
         was_early=reads.stale > 0 and phase.were_early,
         sample=sample if sample and sample.total >= SAMPLE_MIN else None,

@@ -156,8 +156,10 @@ class LiveReadReports:
         write_ids = [write_id for write_id in dict.fromkeys(candidates) if write_id in self._writes]
         compared = [self._compare(finished, read, write_id) for write_id in write_ids]
         lacking = compared[0].lacking if compared and compared[0].write == missed_write else {}
-        replied_us = min((read.reply_us(node) for node in lacking), default=UNSET)
-        report = ReadReportState(tuple(compared), self._stale_reads.already_read(finished) or UNSET, replied_us)
+        report = ReadReportState(tuple(compared), self._stale_reads.already_read(finished) or UNSET)
+        if lacking:
+            first = min(lacking, key=read.reply_us)
+            report = structs.replace(report, replied_by=first, replied_us=read.reply_us(first))
         return [report, stale] if stale else [report]
 
     def _was_among_replies(self, write_id: str, read: _ReportedRead) -> bool:

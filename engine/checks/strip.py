@@ -7,7 +7,7 @@ from msgspec import Struct, structs
 
 from engine.checks import conditions
 from engine.checks.conditions import Difference, LiveConditions
-from engine.checks.phases import Phase, Request, added, effect_of, is_refuted, phase_of
+from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_refuted, phase_of
 from engine.checks.stale_copies import StaleCopies
 from engine.cluster import has_siblings
 from engine.model.changes import (
@@ -159,7 +159,7 @@ class _Counted(Struct, eq=False):
         was_early: Whether it got a reply from a node that the write it missed hadn't reached yet.
     """
 
-    request: Request
+    request: TimedRequest
     first_bar: str | None
     phase: Phase | None = None
     bar: str | None = None
@@ -425,7 +425,7 @@ class _Strip:
 
     def _begin_request(self, operation: str, state: OperationState) -> None:
         self._forget_old_parts()
-        counted = self._in_progress[operation] = _Counted(Request(reads(state.type), self.now_us), self._bar)
+        counted = self._in_progress[operation] = _Counted(TimedRequest(reads(state.type), self.now_us), self._bar)
         if self._bar is None:
             self._show(operation, MarkState(counted.request.is_read, self.now_us))
         if not counted.request.is_read:

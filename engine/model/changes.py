@@ -606,12 +606,14 @@ class ReadReportState(Struct, frozen=True, gc=False, tag_field="kind", tag="read
 
     ``writes`` has the one that it missed, the one that it returned, the newest one that was OK before it began, and
     the latest ones since the previous read. If it goes backward, an earlier read had returned ``already_read``.
-    If it has missed a write, ``replied_us`` is when the first node replied without it. That moment shows the cause.
+    If it has missed a write, the node ``replied_by`` was the first to reply without it, at ``replied_us``. That moment
+    shows the cause.
     """
 
     kind: ClassVar[str] = "read_report"
     writes: tuple[ComparedWrite, ...]
     already_read: str | UnsetType = UNSET
+    replied_by: str | UnsetType = UNSET
     replied_us: Us | UnsetType = UNSET
 
 

@@ -200,13 +200,15 @@ class Effect(Struct, frozen=True):
     """What a phase has cost so far, without a number that keeps changing.
 
     ``failures`` says which requests didn't succeed: one, some, or all writes, all reads, or all of both. Each of these
-    got FAIL, or each got UNKNOWN, or they're ``mixed``. If a stale read ``was_early``, the write hadn't reached the
-    nodes that replied. ``sample`` has the reads of the phase's last fast-forward.
+    got FAIL, or each got UNKNOWN, or they're ``mixed``. If all writes or all reads fail, ``others_succeed`` says
+    whether any of the other kind does. If each stale read ``was_early``, the write hadn't reached the nodes that
+    replied. ``sample`` has the reads of the phase's last fast-forward.
     """
 
     failures: Literal["none", "one", "some", "writes", "reads", "all"]
     outcome: Literal["fail", "unknown", "mixed"] | None
     obstacle: Obstacle | None
+    others_succeed: bool
     has_stale_reads: bool
     was_early: bool
     sample: Counts | None

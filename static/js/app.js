@@ -119,16 +119,19 @@ import { isFolded, toast } from "./lib/dom.js";
 import { Loop } from "./lib/loop.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
-import { hasChanged, sceneAt } from "./model/scene.js";
+import { speedupAt } from "./model/pacing.js";
+import { hasBars, hasChanged, latestPhase, sceneAt, stillBefore } from "./model/scene.js";
 
 const EVERY_MS = 120;
 /** Shortest time between two draws of a part in a row that isn't expanded. */
 const HIDDEN_MS = 300;
 /**
- * Shortest time between two scenes while things move: usually, while operations follow each other quickly, and with too
- * many messages to follow one. No one could read faster changes. Messages still move in every frame.
+ * Shortest time between two scenes while things move: usually, and with too many messages to follow one. No one
+ * could read faster changes. Messages still move in every frame.
  */
-export const SCENE_MS = { calm: 30, rushing: 250, crowded: 500 };
+export const SCENE_MS = { calm: 30, crowded: 500 };
+/** While requests are too fast to follow, the stage shows a still of one of them for this long. */
+const STILL_SHOWN_MS = 1000;
 /** Frames continue this long after the last change, so that parts that update less often can catch up. */
 const STILL_MS = 600;
 /** Commands that only move the clock. */
@@ -144,6 +147,17 @@ export function everyMsIn(element) {
 /** Return the view of the cluster that the selected thing is in. @param {View} view @returns {View} */
 export function selectedSide(view) {
   return view.selection.thing?.isOther ? { ...view, ...view.other } : view;
+}
+
+/**
+ * Return that view, as of the end of the selected read if the stage shows the earlier moment that made it stale.
+ * @param {View} view @returns {View}
+ */
+export function explainedSide(view) {
+  const side = selectedSide(view);
+  const id = view.selection.thing?.id ?? "";
+  if (side.timeline.at("read_report", id, Infinity)?.replied_us !== view.at_us) return side;
+  return { ...side, at_us: side.timeline.changedAt("read_report", id, Infinity) };
 }
 
 export class App {
@@ -251,6 +265,11 @@ export class App {
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     /** Whether the page went back in time for an explanation, and returns when that's closed. */
     this.isRevisiting = false;
+    /** The right end of the strip, while it's held for a look at the past. @type {number | null} */
+    this.heldStrip_us = null;
+    /** The still on the stage, since when it's shown, and what the moment on screen was then. */
+    this.still = { at_us: 0, wall_ms: -Infinity, chosen_us: 0 };
+    playhead.speedupAt = (at_us) => speedupAt(this.run.at(at_us).timeline, at_us);
     selection.onChange((thing) => {
       if (this.isRevisiting && thing?.kind !== "operation") {
         this.isRevisiting = false;
@@ -327,17 +346,20 @@ export class App {
   }
 
   /**
-   * Explain an operation with the cluster as it was then, if its nodes have stored something else since.
+   * Explain an operation with the cluster as it was then, if its nodes have stored something else since. For a stale
+   * read, that's when a node answered it.
    * @param {string} id
    * @param {boolean} isOther in the comparison cluster
    */
   revisit(id, isOther) {
     const timeline = (isOther && this.other?.timeline) || this.timeline;
     const operation = timeline.at("operation", id, Infinity);
-    const ended_us = operation?.responded_us ?? Infinity;
-    if (operation && this.playhead.isLive && hasChanged(timeline, operation.key, ended_us, this.playhead.now())) {
+    const then_us = timeline.at("read_report", id, Infinity)?.replied_us ?? operation?.responded_us ?? Infinity;
+    const isMovingOn = timeline.at("strip", "strip", Infinity) !== null && then_us < Infinity;
+    const isOutdated = operation && (isMovingOn || hasChanged(timeline, operation.key, then_us, this.playhead.now()));
+    if (isOutdated && this.playhead.isLive) {
       this.isRevisiting = true;
-      this.playhead.seek(ended_us);
+      this.playhead.seek(then_us);
     }
     this.explain(id, isOther);
   }
@@ -429,15 +451,27 @@ export class App {
 
   /**
    * Return the playhead's time. With reduced motion, return the time of the last change in either cluster instead, so
-   * that the picture moves in steps.
+   * that the picture moves in steps. If requests are too fast to follow, return that of a still.
    * @param {Timeline} timeline
    */
   momentToShow(timeline) {
     const now_us = this.playhead.now();
+    if (this.playhead.isMoving && hasBars(timeline, now_us)) return this.stillAt(timeline, now_us);
     if (!this.reducedMotion.matches || !this.playhead.isMoving) return now_us;
     const changed_us = timeline.momentBefore(now_us + 1) ?? now_us;
     const otherChanged_us = this.other?.timeline.momentBefore(now_us + 1) ?? 0;
     return Math.max(timeline.from_us, changed_us, otherChanged_us);
+  }
+
+  /** Return the moment of the still. A change of the cluster doesn't wait for the next one. @param {Timeline} timeline @param {number} now_us */
+  stillAt(timeline, now_us) {
+    const wall_ms = this.playhead.wall_ms();
+    const { at_us, chosen_us } = this.still;
+    const changed_us = Math.max(timeline.from_us, latestPhase(timeline, now_us)?.changed_us ?? 0);
+    const isOutdated = now_us < chosen_us || changed_us > at_us || !hasBars(timeline, at_us);
+    if (isOutdated || wall_ms - this.still.wall_ms >= STILL_SHOWN_MS)
+      this.still = { at_us: stillBefore(timeline, now_us), wall_ms, chosen_us: now_us };
+    return this.still.at_us;
   }
 
   /**

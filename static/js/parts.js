@@ -16,7 +16,7 @@ import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
-import { CONSOLE, onFirstView } from "./rooms/on_demand.js";
+import { CONSOLE, onFirstView, STRIPS } from "./rooms/on_demand.js";
 import { Presentation } from "./rooms/presentation.js";
 import { DistanceSlider } from "./rooms/settings/distance.js";
 import { NodeCount } from "./rooms/settings/node_count.js";
@@ -24,6 +24,7 @@ import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
 import { TimeControl, Travel } from "./rooms/time/time.js";
 import { Transport } from "./rooms/time/transport.js";
+import { TrafficControls } from "./rooms/traffic.js";
 import { Stages, Views } from "./rooms/views.js";
 
 const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
@@ -31,6 +32,7 @@ const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
 /** @type {OnDemand[]} */
 const ON_DEMAND = [
   CONSOLE,
+  STRIPS,
   {
     isNeeded: () => isOpen("history"),
     load: async () => (await import("./rooms/analysis/operations.js")).OperationCards,
@@ -84,6 +86,7 @@ export function parts(app) {
   const narration = new Narration(app);
   const clients = new ClientControls(app);
   return [
+    ...(document.getElementById("let-it-run") ? [new TrafficControls(app, clients)] : []),
     new Stages(app, clients),
     new Views(app),
     new TimeControl(app, travel),

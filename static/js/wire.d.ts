@@ -1200,13 +1200,15 @@ export interface EditMember {
  * What a phase has cost so far, without a number that keeps changing.
  *
  * `failures` says which requests didn't succeed: one, some, or all writes, all reads, or all of both. Each of these
- * got FAIL, or each got UNKNOWN, or they're `mixed`. If a stale read `was_early`, the write hadn't reached the
- * nodes that replied. `sample` has the reads of the phase's last fast-forward.
+ * got FAIL, or each got UNKNOWN, or they're `mixed`. If all writes or all reads fail, `others_succeed` says
+ * whether any of the other kind does. If each stale read `was_early`, the write hadn't reached the nodes that
+ * replied. `sample` has the reads of the phase's last fast-forward.
  */
 export interface Effect {
   readonly failures: "all" | "none" | "one" | "reads" | "some" | "writes";
   readonly outcome: "fail" | "mixed" | "unknown" | null;
   readonly obstacle: Obstacle | null;
+  readonly others_succeed: boolean;
   readonly has_stale_reads: boolean;
   readonly was_early: boolean;
   readonly sample: Counts | null;
@@ -2607,12 +2609,14 @@ export interface ReadCommand {
  *
  * `writes` has the one that it missed, the one that it returned, the newest one that was OK before it began, and
  * the latest ones since the previous read. If it goes backward, an earlier read had returned `already_read`.
- * If it has missed a write, `replied_us` is when the first node replied without it. That moment shows the cause.
+ * If it has missed a write, the node `replied_by` was the first to reply without it, at `replied_us`. That moment
+ * shows the cause.
  */
 export interface ReadReportState {
   readonly kind: "read_report";
   readonly writes: readonly ComparedWrite[];
   readonly already_read: string;
+  readonly replied_by: string;
   readonly replied_us: number;
 }
 

@@ -62,10 +62,10 @@ export class FewClients {
 }
 
 /**
- * Return all clients, starting with those that acted last. In a workload, that order would change all the time.
+ * Return all clients, starting with those that acted last. While they run by themselves, that order would change all the time.
  * @param {Scene} scene
  */
-function activeClients({ operations, clients, workload }) {
-  const latest = workload ? [] : operations.map(([, { client }]) => client);
+function activeClients({ operations, clients, strip }) {
+  const latest = strip ? [] : operations.map(([, { client }]) => client);
   return [...latest, ...clients.map(({ id }) => id)];
 }

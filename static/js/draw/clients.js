@@ -84,14 +84,12 @@ const isCramped = ({ card, wrapHeight }) => card !== "wide" && !wrapHeight;
 
 /**
  * Return the place and the text of a card's “Why?” button, which ends its head; null: there's no room.
- * @param {Pick<Drawing, "layout" | "picture">} drawing @param {Place} place
+ * @param {Pick<Drawing, "layout">} drawing @param {Place} place
  */
-export function whyBox({ layout, picture }, { x, y, width }) {
+export function whyBox({ layout }, { x, y, width }) {
   if (layout.card === "tiny" || layout.density === "least" || layout.isFolded) return null;
-  // In a workload, it's about an earlier read, and has to say so.
-  if (picture.isRushing && width < LARGE_CARD) return null;
   const { padding, headY, title } = sizesOf(layout);
-  const name = t(picture.isRushing ? "card.why_earlier" : "card.why");
+  const name = t("card.why");
   const text = isCramped(layout) ? "?" : name;
   const buttonWidth = Math.max(TARGET_MIN, widthOf(text, 600) * title + 3 * GAP);
   const at = { x: x + width - padding - buttonWidth / 2, y: y + headY + layout.wrapHeight };
@@ -105,7 +103,7 @@ export function drawClients(drawing) {
   const drawIfChanged = (client) => {
     const { id, operation, staleRead } = client;
     const words = wordsOf(client, drawing);
-    const answers = picture.isRushing ? null : [operation?.received, operation?.state.via];
+    const answers = [operation?.received, operation?.state.via];
     const hasActions = Boolean(drawing.actions.get(id)?.length);
     const signature = [words, operation?.values, answers, selection.is("client", id), !staleRead, hasActions];
     return guard([layout, JSON.stringify(signature)], () => drawClient(client, words, drawing));
@@ -115,7 +113,7 @@ export function drawClients(drawing) {
 
 /** @param {ClientCard} client @param {Words} words @param {Drawing} drawing */
 function drawClient(client, words, drawing) {
-  const { picture, layout, selection, isPicture, isSmall } = drawing;
+  const { layout, selection, isPicture, isSmall } = drawing;
   const { id, operation } = client;
   const place = /** @type {Place} */ (layout.places.get(id));
   const isSelected = selection.is("client", id);
@@ -130,19 +128,17 @@ function drawClient(client, words, drawing) {
     words.skew,
     words.reason,
   ];
-  // In a workload, sockets would only flicker.
-  const socketOperation = picture.isRushing ? null : operation;
   const drawSockets = () =>
-    layout.footHeight ? onlySocket(socketOperation, place, layout) : sockets(socketOperation?.received, place, drawing);
+    layout.footHeight ? onlySocket(operation, place, layout) : sockets(operation?.received, place, drawing);
   const drawHead = () =>
     layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing);
   // The sockets are outside the button, because its name has to include all of its text.
-  return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing, folded: layout.isFolded })} data-client=${id}
+  return svg`<g class=${classes("client", { selected: isSelected, folded: layout.isFolded })} data-client=${id}
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? "img" : "button"}
     tabindex=${isSmall ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
     ${plate(place, sizesOf(layout).radius, 4)}
     ${layout.isFolded ? nameTab(words, place, layout) : drawHead()}</g>
-    <g class="sockets" aria-hidden="true">${layout.isFolded ? nothing : guard([layout, socketOperation], drawSockets)}</g>`;
+    <g class="sockets" aria-hidden="true">${layout.isFolded ? nothing : guard([layout, operation], drawSockets)}</g>`;
 }
 
 /** Draw the name of a folded card: on its edge if it has buttons. @param {Words} words @param {Place} place @param {Layout} layout */
@@ -186,7 +182,7 @@ function wordsOf(client, { picture, actions }) {
     key: picture.hasKeys || state.key !== picture.key ? state.key : "",
     blank: values.length || verdictSaysWaits ? "" : t(`card.blank.${tense}`),
     verdict: verdictOf(operation),
-    reason: reasonLine(client, operation, picture.isRushing),
+    reason: reasonLine(client, operation),
   };
 }
 
@@ -204,12 +200,9 @@ function verdictOf({ state, outcome, have, needed }) {
   return needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
 }
 
-/** Return a card's reason. @param {ClientCard} client @param {Operation} operation @param {boolean} isRushing */
-function reasonLine({ earlier, staleRead }, operation, isRushing) {
-  let reason = "";
-  // In a workload, sentences would change faster than anyone can read.
-  if (!isRushing) reason = reasonOf(operation);
-  else if (staleRead) reason = t("card.was_stale");
+/** Return a card's reason. @param {ClientCard} client @param {Operation} operation */
+function reasonLine({ earlier }, operation) {
+  const reason = reasonOf(operation);
   return earlier ? `${t("card.earlier", summaryOf(earlier))} ${reason}` : reason;
 }
 

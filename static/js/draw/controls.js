@@ -112,11 +112,12 @@ function promoteButton({ id }, layout, handlers) {
 
 /** Draw a client's buttons, if its card has room. @param {ClientCard} client @param {Drawing} drawing */
 function actionButtons({ id, name, operation }, drawing) {
-  const { picture, layout } = drawing;
+  const { scene, layout } = drawing;
   const actions = drawing.actions.get(id) ?? [];
   if (!actions.length || !layout.buttonRows) return nothing;
 
-  const isBusy = operation?.outcome === "pending" && !picture.isRushing;
+  // While the clients act by themselves, their buttons would keep blinking.
+  const isBusy = operation?.outcome === "pending" && !scene.strip;
   const box = buttonsBox(layout, placeOf(layout, id));
   const rows = layout.buttonRows > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
   const widths = rows.flatMap((row) => widthsOf(row, box.width));

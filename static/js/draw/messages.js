@@ -188,7 +188,7 @@ export class Messages {
 
   /** Move all dots to where they are now. @param {Drawing} drawing @param {number} at_us @param {boolean} isReducedMotion */
   move(drawing, at_us, isReducedMotion) {
-    const flights = drawing.timeline.flightsBetween(at_us, at_us);
+    const flights = drawing.picture.isRushing ? [] : drawing.timeline.flightsBetween(at_us, at_us);
     this.frame += 1;
     this.moved = drawing;
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
@@ -256,10 +256,9 @@ export class Messages {
 
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
   drawDots(dots, drawing) {
-    const { layout, picture, selection, isSmall, isPicture } = drawing;
-    const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
-    // On a small stage, the words of a workload's messages would be a wall.
-    const hasWords = hasPaths && !isSmall && (layout.density === "roomy" || !drawing.scene.workload);
+    const { layout, selection, isSmall, isPicture } = drawing;
+    const hasPaths = this.dots.size <= PATHS_MAX;
+    const hasWords = hasPaths && !isSmall;
     // Values get the first pick of the room for words.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value) || Number(a.isFaint) - Number(b.isFaint));
 

@@ -337,6 +337,8 @@ function statusOf(node, picture) {
   if (state.status === "frozen") return newTag("frozen", t("node.frozen"), t("node.frozen_short"));
   if (state.status !== "up") return newTag(state.status, t(`node.${state.status}`));
   if (status) return newTag(standing, status);
+  const answered = earlierAnswer(node, picture);
+  if (answered) return answered;
   if (shared.includes(id)) return newTag("both", t("node.both"), t("node.both_short"));
   if (standing === "purged") return newTag("empty", t("node.purged"), t("node.purged_short"));
   // Its own copy of a write may still be in flight, so it's too early to call it behind.
@@ -366,8 +368,24 @@ function statusOf(node, picture) {
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));
 }
 
-/** Return true if a node has just answered a stale read. @param {string} id @param {Picture} picture */
-const isBlamed = (id, { operation, isRushing }) => !isRushing && operation?.missed && operation.counted.includes(id);
+/** Return true if a node has just answered a stale read, or is doing that now. @param {string} id @param {Picture} picture */
+const isBlamed = (id, { operation, staleReply }) =>
+  staleReply?.node === id || (operation?.missed && operation.counted.includes(id));
+
+/**
+ * Say what a node had when it answered a stale read, if the write has reached it since. Otherwise, every node would say
+ * “newest” next to a stale read.
+ * @param {NodeCard} node @param {Picture} picture
+ */
+function earlierAnswer({ id, standing }, { operation }) {
+  const lacked = operation?.missed && operation.compared[0]?.lacking[id];
+  const reply = operation?.replies.find(({ node }) => node === id);
+  if (!lacked || !reply || standing !== "newest") return null;
+  const { value } = reply;
+  if (!value) return newTag("answered blamed", t("node.answered_nothing"), t("node.had_nothing"));
+  const facts = { value: value.version || valuesText([value]) };
+  return newTag("answered blamed", t("node.answered", facts), t("node.had", facts));
+}
 
 /** Say that a node is behind. @param {NodeCard} node @param {Picture} picture */
 function behindTag({ id, lag }, picture) {

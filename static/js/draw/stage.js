@@ -223,7 +223,7 @@ export class Stage {
     svg.classList.toggle("arches-used", messages.bands.has("arches"));
     svg.classList.toggle("arches-drawn", this.hasArches);
     svg.classList.toggle("lane-used", messages.bands.has("lane"));
-    svg.classList.toggle("busy", drawing.picture.isRushing);
+    svg.classList.toggle("still", drawing.picture.isRushing);
   }
 
   /**

@@ -87,11 +87,8 @@ const DETOURS = new Set([
  * @returns {Caption}
  */
 export function captionOf(picture, { start = "", suggests = false } = {}) {
-  const { line, operation, nodes } = picture;
-  if (picture.isRushing && line) {
-    const cut = picture.sides.length > 0 && t("caption.workload.cut");
-    return caption(t("caption.workload"), [whoIsDown(nodes), cut, suggests && t("caption.workload.detail")]);
-  }
+  const { line, operation } = picture;
+  if (operation && picture.staleReply) return staleReplyCaption(picture, operation, picture.staleReply);
   if (operation) return operationCaption(picture, operation, suggests);
   if (!line) return startCaption(picture, start);
   if (picture.news) return tombstoneCaption(picture, picture.news);
@@ -173,8 +170,21 @@ function operationCaption(picture, operation, suggests) {
     value: chipsFor(values),
   });
   const detail = [namesKey && t("caption.key", { key: state.key }), ...sentences];
-  const staleRead = operation.missed && !picture.isRushing ? operation.id : null;
+  const staleRead = operation.missed ? operation.id : null;
   return { ...caption(headline, detail, values), staleRead };
+}
+
+/**
+ * Say what a node answers, and why it lacks a newer write.
+ * @param {Picture} picture @param {Operation} read @param {NonNullable<Picture["staleReply"]>} reply
+ */
+function staleReplyCaption({ nodes }, read, { node, cause, relation, write }) {
+  const stored = nodes.find(({ id }) => id === node)?.values ?? [];
+  const values = stored.filter(({ text }) => text !== TOMBSTONE);
+  const facts = { node, client: clientName(read.state.client), newer: write.values.map(valueName).join() };
+  const headline = t("caption.stale_reply", { ...facts, values: values.length, value: chipsFor(values) });
+  const known = t("caption.stale_reply.known", { ...facts, relation });
+  return caption(headline, [known, t("caption.stale_reply.why", { ...facts, cause })], values);
 }
 
 /** Return a CHIP for each value in a headline, or words if there are none or too many. @param {Value[]} values */

@@ -9,6 +9,7 @@
  * @property {(string | Value)[]} headline
  * @property {string} detail
  * @property {string | null} staleRead the stale read that it describes
+ * @property {boolean} [isSituation] whether it sums up many requests (situation.js)
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { joinSentences, listed, t } from "../lib/words.js";

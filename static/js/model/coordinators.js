@@ -12,7 +12,7 @@
 import { leads, protocolOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "./operations.js";
-import { compare, cutLinks, isCurrent, isRefusal, isRushing } from "./scene.js";
+import { compare, cutLinks, isCurrent, isRefusal } from "./scene.js";
 
 /** How many notes before an operation's end to search for the one that says why it was unavailable. */
 const NOTES_SEARCHED = 50;
@@ -34,8 +34,7 @@ export function coordinatorsOf(shown, { nodes, clients }, operationOf) {
   // A protocol from a file may call its nodes anything.
   const hasLeaders = protocol.has_leader && nodes.some(({ state }) => leads(state) || state.role === "follower");
   const showsTerms = hasLeaders && nodes.some(({ state }) => Number(state.term) > 1);
-  // In a workload, counts and coordinators change so fast that they would only flicker.
-  const candidates = isRushing(shown) ? [] : clients.flatMap(({ operation }) => operation ?? []);
+  const candidates = clients.flatMap(({ operation }) => operation ?? []);
 
   return nodes.flatMap(({ id, state, isLeader }) => {
     const handled = hasLeaders
@@ -68,7 +67,7 @@ export function isLeading({ nodes }, node) {
  */
 function lastWriteVia(shown, leader, onCards, operationOf) {
   const write = shown.scene.operations.find(([, { via, type }]) => via === leader && typeOf(type).writes);
-  if (!write || isRushing(shown) || onCards.some(({ id }) => id === write[0])) return [];
+  if (!write || onCards.some(({ id }) => id === write[0])) return [];
   return [operationOf(...write)];
 }
 

@@ -78,7 +78,9 @@ function hasOperationAfter({ scene, timeline }, round) {
 /** Return true if a client was waiting when a round began. @param {Moment} moment @param {Round} round */
 function hasOperationDuring({ scene, timeline }, { order }) {
   const isPending = scene.operations.some(([id]) => timeline.before("operation", id, order)?.outcome === "pending");
-  return isPending || timeline.before("workload", "workload", order) !== null;
+  return (
+    isPending || Boolean(timeline.before("workload", "workload", order) ?? timeline.before("traffic", "traffic", order))
+  );
 }
 
 /** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */

@@ -35,14 +35,17 @@ export const COMMANDED = new Set([
   "skewed",
   "switched",
   "time_skipped",
+  "traffic_runs",
+  "traffic_stops",
   "workload_runs",
   "workload_stops",
 ]);
 
 /** Return when the moves were made, in order. Those at the same moment are one. @param {Timeline} timeline */
 export function movesOf(timeline) {
-  const isByHand = (/** @type {number} */ at_us) => !timeline.at("workload", "workload", at_us);
-  const commands = [...timeline.notes.filter(({ note }) => COMMANDED.has(note.code)), ...exchangesIn(timeline).rounds];
+  const isByHand = (/** @type {number} */ at_us) => !timeline.at("strip", "strip", at_us);
+  const rounds = exchangesIn(timeline).rounds.filter(({ at_us }) => !timeline.at("traffic", "traffic", at_us));
+  const commands = [...timeline.notes.filter(({ note }) => COMMANDED.has(note.code)), ...rounds];
   const invoked = timeline.all("operation", Infinity).map(([, operation]) => operation.invoked_us);
   const moments = [...commands.map(({ at_us }) => at_us), ...invoked.filter(isByHand)];
   return [...new Set(moments)].sort((a, b) => a - b);

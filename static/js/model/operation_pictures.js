@@ -251,10 +251,9 @@ function statusAtClient({ outcome, answers }, node) {
 
 /**
  * Return the writes on the cards that overlap in time, if their clients contact the replicas themselves.
- * @param {Pick<Picture, "clients" | "isRushing">} picture
+ * @param {Pick<Picture, "clients">} picture
  */
-export function simultaneousWrites({ clients, isRushing }) {
-  if (isRushing) return [];
+export function simultaneousWrites({ clients }) {
   const operations = clients.flatMap(({ operation }) => operation ?? []);
   // In the lab, an operation has no type.
   const direct = operations.filter(({ state }) => state.type && writes(state.type) && !state.via);

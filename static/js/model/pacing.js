@@ -13,6 +13,15 @@ const FLIGHT_MS = 700;
 /** The longest wait for the next event while no message moves: with a given speed, and without. */
 const IDLE_MS = { steady: 3000, fitted: 500 };
 
+/** As in engine/model/traffic.py. */
+const FAST_SPEEDUP = 60;
+
+/** Return how many times as fast a fast-forward makes time run from a moment on, and until when. @param {Timeline} timeline @param {number} at_us */
+export function speedupAt(timeline, at_us) {
+  const until_us = timeline.versions("traffic", "traffic").find((version) => version.at_us > at_us)?.at_us ?? Infinity;
+  return { until_us, times: timeline.at("traffic", "traffic", at_us)?.pace === "fast" ? FAST_SPEEDUP : 1 };
+}
+
 /** Return the messages that move at a moment. @param {Timeline} timeline @param {number} at_us */
 export function movingAt(timeline, at_us) {
   return timeline.inFlight(at_us).flatMap(([, state]) => (state.fate === "in_flight" ? [state] : []));

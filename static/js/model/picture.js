@@ -86,11 +86,15 @@ function describeMoment(shown) {
   const focus = focusOf(shown, selected, gossip.hasStage);
   const focusedClient = gossip.hasStage ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
-  const isMarked = operation && (selected || !isRushing(shown));
-  const withArea = isMarked ? operation : writeBeforeFault(shown, focus, clients);
+  const staleReply = selected && staleReplyOf(shown, selected, operationOf);
+  const withArea =
+    staleReply?.write ??
+    writeDuringRead(shown, operation, clients) ??
+    operation ??
+    writeBeforeFault(shown, focus, clients);
   const hasAreas = withArea && !gossip.hasStage && showsQuorums(shown, selected, sides);
   const areas = hasAreas ? areasOf(shown, withArea, coordinators ? [] : clients, operationOf) : [];
-  const trails = isMarked ? trailsOf(shown, operation, { clients, sides }) : [];
+  const trails = operation ? trailsOf(shown, operation, { clients, sides }) : [];
   trails.push(...waitingTrails(scene, coordinators ?? []));
   const [writeQuorum = [], readQuorum = []] = areas.map((area) => area.operation.counted);
   return {
@@ -108,6 +112,7 @@ function describeMoment(shown) {
     ...focus,
     news: newsOf(timeline, scene),
     operation,
+    staleReply,
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),
     trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),
@@ -127,17 +132,16 @@ function describeMoment(shown) {
  */
 function clientCards(shown, selected, operationOf) {
   const withPart = shown.scene.clients.filter(({ id, latest }) => latest || !shown.bystanders?.includes(id));
-  return withPart.map(({ id, state, latest, staleRead }) => {
+  return withPart.map(({ id, state, latest }) => {
     const operation = selected?.state.client === id ? selected : latest && operationOf(...latest);
     const earlier = operation && overlappingOperation(shown.scene, operation);
-    const ownStaleRead = operation?.missed ? operation.id : null;
     return {
       id,
       name: clientName(id),
       skew_us: state.skew_us,
       operation,
       earlier: earlier ? operationOf(...earlier) : null,
-      staleRead: isRushing(shown) ? staleRead : ownStaleRead,
+      staleRead: operation?.missed ? operation.id : null,
     };
   });
 }
@@ -147,9 +151,9 @@ function clientCards(shown, selected, operationOf) {
  * that ends last.
  * @param {Scene} scene @param {Operation} operation @returns {Entry | undefined}
  */
-function overlappingOperation({ operations, workload }, { id, state: { client, invoked_us } }) {
+function overlappingOperation({ operations, hasBars }, { id, state: { client, invoked_us } }) {
   const index = operations.findIndex(([otherId]) => otherId === id);
-  if (workload || index < 0) return undefined;
+  if (hasBars || index < 0) return undefined;
   const end_us = (/** @type {OperationState} */ state) => state.responded_us ?? Number.MAX_VALUE;
   const older = operations.slice(index + 1);
   const overlapping = older.filter(([, state]) => state.client === client && end_us(state) > invoked_us);
@@ -162,15 +166,17 @@ function overlappingOperation({ operations, workload }, { id, state: { client, i
  */
 function focusOf(shown, selected, hidesOperations) {
   const { timeline, scene } = shown;
-  if (selected) return { line: null, notes: [], isGossiping: false };
-  // While a workload runs, no single event is the point.
-  if (isRushing(shown)) return { line: timeline.notesBy(scene.at_us, 1)[0] ?? null, notes: [], isGossiping: false };
+  // In traffic, gossip and faults don't take the stage from the requests.
+  if (selected || scene.traffic) return { line: null, notes: [], isGossiping: false };
   return focusAt(timeline, scene.at_us, { ...shown, hidesOperations });
 }
 
-/** Return the client whose operation the note in focus is about, if any. @param {Shown} shown @param {Focus} focus */
+/**
+ * Return the client whose operation the note in focus is about, if any. In traffic, it's the latest request.
+ * @param {Shown} shown @param {Focus} focus
+ */
 function clientInFocus({ timeline, scene }, { line }) {
-  const id = line && operationIn(line);
+  const id = scene.traffic ? (scene.traffic.by_hand ?? scene.operations[0]?.[0]) : line && operationIn(line);
   return id ? timeline.at("operation", String(id), scene.at_us)?.client : undefined;
 }
 
@@ -274,10 +280,34 @@ function tieOf({ nodes, cluster, key }, clients, toValue) {
  * @param {Shown} shown @param {Focus} focus @param {ClientCard[]} clients
  */
 function writeBeforeFault(shown, { line }, clients) {
-  if (isRushing(shown) || !line || !NODE_FAULTS.has(line.note.code)) return null;
+  if (!line || !NODE_FAULTS.has(line.note.code)) return null;
   const [latestId] = shown.scene.operations[0] ?? [];
   const operation = clients.find((client) => client.operation?.id === latestId)?.operation;
   return operation && writes(operation.state.type) ? operation : null;
+}
+
+/**
+ * Return the write whose quorum stays while the traffic's read is on its way.
+ * @param {Shown} shown @param {Operation | null} operation the one in focus @param {ClientCard[]} clients
+ */
+function writeDuringRead({ scene, selection }, operation, clients) {
+  const isReading = operation?.outcome === "pending" && reads(operation.state.type);
+  if (!scene.traffic || !isReading || selection.is("operation", operation.id)) return null;
+  const write = clients.find(({ id }) => id === scene.traffic?.writer)?.operation;
+  return write && writes(write.state.type) ? write : null;
+}
+
+/**
+ * Describe the moment in which a node gives a read the answer that makes it stale; null: it's another moment.
+ * @param {Shown} shown @param {Operation} read @param {OperationOf} operationOf @returns {Picture["staleReply"]}
+ */
+function staleReplyOf({ timeline, scene: { at_us } }, { id, outcome }, operationOf) {
+  const report = timeline.at("read_report", id, Infinity);
+  if (!report?.replied_by || report.replied_us !== at_us || outcome !== "pending") return null;
+  const [{ write, lacking, relation }] = report.writes;
+  const state = timeline.at("operation", write, at_us);
+  const node = report.replied_by;
+  return state && { node, cause: lacking[node], relation, write: operationOf(write, state) };
 }
 
 /** Return true if quorums get areas. @param {Shown} shown @param {Operation | null} selected @param {PartitionSide[]} sides */

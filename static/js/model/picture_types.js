@@ -52,7 +52,9 @@
  * @property {Gossip} gossip
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
- * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
+ * @property {{ node: string, cause: string, relation: string, write: Operation } | null} staleReply if a node is just
+ *   giving the selected read an answer without this write: why it lacks it, and what the read will do with the write
+ * @property {boolean} isRushing whether it's a still of a run that plays too fast for messages
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
  * @property {(text: string, version: Version | null, isSibling?: boolean, vector?: Vector) => Value} toValue
@@ -93,8 +95,7 @@
  * @property {number} skew_us
  * @property {Operation | null} operation its latest one, unless another one is selected
  * @property {Operation | null} earlier one that began before that, and hadn't ended by then
- * @property {string | null} staleRead the stale read that “Why?” explains: the card's operation, or the latest one
- *   while a workload plays
+ * @property {string | null} staleRead the stale read that “Why?” explains: the card's operation, if it is one
  * @property {{ verb: string, blank: string, verdict: string, reason: string }} [words] replace those about its operation
  *
  * @typedef {object} Coordinator a node that handles operations for clients, and counts the replies

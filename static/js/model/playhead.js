@@ -52,6 +52,8 @@ export class Playhead {
     this.range = null;
     /** How fast the past plays; null: at one speed. @type {Pacing | null} */
     this.pacing = null;
+    /** Without a pacing, a fast-forward still plays faster. @type {(at_us: number) => { until_us: number, times: number }} */
+    this.speedupAt = () => ({ until_us: Infinity, times: 1 });
     /** Whether the user has asked for a pause. Unlike a look at the past, or a run's end, it outlasts their moves. */
     this.keepsPause = false;
     /** Called when the moment changes in another way than by playing. */
@@ -123,7 +125,8 @@ export class Playhead {
   played(past, end_us) {
     const wall_ms = this.clock();
     while (past.at_us < end_us) {
-      const { until_us, speed } = past.pacing?.(past.at_us) ?? { until_us: Infinity, speed: past.speed };
+      const speedup = this.speedupAt(past.at_us);
+      const { until_us, speed } = past.pacing?.(past.at_us) ?? { ...speedup, speed: past.speed * speedup.times };
       const now_us = past.at_us + (wall_ms - past.wall_ms) * speed * 1000;
       if (now_us < until_us) return now_us;
       past.wall_ms += (until_us - past.at_us) / (speed * 1000);
@@ -175,7 +178,8 @@ export class Playhead {
   seek(at_us) {
     const { from_us = -Infinity, to_us = Infinity } = this.range ?? {};
     const allowed_us = Math.max(from_us, Math.min(at_us, to_us));
-    this.past = { wall_ms: this.clock(), at_us: allowed_us, playing: false, speed: this.speed };
+    const speed = this.past?.speed ?? this.pace.speed / this.speedupAt(Infinity).times;
+    this.past = { wall_ms: this.clock(), at_us: allowed_us, playing: false, speed };
     this.moved();
   }
 

@@ -2,7 +2,8 @@
  * Everything to draw at one moment, assembled from the timeline. Pure.
  *
  * @import { ClientState, ClusterState, ConsoleState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
- * @import { OperationState, RecordState, VerdictState, Version, WorkloadState } from "../wire.js"
+ * @import { OperationState, PhaseState, RecordState, StripState, TrafficState, VerdictState } from "../wire.js"
+ * @import { Version, WorkloadState } from "../wire.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
@@ -20,7 +21,6 @@
  * @property {string} id
  * @property {ClientState} state
  * @property {[id: string, state: OperationState] | null} latest under the current strategy
- * @property {string | null} staleRead its latest stale read with the current workload and settings
  *
  * @typedef {object} Scene
  * @property {number} at_us
@@ -35,6 +35,10 @@
  * @property {LinkState[]} links only links with faults. Those that cross the partition are cut
  * @property {VerdictState | null} verdict
  * @property {WorkloadState | null} workload
+ * @property {TrafficState | null} traffic
+ * @property {StripState | null} strip null: neither of the two runs
+ * @property {PhaseState | null} phase the strip's latest one
+ * @property {boolean} hasBars whether requests follow each other too fast to show each one
  * @property {ConsoleState | null} session the console's; null: the run has none
  * @property {Map<string, number>} copies how many nodes store the record of each write
  *
@@ -43,6 +47,7 @@
  * @property {LinkState | null} back
  */
 import { uses } from "../lib/protocols.js";
+import { reads } from "./operations.js";
 
 /** How many operations a scene contains. */
 const OPERATIONS = 60;
@@ -70,15 +75,15 @@ export function sceneAt(timeline, at_us, chosenKey) {
 
   const nodes = nodesAt(timeline, at_us, key, cluster, records, hints);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
-  const staleReads = staleInWorkload(timeline, at_us);
   const clients = timeline
     .all("client", at_us)
     .map(([id, state]) => {
       const latest = current.find(([, operation]) => operation.client === id) ?? null;
-      return { id, state, latest, staleRead: staleReads.get(id) ?? null };
+      return { id, state, latest };
     })
     .sort((a, b) => a.state.place - b.state.place);
   const links = timeline.all("link", at_us).map(([, link]) => link);
+  const strip = timeline.at("strip", "strip", at_us);
   return {
     at_us,
     key,
@@ -92,6 +97,10 @@ export function sceneAt(timeline, at_us, chosenKey) {
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
+    traffic: timeline.at("traffic", "traffic", at_us),
+    strip,
+    phase: strip && latestPhase(timeline, at_us),
+    hasBars: hasBars(timeline, at_us),
     session,
     copies: countBy(records, writesIn),
   };
@@ -117,33 +126,41 @@ export function isCurrent(id, { earlier_operations = 0 }) {
   return Number(id.slice("op".length)) > earlier_operations;
 }
 
-/**
- * Return each client's latest stale read with the current workload and settings.
- * @param {Timeline} timeline
- * @param {number} at_us
- */
-function staleInWorkload(timeline, at_us) {
-  /** @type {Map<string, string>} */
-  const readByClient = new Map();
-  if (!timeline.at("workload", "workload", at_us)) return readByClient;
-  const configured_us = timeline.changedAt("cluster", "cluster", at_us);
-  const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), configured_us);
-  for (const [id, { reason, write }] of timeline.all("stale_read", at_us)) {
-    const read = timeline.at("operation", id, at_us);
-    // Missing a write that had the old w says nothing about the new settings.
-    const began_us = timeline.at("operation", write, at_us)?.invoked_us ?? read?.invoked_us ?? 0;
-    if (read && reason !== "inversion" && read.invoked_us >= since_us && began_us >= configured_us)
-      readByClient.set(read.client, id);
-  }
-  return readByClient;
+/** @param {Timeline} timeline @param {number} at_us @returns {PhaseState | null} */
+export function latestPhase(timeline, at_us) {
+  const phases = timeline.all("phase", at_us).map(([, phase]) => phase);
+  return phases.sort((a, b) => a.number - b.number).at(-1) ?? null;
+}
+
+/** Return true during a workload or a fast-forward. @param {Timeline} timeline @param {number} at_us */
+export function hasBars(timeline, at_us) {
+  return timeline.at("strip", "strip", at_us)?.scales.at(-1)?.has_bars === true;
 }
 
 /**
- * Return true if operations may follow each other so fast that highlights would flash.
+ * Return true if requests play too fast to follow. The stage then shows a still of one read each second, without messages.
  * @param {{ scene: Scene, isMoving: boolean }} view
  */
 export function isRushing({ scene, isMoving }) {
-  return isMoving && scene.workload !== null;
+  return isMoving && scene.hasBars;
+}
+
+/**
+ * Return the moment of that still: the end of a recent read that its client's card still shows. If there's been none
+ * since the last change, return the moment itself.
+ * @param {Timeline} timeline @param {number} at_us
+ */
+export function stillBefore(timeline, at_us) {
+  const paceChanged_us = timeline.at("strip", "strip", at_us)?.scales.at(-1)?.from_us ?? 0;
+  const since_us = Math.max(timeline.from_us, paceChanged_us, latestPhase(timeline, at_us)?.changed_us ?? 0);
+  /** When each client began its next operation. @type {Map<string, number>} */
+  const next_us = new Map();
+  for (const [, { client, type, invoked_us, responded_us }] of timeline.operationsBy(at_us, OPERATIONS)) {
+    const isOnCard = responded_us !== null && responded_us < (next_us.get(client) ?? Infinity);
+    if (isOnCard && reads(type) && responded_us >= since_us) return responded_us;
+    next_us.set(client, invoked_us);
+  }
+  return at_us;
 }
 
 /**

@@ -20,6 +20,7 @@ import { App } from "../app.js";
 import { durationOf, faster, pacingOf } from "../model/pacing.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
+import { onFirstView, STRIPS } from "../rooms/on_demand.js";
 import { Stages } from "../rooms/views.js";
 
 /** Without a given speed, this one says how long a lost message stays marked. */
@@ -49,7 +50,7 @@ export class Playback {
     /** Whether the passage's operation is selected. */
     this.isMarking = false;
     this.stages = new Stages(this.app, undefined, handlers);
-    this.app.start([this.stages, this]);
+    this.app.start([this.stages, onFirstView(this.app, STRIPS), this]);
   }
 
   /**

@@ -44,6 +44,8 @@ export class ClientControls {
     /** The room that these values are for. */
     this.room = "";
     this.hadButtons = true;
+    /** Whether the cards' buttons have given way to the strip (traffic.js). */
+    this.areButtonsMoved = false;
     /** What the user typed last. It must not be translated under their fingers. */
     this.typed = "";
     /** What the lesson's step still asks for. @type {Suggestion[]} */
@@ -201,7 +203,7 @@ export class ClientControls {
     // A selector with :has() would be checked again whenever a message appears on the stage.
     byId("panel").classList.toggle("offers-read-one", offersReadOne);
     // If the cards are too small for buttons, these are the only ones.
-    const hasButtons = !offered.length || document.querySelector(".stage-actions") !== null;
+    const hasButtons = !offered.length || this.areButtonsMoved || document.querySelector(".stage-actions") !== null;
     if (this.hadButtons && !hasButtons) for (const id of ["more-rows", "how"]) byId(id, HTMLDetailsElement).open = true;
     this.hadButtons = hasButtons;
     show(

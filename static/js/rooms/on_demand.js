@@ -17,6 +17,13 @@ export const CONSOLE = {
   styles: "console",
 };
 
+/** @type {OnDemand} */
+export const STRIPS = {
+  isNeeded: ({ scene }, { root }) => scene.strip !== null && root.querySelector(".strip") !== null,
+  load: async () => (await import("./time/strips.js")).Strips,
+  styles: "strip",
+};
+
 /**
  * Return a placeholder that loads a part once a view needs it.
  *  @param {App} app  @param {OnDemand} part  @returns {Part}

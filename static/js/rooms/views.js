@@ -175,7 +175,8 @@ export class Stages {
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
       inspectsNodes: () => !app.lessonControls(),
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
-      actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
+      actionsOf: (client) =>
+        takesCommands() && !clients.areButtonsMoved ? (app.lessonControls() ?? clients).actionsOf(client) : [],
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
       cutterOf: (name, nodes) => (canCut(nodes) ? () => void toggleCut(app, name) : null),
     });
@@ -201,7 +202,6 @@ export class Stages {
     if (this.row.hidden && !this.clients) return;
     const { isCrowded } = this.first.messages;
     if (isCrowded) this.app.scene_ms = SCENE_MS.crowded;
-    else if (isRushing(view)) this.app.scene_ms = SCENE_MS.rushing;
     // An arrow has to take its message's place in the same frame, or else its line would blink.
     else this.app.scene_ms = this.first.drawing?.picture.gossip.round?.isRunning ? 0 : SCENE_MS.calm;
 
@@ -209,7 +209,7 @@ export class Stages {
     this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;
     if (this.hasWaited) return;
     const { speed } = this.app.playhead;
-    const fade_us = speed <= FASTEST_FADE ? FADE_US * speed : 0;
+    const fade_us = speed <= FASTEST_FADE && !isRushing(view) ? FADE_US * speed : 0;
     const [first, second] = shownOnStages(view);
     this.first.move(first, fade_us);
     if (second) this.second?.move(second, fade_us);

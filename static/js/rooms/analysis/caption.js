@@ -13,6 +13,7 @@ import { show } from "../../lib/templates.js";
 import { withPeriod } from "../../lib/words.js";
 import { captionOf, captionOfBoth, captionText, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
+import { situationOf } from "../../model/situation.js";
 import { sideNames } from "./comparison_titles.js";
 
 /**
@@ -30,9 +31,21 @@ export function captionIn(view, setting) {
   const picture = pictureOf(shown);
   const headline = view.describe?.(picture, shown).headline;
   if (headline) return { headline: [headline], detail: "", staleRead: null };
-  const first = captionOf(picture, setting);
+  const first = captionOfSide(shown, setting);
   if (!view.other || typeof view.side === "number") return first;
-  return captionOfBoth(first, captionOf(pictureOf({ ...view, ...view.other }), setting), sideNames(view));
+  const both = captionOfBoth(first, captionOfSide({ ...view, ...view.other }, setting), sideNames(view));
+  return { ...both, isSituation: first.isSituation };
+}
+
+/**
+ * While a cluster runs by itself, its caption sums that up, unless someone has selected an operation or begun one.
+ * @param {View} shown @param {CaptionOptions} [setting] @returns {Caption}
+ */
+function captionOfSide(shown, setting) {
+  const { scene, selection } = shown;
+  const isAboutOperation = selection.thing?.kind === "operation" || scene.traffic?.by_hand;
+  if (!scene.phase || isAboutOperation) return captionOf(pictureOf(shown), setting);
+  return { ...situationOf(scene, scene.phase, setting?.suggests), isSituation: true };
 }
 
 /** Tell screen readers what a caption says. If it changes faster than they speak, they skip to the latest. */
@@ -43,13 +56,16 @@ export class SpokenCaption {
     /** @type {View["timeline"] | null} */
     this.timeline = null;
     this.text = "";
+    /** The last caption that summed up many requests. It isn't news again after one about a single request. */
+    this.situation = "";
   }
 
   /** @param {Caption} caption @param {View} view */
-  follow(caption, { timeline }) {
+  follow(caption, { timeline, scene }) {
     const text = captionText(caption);
     // The first caption of a run isn't news.
-    const isNews = timeline === this.timeline && text !== this.text;
+    const isNews = timeline === this.timeline && text !== this.text && text !== this.situation;
+    if (caption.isSituation || !scene.phase) this.situation = caption.isSituation ? text : "";
     // What's still waiting to be said about the last run isn't true of this one.
     if (timeline !== this.timeline) announce("", this.box);
     this.timeline = timeline;

@@ -8,7 +8,7 @@
  * @import { Thing } from "../../model/selection.js"
  */
 
-import { selectedSide } from "../../app.js";
+import { explainedSide } from "../../app.js";
 import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { isBusy } from "../../lib/keyboard.js";
 import { show } from "../../lib/templates.js";
@@ -98,7 +98,7 @@ export class Inspector {
     this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
     const { thing } = view.selection;
     if (!thing || this.isQuiet || !this.things || !this.why) return;
-    const details = this.things[thing.kind](this, selectedSide(view), thing);
+    const details = this.things[thing.kind](this, explainedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
     setText(this.title, details?.title ?? nameOf(thing));

@@ -10,7 +10,7 @@
  * @import { OperationState, QuorumOverlap } from "../../wire.js"
  */
 import { html, live, nothing, render, repeat } from "lit";
-import { selectedSide } from "../../app.js";
+import { explainedSide } from "../../app.js";
 import { byId } from "../../lib/dom.js";
 import { hasSiblings, merges, protocolOf } from "../../lib/protocols.js";
 import { clientName, hasText, t } from "../../lib/words.js";
@@ -44,7 +44,7 @@ export class Why {
 
   /** @param {View} pageView */
   draw(pageView) {
-    const view = selectedSide(pageView);
+    const view = explainedSide(pageView);
     const { thing } = view.selection;
     if (thing?.kind !== "operation") return;
     const { id } = thing;
@@ -155,7 +155,9 @@ function explainPair(view, pair) {
     relationText(view, pair, winner),
     reasonText(view, pair),
     ...lackingText(pair),
-    winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: foundBy(read) }) : "",
+    winner && !stillHas(timeline, winner, read, view.scene.at_us)
+      ? t("why.since", { winner, value: foundBy(read) })
+      : "",
     unheardOutcome(requestOf(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(readRequest, read, readId),
   ];
