@@ -6,13 +6,16 @@ import msgspec
 
 from engine.cluster.actor import Wake
 from engine.cluster.cluster import Cluster
+from engine.cluster.connections import ClientConnections
 from engine.cluster.inspection import inspect, walk_ring
+from engine.cluster.placement import Placement
 from engine.cluster.preconditions import check
 from engine.cluster.traffic import TrafficDue, TrafficGenerator
 from engine.cluster.workload import ArrivalDue
 from engine.kernel.copying import fork
 from engine.kernel.journal import Journal
 from engine.kernel.network import Envelope
+from engine.kernel.reachability import reachable
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import SCRIPT, Schedule
 from engine.model.changes import Change, ClusterState, LineState, State
@@ -248,6 +251,11 @@ class Simulation:
         """The ID of the operation that began last."""
         return f"op{self._cluster.operations}"
 
+    @property
+    def operation_count(self) -> int:
+        """How many operations have begun."""
+        return self._cluster.operations
+
     # State and changes
 
     def take_changes(self) -> list[Change]:
@@ -288,6 +296,26 @@ class Simulation:
             "operations": self._cluster.operations,
             "streams": self._streams.count,
         }
+
+    def tidy(self) -> None:
+        """Free some memory, at the price of slower snapshots. That changes nothing in the run."""
+        self._cluster.tidy()
+        self._journal.world.pack()
+
+    @property
+    def pending_since_us(self) -> Us:
+        """When the oldest operation in progress began, or else the current time."""
+        return min((operation.invoked_us for operation in self._journal.world.pending()), default=self.now_us)
+
+    def parts(self) -> list[object]:
+        """Return every object from which a later change can get an operation's ID or a version. Don't change them.
+
+        That's whatever is on a disk, in a process, in a message, or in a timer, with any protocol.
+        """
+        cluster = self._cluster
+        revivable = cluster.protocol.revivable(cluster.undelivered())
+        skipped = (Journal, Streams, Scenario, Placement, ClientConnections, *cluster.protocol.archived)
+        return [*reachable((self, revivable), skipped)]
 
     def digest(self) -> str:
         """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""

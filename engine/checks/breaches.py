@@ -5,17 +5,23 @@ from typing import ClassVar, NamedTuple
 
 from msgspec import Struct
 
+from engine.checks.forgetting import Needed
 from engine.checks.verdict import Verdict
 from engine.model.changes import BreachCause, Change
 from engine.model.guarantees import JudgedGuarantee
+from engine.model.units import Us
 
 
 class Breach(Struct, frozen=True):
-    """One violation. ``value`` is what got missed, lost, or brought back. A check that sees its ``cause`` names it."""
+    """One violation. ``value`` is what got missed, lost, or brought back. A check that sees its ``cause`` names it.
+
+    If the witness may have operations that the other checks have forgotten, ``since_us`` is when the first one began.
+    """
 
     verdict: Verdict
     value: str
     cause: BreachCause | None = None
+    since_us: Us | None = None
 
     @property
     def operation(self) -> str:
@@ -42,6 +48,10 @@ class GuaranteeCheck:
 
     def observe(self, change: Change) -> Iterable[BreachUpdate]:
         """Add a change, and return what it shows."""
+        raise NotImplementedError
+
+    def forget(self, needed: Needed) -> None:
+        """Forget what no later update depends on, and add the operations that one may name."""
         raise NotImplementedError
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:

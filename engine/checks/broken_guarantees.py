@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from engine.checks.breaches import Breach, BreachUpdate
 from engine.checks.causes import CauseTracker
+from engine.checks.forgetting import Needed
 from engine.checks.guarantees import CardRow, card_rows
 from engine.checks.judge import LiveJudge
 from engine.model.changes import BreachCause, BrokenGuaranteeState, Change, ClusterState, NoteState
@@ -72,6 +73,26 @@ class LiveGuarantees:
     def present(self) -> list[Change]:
         """Return the guarantees that are broken now."""
         return list(self._reported.values())
+
+    def forget(self, needed: Needed) -> None:
+        for explained in self._since_last_note:
+            needed.operations.update(explained.breach.verdict.witness)
+        self._judge.forget(needed)
+        for breaches in self._breaches.values():
+            self._forget_repeats(breaches, needed)
+            needed.operations.update(explained.breach.operation for explained in breaches.values())
+        self._causes.forget(needed)
+
+    @staticmethod
+    def _forget_repeats(breaches: dict[str, _ExplainedBreach], needed: Needed) -> None:
+        """Of the writes that are lost for good, only the first with each card can ever be reported."""
+        cards: list[_Promises] = []
+        for subject, explained in [*breaches.items()]:
+            is_final = subject == explained.breach.operation and subject not in needed.operations
+            if is_final and explained.promises in cards:
+                del breaches[subject]
+            elif is_final:
+                cards.append(explained.promises)
 
     def _observe_note(self, at_us: Us, note: NoteState) -> None:
         """Explain the latest breaches again. The note about a wipe or a purge comes just after what it causes."""

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from engine.checks.breaches import Breach
 from engine.checks.copies import records_in
+from engine.checks.forgetting import Needed
 from engine.checks.guarantees import quorum_sum
 from engine.checks.read_reports import MISSED
 from engine.cluster import has_siblings, protocol_of
@@ -51,12 +52,13 @@ class CauseTracker:
     _settings: ClusterState
 
     def __init__(self) -> None:
+        self.has_operations = False
         self._calls: dict[str, _Call] = {}
         # By cause and key: a write that began until this time may have been hit.
         self._until_us: dict[tuple[BreachCause, str], float] = {}
         # By the ID of a stale read or of a lost write.
         self._of_operations: dict[str, set[BreachCause]] = {}
-        # By key and value: the latest write of it that a client has known.
+        # By key and value: the latest write of it that a client has known. Only a register's reads can miss one.
         self._known_writes: dict[tuple[str, str], tuple[str, Version | None]] = {}
         # By key: the highest version that a client has known, and when its write began.
         self._highest: dict[str, tuple[Version, Us]] = {}
@@ -68,10 +70,6 @@ class CauseTracker:
     @property
     def has_promotion(self) -> bool:
         return ("promoted", _ANY_KEY) in self._until_us
-
-    @property
-    def has_operations(self) -> bool:
-        return bool(self._calls)
 
     def client_of(self, operation_id: str) -> str:
         return self._calls[operation_id].client
@@ -96,6 +94,14 @@ class CauseTracker:
                 self._stored[change.id] = tuple(record.write for record in records_in(state))
             else:
                 self._removed += [(change.at_us, write_id) for write_id in self._stored.pop(change.id, ())]
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the operations that no later breach can be about."""
+        needed.operations.update(write_id for write_id, _ in self._known_writes.values())
+        needed.operations.update(name for name, call in self._calls.items() if (call.ok_us or 0) >= needed.since_us)
+        needed.operations.update(write_id for _, write_id in self._removed)
+        self._calls = needed.among(self._calls)
+        self._of_operations = needed.among(self._of_operations)
 
     def explain(self, guarantee: JudgedGuarantee, breach: Breach) -> tuple[BreachCause, ...]:
         """Return the causes of a breach that has just been found. Those of a lost write also go for later reads."""
@@ -127,6 +133,8 @@ class CauseTracker:
 
     def _earliest_us(self, breach: Breach) -> Us:
         """Return when the first operation began that a fault had to hit."""
+        if breach.since_us is not None:
+            return breach.since_us
         verdict = breach.verdict
         if verdict.code in ("sum_too_low", "sum_too_high"):
             return 0  # Any increment may be the missing one.
@@ -154,6 +162,7 @@ class CauseTracker:
         self._removed.clear()
 
     def _observe_operation(self, change: Change, state: OperationState) -> None:
+        self.has_operations = True
         earlier = self._calls.get(change.id)
         if earlier and (earlier.ok_us is not None or state.outcome != "ok"):
             return
@@ -164,7 +173,8 @@ class CauseTracker:
         effect = state.effect
         write_id = change.id if writes(effect.type) else effect.write
         if write_id in self._calls:
-            self._known_writes[state.key, effect.value or TOMBSTONE] = write_id, effect.version
+            if self._settings.datatype == "register":
+                self._known_writes[state.key, effect.value or TOMBSTONE] = write_id, effect.version
             if effect.version:
                 known = effect.version, self._calls[write_id].start_us
                 self._highest[state.key] = max(known, self._highest.get(state.key, known))

@@ -9,6 +9,7 @@ from typing import get_args
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.convergence import converged
+from engine.checks.forgetting import Needed
 from engine.checks.linearizability.monitor import linearizable
 from engine.checks.lost_writes import LiveLostWrites
 from engine.checks.miscounts import LiveMiscounts
@@ -47,6 +48,10 @@ class LiveJudge:
     def observe(self, change: Change) -> list[BreachUpdate]:
         """Add any change, and return what it shows."""
         return [update for check in self.checks if change.kind in check.kinds for update in check.observe(change)]
+
+    def forget(self, needed: Needed) -> None:
+        for check in self.checks:
+            check.forget(needed)
 
 
 def verdict_of(guarantee: JudgedGuarantee, changes: Iterable[Change], simulation: Simulation) -> Verdict:

@@ -14,6 +14,7 @@ from msgspec import Struct, field, structs
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.copies import records_in
+from engine.checks.forgetting import Needed
 from engine.checks.verdict import Verdict
 from engine.cluster import has_siblings, protocol_of
 from engine.model.changes import BreachCause, Change, ClusterState, Fact, NoteState, OperationState, Sibling
@@ -26,7 +27,7 @@ from engine.model.values import Version
 class _StoredWrite(Struct, frozen=True, gc=False):
     """A write. ``known_us`` is when a client first got OK for it, or read it. Its client had ``seen`` these writes.
 
-    Its TTL is over at the date ``expires_us``.
+    Its TTL is over at the date ``expires_us``. It descends from ``ancestors`` by way of writes that are forgotten.
     """
 
     client: str
@@ -37,6 +38,7 @@ class _StoredWrite(Struct, frozen=True, gc=False):
     seen: frozenset[str]
     version: Version | None = None
     known_us: Us | None = None
+    ancestors: frozenset[str] = frozenset()
 
 
 class _Key(Struct):
@@ -102,6 +104,30 @@ class LiveLostWrites(GuaranteeCheck):
             self._has_leader = protocol_of(state).has_leader
             self._skipped_us = state.skipped_us
         return self._updates
+
+    def forget(self, needed: Needed) -> None:
+        kept = needed.operations
+        for key in self._keys.values():
+            kept.update(key.acknowledged, *key.seen.values())
+            kept.update(tombstone.write for tombstone in (*key.deletes, *key.purged))
+        self._breached_us = {
+            (guarantee, write_id): at_us
+            for (guarantee, write_id), at_us in self._breached_us.items()
+            if write_id in kept
+        }
+
+        # For each write, the nearest ancestors that are kept. A write only descends from earlier ones.
+        nearest: dict[str, set[str]] = {}
+        for write_id, write in self._writes.items():
+            parents = write.seen | write.ancestors
+            forgotten_parents = parents - kept
+            nearest[write_id] = (kept & parents).union(*(nearest[parent] for parent in forgotten_parents))
+            if forgotten_parents and write_id in kept:
+                seen = write.seen & kept
+                self._writes[write_id] = structs.replace(
+                    write, seen=seen, ancestors=frozenset(nearest[write_id] - seen)
+                )
+        self._writes = needed.among(self._writes)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         return self._doubt or Verdict("ok", "stays_deleted" if guarantee == "stays_deleted" else "durable")
@@ -276,10 +302,11 @@ class LiveLostWrites(GuaranteeCheck):
         if write is None or ancestor is None or ancestor.began_us > write.began_us:
             return False
         visited: set[str] = set()
-        generation = set(write.seen)
+        generation = write.seen | write.ancestors
         while generation and ancestor_id not in generation:
             visited |= generation
-            generation = {earlier for name in generation for earlier in self._writes[name].seen} - visited
+            parents = (self._writes[name].seen | self._writes[name].ancestors for name in generation)
+            generation = frozenset().union(*parents) - visited
         return bool(generation)
 
     def _keeps(self, copy: Sibling, write_id: str) -> bool:

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.copies import records_in
+from engine.checks.forgetting import Needed
 from engine.checks.history import Operation
 from engine.checks.linearizability.bounds import BOUNDS, BoundsCheck
 from engine.checks.recorder import Recorder
@@ -73,6 +74,13 @@ class LiveMiscounts(GuaranteeCheck):
                 self._reads[state.operation].heard.setdefault(state.node, _repliers(state))
         else:
             self._observe_disk(change)
+
+    def forget(self, needed: Needed) -> None:
+        self._recorder.forget(needed)
+        for bounds in self._bounds.values():
+            bounds.forget(needed)
+        for (key, _), seen in self._seen.items():
+            seen.intersection_update(needed.operations | self._standing[key].keys())
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         for key in self._unread:

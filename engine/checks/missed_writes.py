@@ -10,6 +10,7 @@ from typing import get_args
 from msgspec import Struct
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
+from engine.checks.forgetting import Needed
 from engine.checks.verdict import Verdict, distinct
 from engine.cluster import has_siblings
 from engine.model.changes import Change, ClusterState, OperationState, ReadReportState, SessionState, StaleReadState
@@ -60,6 +61,14 @@ class LiveMissedWrites(GuaranteeCheck):
         else:
             # A late answer has explained the read of a session.
             yield from (BreachUpdate(guarantee, change.id, None) for guarantee in _OWN_READS)
+
+    def forget(self, needed: Needed) -> None:
+        self._reads = needed.among(self._reads)
+        self._promised_us = {
+            (guarantee, client, write_id): at_us
+            for (guarantee, client, write_id), at_us in self._promised_us.items()
+            if write_id in needed.operations
+        }
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         if guarantee in get_args(SessionGuarantee):

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from engine.checks.broken_guarantees import LiveGuarantees
+from engine.checks.forgetting import Needed
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.read_reports import LiveReadReports
@@ -10,6 +11,7 @@ from engine.checks.sessions import LiveSessions
 from engine.checks.strip import LiveStrip
 from engine.model.changes import Change, GoalState
 from engine.model.units import Us
+from engine.model.values import Version
 from engine.simulation import Simulation
 
 # Limit for the events or changes in a slice of work: about a millisecond. With many patterns to match, there are fewer.
@@ -19,11 +21,18 @@ PATTERNS_PER_SLICE = 10
 # This many pattern matches cost as much as one change.
 MATCHES_PER_CHANGE = 4
 
+# The checks forget after this many operations at the latest.
+FORGET_EVERY = 256
+# Forgetting takes time for each object that's kept. So for this many of those, it waits for at least one operation.
+OBJECTS_PER_OPERATION = 250
+OBJECTS_PER_WRITE = 20
+
 
 class MonitoredCluster:
     """A cluster whose changes include the results of the live checks, its goals, and its measures.
 
-    ``work`` is the cost so far: the number of changes, or of events without any.
+    ``work`` is the cost so far: the number of changes, or of events without any. ``forgot_at`` is the number of
+    operations when it last forgot.
     """
 
     def __init__(self, simulation: Simulation) -> None:
@@ -37,6 +46,9 @@ class MonitoredCluster:
         self._goals = LiveGoals(simulation.scenario)
         self._match_cost = 0
         self._undrained: list[Change] = []
+        self.forgot_at = 0
+        # How many objects were kept then.
+        self._kept_count = 0
 
     def __getstate__(self) -> dict[str, object]:
         """Evaluate the changes that weren't taken yet, and leave them out. They stay with the original."""
@@ -56,7 +68,30 @@ class MonitoredCluster:
             is_done = self.simulation.run_slice(until_us, slice_max)
             cost = max(1 if is_done else slice_max, self._gather())
             self.work += cost
+            self.forget_after(FORGET_EVERY)
             yield cost
+
+    def forget_after(self, operations: int) -> None:
+        """Call ``forget`` if this many operations have begun since the last time, and that's worth its cost."""
+        new_operations = self.simulation.operation_count - self.forgot_at
+        if new_operations >= max(operations, self._kept_count // OBJECTS_PER_OPERATION):
+            self.forget()
+
+    def forget(self) -> None:
+        """Free the memory of old operations (see ``engine.checks.forgetting``). Goals and measures keep theirs."""
+        self._gather()
+        simulation = self.simulation
+        simulation.tidy()
+        parts = simulation.parts()
+        needed = Needed(
+            operations={part for part in parts if type(part) is str},
+            versions={part for part in parts if type(part) is Version},
+            since_us=simulation.pending_since_us,
+        )
+        for check in (self._reads, self._sessions, self._verdict, self._guarantees):
+            check.forget(needed)
+        self.forgot_at = simulation.operation_count
+        self._kept_count = len(parts) + OBJECTS_PER_WRITE * self._reads.write_count
 
     def _gather(self) -> int:
         """Evaluate everything that has happened since the last call. Return the cost, as a number of changes."""

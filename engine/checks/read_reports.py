@@ -9,10 +9,12 @@ from collections import defaultdict, deque
 from msgspec import UNSET, Struct, structs
 
 from engine.checks.copies import CopyTracker
+from engine.checks.forgetting import Lineup, Needed
 from engine.checks.overlap import CountedAnswers, QuorumTracker
 from engine.checks.stale_reads import FinishedRead, LiveStaleReads
 from engine.cluster import has_siblings
 from engine.kernel.journal import OPERATIONS_KEPT
+from engine.kernel.packing import Packed, packed, unpacked
 from engine.model.changes import (
     Answer,
     Change,
@@ -67,13 +69,13 @@ class LiveReadReports:
         self._stale_reads = LiveStaleReads()
         self._quorums = QuorumTracker()
         self._copies = CopyTracker()
-        self._writes: dict[str, _ReportedWrite] = {}
+        self._writes = Lineup[_ReportedWrite]()
         # These stay for a while after they end, because a read may be judged again.
-        self._reads: dict[str, _ReportedRead] = {}
+        self._reads = Lineup[_ReportedRead]()
         # By key: the writes that have begun since the last read ended.
         self._unread: defaultdict[str, list[str]] = defaultdict(list)
         self._in_progress: set[str] = set()
-        self._latest: deque[Change] = deque(maxlen=2 * OPERATIONS_KEPT)
+        self._latest: deque[Change | Packed[Change]] = deque(maxlen=2 * OPERATIONS_KEPT)
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, with a ``read_report`` after each OK read, and its ``stale_read`` if it has one."""
@@ -83,8 +85,8 @@ class LiveReadReports:
             self._copies.observe(change)
             state = change.fields
             if type(state) is MessageState:
-                if state.role == "reply" and state.operation in self._reads:
-                    self._reads[state.operation].replied_us.setdefault(state.source, state.sent_us)
+                if state.role == "reply" and state.operation in self._reads.entries:
+                    self._reads.entries[state.operation].replied_us.setdefault(state.source, state.sent_us)
                 continue
             if type(state) is NoteState:
                 continue
@@ -99,7 +101,27 @@ class LiveReadReports:
 
     def present(self) -> list[Change]:
         """Return what's known about the latest reads, at least as many as a snapshot has operations."""
-        return list({(change.kind, change.id): change for change in self._latest}.values())
+        return list({(change.kind, change.id): change for change in map(unpacked, self._latest)}.values())
+
+    @property
+    def write_count(self) -> int:
+        """How many writes it remembers."""
+        return self._stale_reads.write_count
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the operations that no later report can be about."""
+        for writes_of_key in self._unread.values():
+            needed.operations.update(writes_of_key)
+        needed.operations.update(self._stale_reads.operations_in_use())
+        for read_id, read in [*self._reads.entries.items()]:
+            if read_id in needed.operations:
+                needed.operations.update(read.unread_writes)
+            else:
+                self._reads.forget(read_id)
+        for write_id in self._writes.entries.keys() - needed.operations:
+            self._forget_write(write_id)
+        self._stale_reads.forget(needed)
+        self._latest = deque(packed(self._latest), self._latest.maxlen)
 
     def _observe_operation(self, operation_id: str, state: OperationState) -> None:
         if state.outcome == "pending" and operation_id not in self._in_progress:
@@ -107,8 +129,8 @@ class LiveReadReports:
             self._begin(operation_id, state)
         if operation_id not in self._in_progress:
             return
-        if operation_id in self._writes:
-            self._writes[operation_id] = _ReportedWrite(state.value, state.version)
+        if operation_id in self._writes.entries:
+            self._writes.entries[operation_id] = _ReportedWrite(state.value, state.version)
         if state.outcome != "pending":
             self._end(operation_id, state)
             self._in_progress.remove(operation_id)
@@ -116,35 +138,37 @@ class LiveReadReports:
 
     def _begin(self, operation_id: str, state: OperationState) -> None:
         if reads(state.type):
-            self._reads[operation_id] = _ReportedRead()
-            if len(self._reads) > WRITES_KEPT:
-                del self._reads[next(iter(self._reads))]
+            self._reads.append(operation_id, _ReportedRead())
+            if oldest := self._reads.oldest_beyond(WRITES_KEPT):
+                self._reads.forget(oldest)
             return
-        self._writes[operation_id] = _ReportedWrite(state.value)
+        self._writes.append(operation_id, _ReportedWrite(state.value))
         self._copies.follow(operation_id)
         self._unread[state.key] = [*self._unread[state.key], operation_id][-UNREAD_MAX:]
-        if len(self._writes) > WRITES_KEPT:
-            self._forget_write(next(iter(self._writes)))
+        if oldest := self._writes.oldest_beyond(WRITES_KEPT):
+            self._forget_write(oldest)
 
     def _end(self, operation_id: str, state: OperationState) -> None:
-        if read := self._reads.get(operation_id):
+        if read := self._reads.entries.get(operation_id):
             read.quorum = self._quorums.counted(operation_id)
             if state.outcome == "ok":
                 read.unread_writes = tuple(self._unread.pop(state.key, ()))
-        elif write := self._writes.get(operation_id):
+        elif write := self._writes.entries.get(operation_id):
             if not writes(state.effect.type):
-                self._forget_write(operation_id)
+                self._writes.remove(operation_id)
+                self._copies.forget(operation_id)
                 return
             ok_us = state.responded_us if state.outcome == "ok" else None
-            self._writes[operation_id] = structs.replace(write, ok_us=ok_us, quorum=self._quorums.counted(operation_id))
+            quorum = self._quorums.counted(operation_id)
+            self._writes.entries[operation_id] = structs.replace(write, ok_us=ok_us, quorum=quorum)
 
     def _forget_write(self, write_id: str) -> None:
-        del self._writes[write_id]
+        self._writes.forget(write_id)
         self._copies.forget(write_id)
 
     def _explain(self, finished: FinishedRead) -> list[ReadReportState | StaleReadState]:
         """Return the report on a read, and what it has missed. A compare-and-set has no quorum of replies."""
-        read = self._reads.get(finished.operation.id) or _ReportedRead()
+        read = self._reads.entries.get(finished.operation.id) or _ReportedRead()
         stale = finished.stale
         if stale and stale.reason == "missed" and self._was_among_replies(stale.write, read):
             # Even with version vectors, a later write can lose: after a purge, its counter starts over.
@@ -153,7 +177,7 @@ class LiveReadReports:
 
         missed_write = stale.write if stale else None
         candidates = [missed_write, *finished.writes[-1:], finished.newest, *reversed(read.unread_writes)]
-        write_ids = [write_id for write_id in dict.fromkeys(candidates) if write_id in self._writes]
+        write_ids = [write_id for write_id in dict.fromkeys(candidates) if write_id in self._writes.entries]
         compared = [self._compare(finished, read, write_id) for write_id in write_ids]
         lacking = compared[0].lacking if compared and compared[0].write == missed_write else {}
         report = ReadReportState(tuple(compared), self._stale_reads.already_read(finished) or UNSET)
@@ -163,7 +187,7 @@ class LiveReadReports:
         return [report, stale] if stale else [report]
 
     def _was_among_replies(self, write_id: str, read: _ReportedRead) -> bool:
-        write = self._writes.get(write_id)
+        write = self._writes.entries.get(write_id)
         replies = read.quorum.answers.values() if read.quorum else ()
         return write is not None and any(
             (reply.value, reply.version) == (write.value, write.version) for reply in replies
@@ -171,7 +195,7 @@ class LiveReadReports:
 
     def _compare(self, finished: FinishedRead, read: _ReportedRead, write_id: str) -> ComparedWrite:
         relation = self._stale_reads.relation(finished, write_id)
-        write = self._writes[write_id]
+        write = self._writes.entries[write_id]
         write_quorum = write.quorum or self._quorums.counted(write_id)
         if read.quorum is None:
             return ComparedWrite(write_id, relation, None, {})
@@ -196,7 +220,7 @@ class LiveReadReports:
         has_vectors = has_siblings(quorum.settings)
         lacking: dict[str, LackCause] = {}
         for node, reply in quorum.answers.items():
-            if _lacks(reply, self._writes[write_id], relation, has_vectors=has_vectors):
+            if _lacks(reply, self._writes.entries[write_id], relation, has_vectors=has_vectors):
                 cause = self._copies.why_lacking(write_id, node, read.reply_us(node))
                 if cause:
                     lacking[node] = cause

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Sequence
 from operator import attrgetter
 from typing import Literal, TypeAlias
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import READS, TAKES_VALUE, WRITES, Operation
 from engine.model.changes import Change, ClusterState, NoteState, OperationState
 from engine.model.outcomes import OUTCOMES
@@ -43,6 +44,11 @@ class Recorder:
         if type(state) is NoteState and state.code in ("purged", "tombstone_omitted"):
             self._purged_keys.add(state.facts["key"])
         return ()
+
+    def forget(self, needed: Needed) -> None:
+        for due_by_write in self._due_us.values():
+            needed.operations.update(due_by_write)
+        self._ended = self._ended & needed.operations
 
     def _events(self, name: str, state: OperationState) -> list[Event]:
         """Return the events that a new state of the operation with the ID ``name`` stands for."""

@@ -16,7 +16,7 @@ A read's *sources* are the writes and expiries that could have given it its valu
 *excused* if one of its sources is newer after all.
 """
 
-from bisect import bisect_right, insort
+from bisect import bisect_left, bisect_right, insort
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
@@ -24,14 +24,17 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import DATATYPES, TIME_MAX, Operation, WriteId
 from engine.checks.recorder import Recorder
 from engine.checks.stale_reads import Rank, rank_of
 from engine.checks.verdict import Verdict, distinct, undecidable
 from engine.cluster import has_siblings
+from engine.kernel.packing import Pack
 from engine.model.changes import Change, ClusterState, Fact, SessionState
 from engine.model.operations import TOMBSTONE
 from engine.model.units import Us
+from engine.model.values import Version
 
 
 class _Comparison(Struct, frozen=True):
@@ -68,13 +71,17 @@ class _SeenValue(Struct, gc=False):
     Attributes:
         position: The lowest position that the value may have.
         known_us: The earliest time from which any client may have known it.
-        highest: The index of the value with the highest position in the session so far.
+        highest: The value with the highest position in the session so far, or None if that's this one.
     """
 
     operation: Operation
     position: _Position
     known_us: Us
-    highest: int = 0
+    highest: "_SeenValue | None" = None
+
+
+def _highest(until: _SeenValue) -> _SeenValue:
+    return until.highest or until
 
 
 class _SessionFinding(Struct, frozen=True):
@@ -91,6 +98,16 @@ class _ExcusedRead(Struct, frozen=True):
     own_write: _SeenValue
 
 
+class _OldWrites(Struct, frozen=True, gc=False):
+    """The latest writes of a value that can't change anymore, each with the time at which it was first known.
+
+    ``first_us`` is when the very first write of the value began.
+    """
+
+    first_us: Us
+    writes: Pack[tuple[Operation, Us]]
+
+
 class _KeyHistory:
     """What all clients have done with one key."""
 
@@ -99,7 +116,9 @@ class _KeyHistory:
         self._starts: defaultdict[WriteId | None, list[tuple[Us, str]]] = defaultdict(list)
         self._writes: dict[WriteId | None, Operation] = {}
         # By value and version: the first time that a client got them in a response.
-        self._known_us: dict[object, Us] = {}
+        self._known_us: dict[tuple[WriteId | None, Version | None], Us] = {}
+        # By value: the writes that ``forget`` has taken out of the above.
+        self._old: dict[WriteId | None, _OldWrites] = {}
         # When the latest write began.
         self.last_start_us: Us = -TIME_MAX
 
@@ -112,18 +131,59 @@ class _KeyHistory:
             self._writes[operation.id] = operation
         if operation.end_us is not None:
             response = operation.value, operation.version
-            self._known_us[response] = min(operation.end_us, self._known_us.get(response, TIME_MAX))
+            self._known_us[response] = min(operation.end_us, self._first_known_us(*response))
 
     def cancel(self, write_id: str) -> None:
         """Take back a write that has begun, but definitely has no effect."""
         write = self._writes.pop(write_id)
         self._starts[write.value].remove((write.start_us, write_id))
 
+    def forget(self, needed: Needed) -> None:
+        """Pack the old writes of each value that repeats, and forget those that are too old to be a source."""
+        for value, starts in self._starts.items():
+            old_count = bisect_left(starts, needed.since_us, key=itemgetter(0))
+            repeats = old_count > 1 or value in self._old
+            if value and old_count and repeats:
+                self._pack(value, [self._writes[write_id] for _, write_id in starts[:old_count]])
+                del starts[:old_count]
+        kept = {write_id for starts in self._starts.values() for _, write_id in starts}
+        expired = {write.expires for write in self._writes.values() if write.expires}
+        # A write that may still expire is among the needed operations.
+        kept |= expired | needed.operations
+        self._writes = {name: write for name, write in self._writes.items() if name in kept}
+
+        versions = {write.version for write in self._writes.values()} | needed.versions | {None}
+        for value, version in [*self._known_us]:
+            if version not in versions:
+                self._forget_response(value, version)
+
+    def _forget_response(self, value: WriteId | None, version: Version | None) -> None:
+        # A write without an OK may have become known after it was packed.
+        if any(write.version == version and known_us == TIME_MAX for write, known_us in self._old_writes(value)):
+            self._pack(value, [])
+        del self._known_us[value, version]
+
+    def _pack(self, value: WriteId | None, writes: list[Operation]) -> None:
+        first_us = self._old[value].first_us if value in self._old else writes[0].start_us
+        writes = [write for write, _ in self._old_writes(value)] + writes
+        latest = [(write, self._first_known_us(value, write.version)) for write in writes[-_LATEST:]]
+        self._old[value] = _OldWrites(first_us, Pack.of(latest))
+
     def sources(self, read: Operation) -> list[Operation]:
         """Return the latest writes and expiries that could have given a read its value, in order."""
         starts = self._starts[read.value]
         count = bisect_right(starts, read.end_us or 0, key=itemgetter(0))
-        return [self._writes[write_id] for _, write_id in starts[max(0, count - _LATEST) : count]]
+        sources = [self._writes[write_id] for _, write_id in starts[max(0, count - _LATEST) : count]]
+        old_sources = [write for write, _ in self._old_writes(read.value)]
+        return (old_sources + sources)[-_LATEST:]
+
+    def _old_writes(self, value: WriteId | None) -> tuple[tuple[Operation, Us], ...]:
+        return self._old[value].writes.values if value in self._old else ()
+
+    def _first_known_us(self, value: WriteId | None, version: Version | None) -> Us:
+        if (value, version) in self._known_us:
+            return self._known_us[value, version]
+        return next((known_us for write, known_us in self._old_writes(value) if write.version == version), TIME_MAX)
 
     def write_of(self, source: Operation) -> Operation:
         """Return the write that an expiry belongs to. Any other operation is returned as it is."""
@@ -159,7 +219,7 @@ class _KeyHistory:
         position = rank_of(version), bool(operation.expires)
         if version is None and operation.writes:
             return _SeenValue(operation, position, TIME_MAX)
-        return _SeenValue(operation, position, self._known_us.get((operation.value, version), TIME_MAX))
+        return _SeenValue(operation, position, self._first_known_us(operation.value, version))
 
     def is_newer(self, source: Operation, read: Operation, earlier: _SeenValue) -> bool:
         """Return True if a read is newer than an earlier value, supposing that it got its value from this source."""
@@ -181,6 +241,8 @@ class _KeyHistory:
         """Return the earliest time at which the value that an operation wrote or read can have been written."""
         if operation.writes:
             return operation.start_us
+        if operation.value in self._old:
+            return self._old[operation.value].first_us
         if not operation.value or not self._starts[operation.value]:
             return -TIME_MAX
         start_us, _ = self._starts[operation.value][0]
@@ -225,7 +287,7 @@ class _SessionCheck:
         if verdict.word != "ok":
             self.findings.append(_SessionFinding(operation, verdict))
         elif operation.reads == comparison.earlier_reads:
-            seen.highest = len(self._seen) if self._is_highest(seen) else self._seen[-1].highest
+            seen.highest = None if self._is_highest(seen) else _highest(self._seen[-1])
             self._seen.append(seen)
 
     def revise(self, since_us: Us) -> None:
@@ -237,6 +299,24 @@ class _SessionCheck:
             undone.append(self._undo_last())
         for operation in reversed(undone):
             self.add(operation)
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the responses that can't be judged again, except those that later ones are compared with."""
+        since_us = needed.since_us
+        del self._responses[: bisect_left(self._responses, since_us, key=attrgetter("end_us"))]
+        first_start_us = min([since_us, *(operation.start_us for operation in self._responses)])
+        ended_us = attrgetter("operation.end_us")
+        del self._seen[: max(0, bisect_left(self._seen, first_start_us, key=ended_us) - _LATEST)]
+        del self._excused[: max(0, bisect_left(self._excused, since_us, key=attrgetter("read.end_us")) - _LATEST)]
+
+        final_count = bisect_left(self.findings, since_us, key=ended_us)
+        violations = [finding for finding in self.findings[:final_count] if finding.verdict.word == "violated"]
+        self.findings[:final_count] = violations[-1:]
+
+        needed.operations.update(operation.id for operation in self._responses)
+        needed.operations.update(excused.read.id for excused in self._excused)
+        needed.operations.update(finding.verdict.witness[0] for finding in self.findings)
+        needed.versions.update(operation.version for operation in self._responses)
 
     def _undo_last(self) -> Operation:
         """Forget the latest response and everything that followed from it. Return its operation."""
@@ -251,7 +331,7 @@ class _SessionCheck:
 
     def _is_highest(self, new: _SeenValue) -> bool:
         """Return True if a value has a higher position than everything that the session has seen."""
-        return not self._seen or new.position > self._seen[self._seen[-1].highest].position
+        return not self._seen or new.position > _highest(self._seen[-1]).position
 
     def _may_be_behind(self, new: _SeenValue) -> list[_SeenValue]:
         """Return the earlier values that a new one has to be newer than, or none if its version shows that it is."""
@@ -271,7 +351,7 @@ class _SessionCheck:
         if not count:
             return []
         latest = self._seen[max(0, count - _LATEST) : count]
-        candidates = [*reversed(latest), self._seen[latest[-1].highest]]
+        candidates = [*reversed(latest), _highest(latest[-1])]
         other_values = [seen for seen in candidates if seen.operation.value != operation.value]
         if not other_values or self._guarantee != "monotonic_reads":
             return other_values
@@ -452,6 +532,13 @@ class LiveSessions:
     def present(self) -> list[Change]:
         """Return the latest violation of each client's guarantees."""
         return [change for change in self._latest.values() if change.fields]
+
+    def forget(self, needed: Needed) -> None:
+        self._recorder.forget(needed)
+        for key, checks in self._checks.items():
+            for check in checks.values():
+                check.forget(needed)
+            self._keys[key].forget(needed)
 
     def _add(self, at_us: Us, kind: str, operation: Operation) -> Iterator[Change]:
         """Add an event of the recorder to all sessions of its key. Yield the changes to their latest violations."""

@@ -15,12 +15,14 @@ Counters and sets have no newest value, so ``engine.checks.linearizability.bound
 
 from bisect import bisect_left
 from collections import defaultdict
-from itertools import islice
+from collections.abc import Iterator
+from itertools import chain
 from operator import attrgetter
 from typing import Literal, TypeAlias
 
 from msgspec import Struct, structs
 
+from engine.checks.forgetting import Lineup, Needed
 from engine.checks.history import Operation
 from engine.checks.recorder import Recorder
 from engine.cluster import has_siblings, protocol_of
@@ -48,6 +50,14 @@ class _TrackedWrite(Struct, gc=False):
     known_us: Us | None = None
     rank: Rank = LOWEST
     acknowledgment: "_Sighting | None" = None
+    has_ttl: bool = False
+
+    def is_behind(self, later: "_TrackedWrite") -> bool:
+        """Return True if whatever is newer than a write that began later is also newer than this one."""
+        is_known_sooner = later.known_us is None or (self.known_us is not None and self.known_us <= later.known_us)
+        # The counters of two leaders can't be compared.
+        has_same_writer = self.rank[1] in (later.rank[1], "")
+        return is_known_sooner and has_same_writer and self.rank <= later.rank
 
 
 class _Sighting(Struct, frozen=True, gc=False):
@@ -134,7 +144,7 @@ class LiveStaleReads:
         self._is_register = True
         self._recorder = Recorder()
         # By key and value: the writes that can give the key this value, and from when on.
-        self._sources: defaultdict[tuple[str, str], dict[str, Us]] = defaultdict(dict)
+        self._sources: defaultdict[tuple[str, str], Lineup[Us]] = defaultdict(Lineup)
         # For each write in progress, the reads that may turn out to be stale if it has no effect.
         self._excused: dict[str, list[FinishedRead]] = {}
         self._writes: dict[str, _TrackedWrite] = {}
@@ -179,7 +189,7 @@ class LiveStaleReads:
         acknowledgment = self._writes[write_id].acknowledgment
         if acknowledgment is None or acknowledgment.at_us >= read.operation.start_us:
             return "not_yet_ok"
-        if any(write_id in self._sources[read.operation.key, value] for value in read.values):
+        if any(write_id in self._sources[read.operation.key, value].entries for value in read.values):
             return "same_value"
         if all(self._is_newer(acknowledgment, returned) for returned in read.writes):
             return self._reason_for_missing(read, acknowledgment) if read.is_stale else "excused"
@@ -198,7 +208,8 @@ class LiveStaleReads:
     def staleness(self, read: FinishedRead) -> ReadStaleness:
         """Measure a read that was just judged.
 
-        Only 100 writes are compared with what it returned. Any that were acknowledged after those count as newer.
+        Only 100 writes are compared with what it returned. Any that were acknowledged after those count as newer. This
+        needs all writes, so never call it after ``forget``.
         """
         start_us = read.operation.start_us
         acknowledgments = self._acknowledgments[read.operation.key]
@@ -216,6 +227,46 @@ class LiveStaleReads:
         first_us = missed[0].at_us if missed else read.stale.known_us
         return ReadStaleness(len(missed) + uncompared, start_us - first_us, since_us)
 
+    @property
+    def write_count(self) -> int:
+        """How many writes it remembers."""
+        return len(self._writes)
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the writes that no read can return or miss anymore, and that can't be a read's only excuse."""
+        self._recorder.forget(needed)
+        self._acknowledgments.clear()
+        needed.operations.update(self.operations_in_use())
+        self._writes = needed.among(self._writes) | self._forget_sources(needed)
+
+    def operations_in_use(self) -> Iterator[str]:
+        """Yield the reads that may be judged again, and the writes that any read may be compared with."""
+        for newest in (*self._acknowledged.values(), *self._returned.values()):
+            yield from (sighting.write for sighting in (*newest.now, *newest.earlier))
+        for acknowledged, returned in self._pending.values():
+            yield from (sighting.write for sighting in (*acknowledged, *returned))
+        for read in chain(*self._excused.values()):
+            yield from (read.operation.id, *read.writes, *read.tombstones)
+            yield from (sighting.write for sighting in (*read.acknowledged, *read.returned))
+            if read.newest:
+                yield read.newest
+
+    def _forget_sources(self, needed: Needed) -> dict[str, _TrackedWrite]:
+        """Forget each write that a later one of its value stands for, as an excuse. Return the other writes."""
+        kept: dict[str, _TrackedWrite] = {}
+        for sources in self._sources.values():
+            excuses: list[_TrackedWrite] = []
+            for write_id in reversed([*sources.entries]):
+                write = self._writes[write_id]
+                if write_id in needed.operations or write.has_ttl or write.began_us >= needed.since_us:
+                    kept[write_id] = write
+                elif any(write.is_behind(later) for later in excuses):
+                    sources.forget(write_id)
+                else:
+                    kept[write_id] = write
+                    excuses.append(write)
+        return kept
+
     def _observe(self, change: Change, state: OperationState) -> list[FinishedRead]:
         """Add a state of an operation. Return the reads to judge."""
         known_at_start = None
@@ -231,6 +282,8 @@ class LiveStaleReads:
         for kind, operation in self._recorder.observe(change):
             if operation.writes:
                 reads += self._track(kind, operation)
+            if state.ttl_us and operation.id == change.id:
+                self._writes[change.id].has_ttl = True
             if kind == "ok" and known_at_start:
                 write_ids = self._add_sightings(operation, state.effect)
                 if operation.reads:
@@ -268,7 +321,7 @@ class LiveStaleReads:
         write_id = str(write.expires or write.id)
         sources = self._sources[write.key, str(write.value or TOMBSTONE)]
         if kind == "invoke":
-            sources[write_id] = write.start_us
+            sources.append(write_id, write.start_us)
             if not write.expires:
                 self._writes[write_id] = _TrackedWrite(write.start_us)
                 self._excused[write_id] = []
@@ -276,7 +329,7 @@ class LiveStaleReads:
 
         excused_reads = self._excused.pop(write_id, [])
         if kind == "fail":
-            del sources[write_id]
+            sources.remove(write_id)
             return excused_reads
         self._writes[write_id].rank = max(self._writes[write_id].rank, rank_of(write.version))
         return []
@@ -290,7 +343,7 @@ class LiveStaleReads:
             write_id = operation.id if operation.writes else record.write
             value = record.value or TOMBSTONE
             # A value can expire too early, and a broken protocol can return one that no one wrote.
-            if write_id is None or write_id not in self._sources[state.key, value]:
+            if write_id is None or write_id not in self._sources[state.key, value].entries:
                 continue
             write_ids.append(write_id)
             write = self._writes[write_id]
@@ -322,7 +375,7 @@ class LiveStaleReads:
         """Return the ID of a recent write of the same value that a read would have been right to return, or None."""
         for value in sorted(read.values):
             sources = self._sources[read.operation.key, value]
-            for write_id, since_us in islice(reversed(sources.items()), OPERATIONS_KEPT):
+            for write_id, since_us in sources.latest(OPERATIONS_KEPT):
                 if since_us < (read.operation.end_us or 0) and not self._missed(read, [*read.writes, write_id]):
                     return write_id
         return None

@@ -6,8 +6,10 @@ That's the case if the writes alone, with the applied compare-and-sets, aren't l
 from collections.abc import Iterable, Iterator
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
+from engine.checks.forgetting import Needed
 from engine.checks.history import Operation
 from engine.checks.linearizability.monitor import Monitor, linearizable
+from engine.checks.linearizability.zones import LINEARIZABLE
 from engine.checks.recorder import Event, Recorder
 from engine.checks.verdict import Verdict
 from engine.model.changes import Change, OperationState
@@ -31,8 +33,9 @@ class LiveWinners(GuaranteeCheck):
     def __init__(self) -> None:
         self._recorder = Recorder()
         self._monitor = Monitor()
-        # Most runs have no compare-and-set. The writes wait here until the first one.
+        # Most runs have no compare-and-set. The writes wait here until the first one, or until ``forget``.
         self._unchecked: list[Event] = []
+        self._verdict = LINEARIZABLE
         # The value of each compare-and-set, by its ID.
         self._values: dict[str, str] = {}
 
@@ -47,12 +50,26 @@ class LiveWinners(GuaranteeCheck):
         self._unchecked += events
         if not self._values:
             return
-        before = self._monitor.verdict
+        verdict = self._check()
+        if verdict != self._verdict:
+            self._verdict = verdict
+            yield BreachUpdate("one_winner", "writes", self._breach(verdict) if verdict.word == "violated" else None)
+
+    def _check(self) -> Verdict:
         verdict = self._monitor.add(self._unchecked)
         self._unchecked = []
-        if verdict != before:
-            breach = Breach(verdict, self._values.get(verdict.witness[0], "")) if verdict.word == "violated" else None
-            yield BreachUpdate("one_winner", "writes", breach)
+        return verdict
+
+    def _breach(self, verdict: Verdict) -> Breach:
+        writes = self._monitor.operations_of(str(verdict.facts["key"])).values()
+        starts_us = [write.start_us for write in writes if write.id in verdict.witness and not write.expires]
+        return Breach(verdict, self._values.get(verdict.witness[0], ""), since_us=min(starts_us, default=None))
+
+    def forget(self, needed: Needed) -> None:
+        self._recorder.forget(needed)
+        self._check()
+        self._monitor.forget(needed)
+        needed.operations.update(self._values)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
-        return _as_one_winner(self._monitor.verdict)
+        return _as_one_winner(self._verdict)

@@ -240,6 +240,12 @@ class Role:
     def forget_except(self, operations: Collection[str]) -> None:
         """Free the memory of all other operations. No client's request for one of them can arrive anymore."""
 
+    def tidy(self, awaited: Collection[str]) -> None:
+        """Free memory. No message, timer, or retry can come for an operation that isn't ``awaited``.
+
+        Unlike ``forget_except``, this is called at different times in each replay, so it must change nothing in a run.
+        """
+
     def describe(self) -> dict[str, Any]:
         """Return what the picture shows on the node: its ``role``, ``term``, or ``leader``. See ``Node.show``."""
         return {}

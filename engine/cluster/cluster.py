@@ -21,6 +21,7 @@ from engine.kernel.copying import without
 from engine.kernel.journal import Journal
 from engine.kernel.links import Faults, Groups
 from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
+from engine.kernel.reachability import reachable
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.model import commands
@@ -152,6 +153,26 @@ class Cluster:
         any_client.out.note(code, **facts)
 
     # Events
+
+    def undelivered(self) -> list[Message]:
+        """Return the messages that a process may still get: in flight, held, or waiting at a frozen node."""
+        messages = [envelope.body for envelope in self.network.envelopes()]
+        for node in self.nodes.values():
+            messages += [message for _, message in node.waiting_messages()]
+        return messages
+
+    def tidy(self) -> None:
+        """Let all roles free memory. That changes nothing in the run."""
+        events = [event for _, event in self._schedule.upcoming()]
+        events += [event for node in self.nodes.values() for event in node.waiting]
+        timers = [event for event in events if isinstance(event, Wake)]
+        parts = reachable((self.undelivered(), timers), self.protocol.archived)
+        awaited = {part for part in parts if type(part) is str}
+        for client in self.clients.values():
+            awaited.update(client.driver.pending)
+        for actor in self.actors.values():
+            for role in actor.roles:
+                role.tidy(awaited)
 
     def is_expected(self, event: object) -> bool:
         """Return False if an event is void, such as a timer from before a crash."""

@@ -11,7 +11,7 @@ from engine.cluster.client import Client, ClientRole, ClientRPC
 from engine.cluster.node import Node
 from engine.cluster.placement import Topology
 from engine.kernel.latency import PROFILES
-from engine.kernel.network import Network
+from engine.kernel.network import Message, Network
 from engine.model.changes import ClusterState, Thresholds
 from engine.model.commands import Command, OperationCommand, ProtocolCommand
 from engine.model.datacenters import check_datacenters
@@ -20,6 +20,7 @@ from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
 from engine.model.settings import SETTINGS, Setting, Settings, majority, named, timeout_for_distance
 from engine.model.units import Us
+from engine.model.values import Record
 
 _NAME = re.compile("[a-z][a-z0-9_]{0,31}")
 # These are next to the settings in a command, a cluster's state, or the arguments of ``quorumscope.Simulation``.
@@ -48,6 +49,8 @@ class Protocol:
         is_portable: Whether a cluster with data can switch between it and another such protocol. See ``take_over``.
         commands: The further commands that it offers, such as ``Repair``. See ``run``.
         storage: The class of the disks.
+        archived: The classes of entries that only matter again if ``revivable`` says so, such as those of a log. It's
+            only needed to save memory: the live checks remember each write that's anywhere else in the cluster.
         guarantees: Its rows of the table of guarantees, or None if it promises nothing.
         words: English texts that aren't in the catalog, by key, such as ``note.<code>`` and ``message.<type>``.
         network: The messages in flight, for a command that names one. It isn't available in ``__init__``.
@@ -64,6 +67,7 @@ class Protocol:
     is_portable: ClassVar[bool] = False
     commands: ClassVar[tuple[type[ProtocolCommand], ...]] = ()
     storage: ClassVar[type[Storage]] = Storage
+    archived: ClassVar[tuple[type, ...]] = ()
     guarantees: ClassVar[Guarantees | None] = None
     words: ClassVar[Mapping[str, str]] = {}
 
@@ -130,6 +134,10 @@ class Protocol:
     def recovery_us(self, settings: Settings) -> Us:
         """Return how long a node must be back before the others end its outage. Only with ``detect_after_us``."""
         return 0
+
+    def revivable(self, messages: Iterable[Message]) -> Collection[Record]:
+        """Return the ``archived`` records that a node may store again because of these undelivered messages."""
+        return ()
 
     # Changes of members
 

@@ -11,6 +11,7 @@ from engine.cluster.protocol import first_settings
 from engine.console import replies
 from engine.console.shapes import READ, THREE_COPIES, NotRun, is_shell, recognize
 from engine.kernel.journal import Journal
+from engine.kernel.packing import unpacked
 from engine.kernel.schedule import SCRIPT, Schedule
 from engine.model import commands
 from engine.model.changes import ConsoleState, CoordinationState, LineShape, LineState, NoteState, OperationState
@@ -397,7 +398,7 @@ class Console:
                 node.role(Hints).switch(is_on=shape == "enablehandoff")
 
     def _conclude_repair(self) -> None:
-        notes = [change.fields for change in self._journal.world.notes if change.at_us >= self.line.began_us]
+        notes = [note.fields for note in map(unpacked, self._journal.world.notes) if note.at_us >= self.line.began_us]
         repairs = [note for note in notes if isinstance(note, NoteState) and note.code.startswith("repair_")]
         match repairs:
             case [*_, NoteState("repair_done")]:

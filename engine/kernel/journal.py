@@ -8,6 +8,7 @@ from typing import Any, Protocol, TypeAlias, cast
 import msgspec
 from msgspec import structs
 
+from engine.kernel.packing import Packed, packed, unpacked
 from engine.model.changes import (
     AnswerState,
     Change,
@@ -44,6 +45,8 @@ class _LazyMessage(Protocol):
 # lists or dicts, so the garbage collector doesn't keep scanning them.
 _Line: TypeAlias = tuple[Us, str, State] | tuple[Us, _LazyMessage, Fate] | tuple[Us, str, str]
 
+_Stored: TypeAlias = Change | Packed[Change]
+
 
 class World:
     """The current state of every entity, for viewers who join late.
@@ -52,16 +55,16 @@ class World:
 
     Attributes:
         messages: Those that are in flight or held, by ID.
-        notes: The latest ones.
+        notes: The latest ones. Some may be packed.
     """
 
     def __init__(self) -> None:
         self.messages: dict[str, Change] = {}
-        self._entities: dict[tuple[str, str], Change] = {}
-        self._operations: dict[str, Change] = {}
+        self._entities: dict[tuple[str, str], _Stored] = {}
+        self._operations: dict[str, _Stored] = {}
         # The number of finished operations. If it is 0, there is nothing to forget, even with hundreds of pending ones.
         self._ended = 0
-        self.notes: deque[Change] = deque(maxlen=NOTES_KEPT)
+        self.notes: deque[_Stored] = deque(maxlen=NOTES_KEPT)
 
     def record(self, change: Change) -> None:
         """Apply a change. A coordinator's view of an operation is only kept as long as that operation."""
@@ -103,7 +106,7 @@ class World:
     def _forget_oldest_operation(self) -> None:
         """Forget the oldest operation that has ended, and its coordinator's view of it."""
         for operation, change in self._operations.items():
-            state = change.fields
+            state = unpacked(change).fields
             if isinstance(state, OperationState) and state.outcome != "pending":
                 del self._operations[operation]
                 self._ended -= 1
@@ -117,7 +120,21 @@ class World:
 
     def entities(self) -> list[Change]:
         """Return every existing entity once. Within each kind, the oldest version comes first."""
-        return [*self._entities.values(), *self.messages.values(), *self._operations.values(), *self.notes]
+        stored = [*self._entities.values(), *self.messages.values(), *self._operations.values(), *self.notes]
+        return [*map(unpacked, stored)]
+
+    def pending(self) -> list[OperationState]:
+        """Return the operations in progress."""
+        states = (change.fields for change in self._operations.values() if type(change) is Change)
+        return [state for state in states if isinstance(state, OperationState) and state.outcome == "pending"]
+
+    def pack(self) -> None:
+        """Compress the notes, and the operations that have ended, with their coordinators' views."""
+        self.notes = deque(packed(self.notes), NOTES_KEPT)
+        ended = {name: change for name, change in self._operations.items() if _has_ended(change)}
+        self._operations.update(zip(ended, packed(ended.values()), strict=True))
+        views = {entity: change for entity, change in self._entities.items() if entity[0] == "coordination"}
+        self._entities.update(zip(views, packed(views.values()), strict=True))
 
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, or None if it doesn't exist."""
@@ -127,10 +144,12 @@ class World:
             change = self.messages.get(entity)
         else:
             change = self._entities.get((kind, entity))
-        return change.fields if change else None
+        return unpacked(change).fields if change else None
 
 
-def _has_ended(operation: Change | None) -> bool:
+def _has_ended(operation: _Stored | None) -> bool:
+    if isinstance(operation, Packed):
+        return True
     fields = operation and operation.fields
     return isinstance(fields, OperationState) and fields.outcome != "pending"
 

@@ -7,6 +7,7 @@ names share a sequence.
 
 import hashlib
 import struct
+from array import array
 from collections.abc import Iterator, Sequence
 
 _NUMBERS_PER_BLOCK = 32
@@ -22,7 +23,8 @@ class Streams:
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self._blocks_drawn: dict[tuple[str, ...], int] = {}
-        self._ready: dict[tuple[str, ...], list[float]] = {}
+        # Each link has its own streams, and an array takes a third of the memory of a list.
+        self._ready: dict[tuple[str, ...], array[float]] = {}
 
     @property
     def count(self) -> int:
@@ -70,10 +72,10 @@ class Streams:
             (name, self._blocks_drawn[name] * _NUMBERS_PER_BLOCK - len(ready)) for name, ready in self._ready.items()
         ]
 
-    def _draw_block(self, name: tuple[str, ...]) -> list[float]:
+    def _draw_block(self, name: tuple[str, ...]) -> "array[float]":
         block = self._blocks_drawn.get(name, 0)
         self._blocks_drawn[name] = block + 1
-        return self._numbers(name, block)
+        return array("d", self._numbers(name, block))
 
     def _numbers(self, name: tuple[str, ...], block: int) -> list[float]:
         text = "\x1f".join((str(self.seed), *name, str(block)))

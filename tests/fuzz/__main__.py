@@ -3,11 +3,12 @@
 from tests.fuzz.runner import Fuzzer, main
 
 FUZZERS = (
-    Fuzzer("guarantees", "tests.fuzz.simulations:guarantees", share=16, usual_s=0.03),
+    Fuzzer("guarantees", "tests.fuzz.simulations:guarantees", share=13, usual_s=0.03),
     Fuzzer("elections", "tests.fuzz.simulations:elections", share=3, usual_s=0.02),
     Fuzzer("verdicts", "tests.fuzz.simulations:verdicts", share=4, usual_s=0.015),
     Fuzzer("card", "tests.fuzz.simulations:card", share=4, usual_s=0.03),
     Fuzzer("one_judge", "tests.fuzz.simulations:one_judge", share=3, usual_s=0.04),
+    Fuzzer("forgetting", "tests.fuzz.simulations:forgetting", share=3, usual_s=0.25),
     Fuzzer("events", "tests.fuzz.events:events", share=13, usual_s=2, limit_s=60),
     Fuzzer("packets", "tests.fuzz.packets:packets", share=3, usual_s=5, limit_s=120),
     Fuzzer("captions", "tests.fuzz.reruns:captions", share=20, usual_s=20, limit_s=200),

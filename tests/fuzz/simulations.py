@@ -4,6 +4,7 @@ from engine.checks.guarantees import RULES
 from engine.model.guarantees import Rule
 from tests.engine.properties.card import compare as compare_card
 from tests.engine.properties.elections import election_run
+from tests.engine.properties.forgetting import compare as compare_with_remembering
 from tests.engine.properties.guarantees import broken, name_of
 from tests.engine.properties.one_judge import compare as compare_ways_to_ask
 from tests.engine.properties.verdicts import compare as compare_verdicts
@@ -34,6 +35,10 @@ def verdicts(seed: int) -> list[str]:
 
 def card(seed: int) -> list[str]:
     return compare_card(seed)[1]
+
+
+def forgetting(seed: int) -> list[str]:
+    return compare_with_remembering(seed)
 
 
 def one_judge(seed: int) -> list[str]:

@@ -41,6 +41,7 @@ from webapp.runs.commands import (
     Step,
     Stop,
 )
+from webapp.runs.footprint import MeasuredCluster
 from webapp.runs.scenarios import LogSetup, is_from_other_engine, setup_of, with_settings
 from webapp.server.jobs.plugins import SOURCES, where
 from webapp.store.log_store import Entry, RoomRow
@@ -76,11 +77,10 @@ Route = tuple[str, str, str, str | None]
 
 _log = logging.getLogger(__name__)
 
-# Measured, and rounded up. The checks remember each operation.
+# Measured, and rounded up.
 _BYTES_PER_CLUSTER = 20_000
 _BYTES_PER_SCENARIO_CHARACTER = 10
 _BYTES_PER_COMMAND = 500
-_BYTES_PER = {"actors": 1_500, "entities": 1_300, "events": 300, "handlers": 150, "operations": 2_500, "streams": 1_100}
 
 
 def route(simulation: Simulation, command: object) -> Route | None:
@@ -163,7 +163,7 @@ def _simulation(scenario: Scenario, seed: int) -> Simulation:
         return GuardedSimulation(scenario, seed)
 
 
-class Comparison(MonitoredCluster):
+class Comparison(MeasuredCluster):
     """A comparison cluster. While it catches up, ``seq`` is the number of log entries that it has played."""
 
     def __init__(self, first: Simulation, settings: Configure) -> None:
@@ -219,7 +219,7 @@ class Run:
             names = textwrap.shorten(", ".join(map(clipped, setup.left_out)), NAMES_MAX, placeholder=" …")
             self.notes.append(Note("left_out", {"names": mark_hidden(names)}))
         scenario = with_settings(setup.scenario, settings or Configure())
-        self.first = MonitoredCluster(_simulation(scenario, room.seed))
+        self.first = MeasuredCluster(_simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
         self._usual_speed = SPEED_DEFAULT * far_speedup(scenario.settings.far_us or 0)
         self._chosen_pace = Pace(speed=self._usual_speed)
@@ -263,11 +263,8 @@ class Run:
     @property
     def memory_bytes(self) -> int:
         """An estimate of its memory."""
-        size = _BYTES_PER_COMMAND * self.seq
-        for cluster in self.clusters:
-            size += self._scenario_bytes
-            size += sum(_BYTES_PER[thing] * count for thing, count in cluster.simulation.counts().items())
-        return size
+        clusters_bytes = sum(self._scenario_bytes + cluster.memory_bytes for cluster in self.clusters)
+        return clusters_bytes + _BYTES_PER_COMMAND * self.seq
 
     def raise_if_protocol_failed(self) -> None:
         """Raise Refused("protocol_failed") if an error in a protocol has stopped the first cluster."""
@@ -275,7 +272,7 @@ class Run:
             self.first.simulation.raise_if_failed()
 
     @property
-    def clusters(self) -> tuple[MonitoredCluster, ...]:
+    def clusters(self) -> tuple[MeasuredCluster, ...]:
         return (self.first, self.comparison) if self.comparison else (self.first,)
 
     @property
@@ -379,6 +376,12 @@ class Run:
                     yield from self._advance(cluster, at_us)
         for cluster in clusters:
             yield from self._advance(cluster, until_us)
+        if in_step:
+            self._shrink()
+
+    def _shrink(self) -> None:
+        for cluster in self.clusters:
+            cluster.shrink()
 
     def _advance(self, cluster: MonitoredCluster, until_us: Us) -> Iterator[int]:
         for cost in cluster.advance(until_us):
@@ -473,11 +476,12 @@ class Run:
         self._execute(entry.at_us, command, comparison)
 
     def settle(self) -> Iterator[int]:
-        """Add the comparison cluster that ``play`` has postponed."""
+        """Add the comparison cluster that ``play`` has postponed, and free the memory that the replay has left."""
         if self._postponed is not None:
             yield from self.catch_up(self._postponed)
             self.comparison = self._postponed
             self._postponed = None
+        self._shrink()
 
     def catch_up(self, comparison: Comparison) -> Iterator[int]:
         """Advance a comparison cluster to the time of the first one. If that has moved on since, call this again."""

@@ -13,6 +13,7 @@ from operator import attrgetter, itemgetter
 
 from msgspec import Struct
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import DATATYPES, READS, Operation
 from engine.checks.linearizability.zones import LINEARIZABLE
 from engine.checks.verdict import Verdict
@@ -56,6 +57,19 @@ class BoundsCheck:
         later = self._rewind(lambda operation, _: operation.id != change.id)
         self._rewind(lambda operation, _: operation.id == change.id)
         self._play(later)
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the events that can't be undone anymore, and the OKs that no read is compared with."""
+        since_us = needed.since_us
+        del self._events[: bisect_left(self._events, since_us, key=_time_of_event)]
+        # A read that's judged again may have begun earlier.
+        starts_us = [operation.start_us for operation, _, _ in self._events]
+        self._forget_before(min([since_us, *starts_us]), needed)
+        needed.operations.update(operation.id for operation, _, _ in self._events)
+
+    def _forget_before(self, at_us: Us, needed: Needed) -> None:
+        """Of the OKs before a time, keep only the last."""
+        raise NotImplementedError
 
     def _play(self, events: list[tuple[Operation, bool]]) -> None:
         """Add events: each is an operation, and whether this is its response rather than its invocation."""
@@ -104,6 +118,11 @@ class BoundsCheck:
         self._of_last_read.append(self.verdict)
 
 
+def _time_of_event(event: tuple[Operation, bool, Verdict]) -> Us:
+    operation, has_ended, _ = event
+    return (operation.end_us or 0) if has_ended else operation.start_us
+
+
 class _Sums(Struct, frozen=True, gc=False):
     """The sums of a counter's positive and negative amounts that had been acknowledged at a time."""
 
@@ -122,6 +141,10 @@ class CounterBounds(BoundsCheck):
         self._begun_negative = 0
         # The sums after each OK.
         self._acknowledged: list[_Sums] = []
+
+    def _forget_before(self, at_us: Us, needed: Needed) -> None:
+        count = bisect_left(self._acknowledged, at_us, key=attrgetter("at_us"))
+        del self._acknowledged[: max(0, count - 1)]
 
     def _number(self, operation: Operation) -> int:
         """Return the number that an operation added or read. If it isn't one, give up, and return 0 from then on."""
@@ -196,6 +219,12 @@ class SetBounds(BoundsCheck):
         super().__init__()
         # By "+" for adds or "-" for removals, and by item. The item "" stands for all: its removal clears the set.
         self._changes: defaultdict[tuple[str, str], _ItemChanges] = defaultdict(_ItemChanges)
+
+    def _forget_before(self, at_us: Us, needed: Needed) -> None:
+        for changes in self._changes.values():
+            count = bisect_left(changes.acknowledged, at_us, key=itemgetter(0))
+            del changes.acknowledged[: max(0, count - 1)]
+            needed.operations.update(change.id for _, change in changes.acknowledged)
 
     def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
         direction = next(row.sign for kind, row in OPERATION_TYPES.items() if kind == change.kind)

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 from itertools import accumulate
 from operator import attrgetter, itemgetter
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation
 from engine.checks.linearizability.bounds import BOUNDS, BoundsCheck, within_bounds
 from engine.checks.linearizability.register import LiveRegister, check_register, zones_of
@@ -89,6 +90,17 @@ class Monitor:
                 self._check_of(operation).cancel(operation)
                 self._flag(operation.key)
         return self.verdict
+
+    def forget(self, needed: Needed) -> None:
+        """Free the memory of a run's old operations. No later verdict changes."""
+        self._recorder.forget(needed)
+        for check in self._checks.values():
+            check.forget(needed)
+
+    def operations_of(self, key: str) -> dict[str, Operation]:
+        """Return the operations of a register that a search would use, by ID."""
+        check = self._checks[key]
+        return check.operations() if isinstance(check, LiveRegister) else {}
 
     def _flag(self, key: str) -> None:
         """Remember a key whose verdict isn't ok, so that ``verdict`` needn't look at all keys."""

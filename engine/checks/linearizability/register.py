@@ -6,14 +6,18 @@ on that. It also ignores conditions, so after a compare-and-set or an expiry, fi
 """
 
 from collections.abc import Sequence
+from itertools import takewhile
 from operator import attrgetter
+from typing import Any
 
 from msgspec import structs
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import TIME_MAX, HistoryError, Operation
 from engine.checks.linearizability.search import search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Zones
 from engine.checks.verdict import Verdict, undecidable
+from engine.kernel.packing import Pack
 from engine.model.operations import OPERATION_TYPES
 from engine.model.units import Us
 
@@ -22,6 +26,8 @@ OPERATIONS_MAX = 2_000
 STEPS_MAX = 200_000
 # How many operations at the end of an order a new response is likely to rearrange.
 _RECENT = 16
+# Fewer operations than this don't compress well.
+PACK_MIN = 48
 
 
 def check_register(history: Sequence[Operation], budget: int) -> Verdict:
@@ -55,6 +61,39 @@ def zones_of(history: Sequence[Operation]) -> Zones | None:
     return zones
 
 
+class _History:
+    """The operations of a key, in order. Only a search needs the old ones, and that's rare, so they're compressed."""
+
+    def __init__(self) -> None:
+        self.recent: dict[str, Operation] = {}
+        # Each has a column for each field, which compresses better than operations do.
+        self._packs: list[Pack[tuple[Any, ...]]] = []
+        self._packed_count = 0
+
+    def __len__(self) -> int:
+        return self._packed_count + len(self.recent)
+
+    def pack(self, before_us: Us) -> None:
+        """Compress the first operations that began before a time. They must never change again."""
+        old = [*takewhile(lambda operation: operation.start_us < before_us, self.recent.values())]
+        if len(old) < PACK_MIN:
+            return
+        self._packs.append(Pack.of(zip(*map(structs.astuple, old), strict=True)))
+        self._packed_count += len(old)
+        self.recent = dict([*self.recent.items()][len(old) :])
+
+    def discard(self) -> None:
+        """Keep only the number of operations."""
+        self._packed_count = len(self)
+        self._packs = []
+        self.recent = {}
+
+    def unpacked(self) -> dict[str, Operation]:
+        """Return all operations, by ID."""
+        old = (operation for pack in self._packs for operation in map(Operation, *pack.values))
+        return {operation.id: operation for operation in old} | self.recent
+
+
 class LiveRegister:
     """The check of one key during a run. Add its events in order of time.
 
@@ -70,9 +109,12 @@ class LiveRegister:
         self._search_verdict = LINEARIZABLE
         self._siblings_verdict: Verdict | None = None
         self._judged_us: Us | None = None
-        # All operations, up to one more than the limit. And those without a settled place in the last order found.
-        self._history: dict[str, Operation] = {}
-        self._unsettled: dict[str, Operation] = {}
+        # All operations, up to one more than the limit.
+        self._history = _History()
+        # Those without a settled place in the last order found. None stands for all.
+        self._unsettled: dict[str, Operation] | None = None
+        # Whether its verdict can no longer change, apart from the zone test's wording.
+        self._is_final = False
 
     @property
     def verdict(self) -> Verdict:
@@ -84,6 +126,8 @@ class LiveRegister:
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun."""
+        if self._is_final:
+            return
         # Times that touch order nothing, so this write may explain a response that has just arrived.
         # Ask first, because the zone test may take its violation back.
         may_excuse_violation = write.start_us == self._judged_us and self.verdict.word == "violated"
@@ -98,38 +142,58 @@ class LiveRegister:
 
     def cancel(self, write: Operation) -> None:
         """Take back a write that has begun, but definitely has no effect."""
+        if self._is_final:
+            return
         if not self._zones.cancel(write):
             self._needs_search = True
         if len(self._history) <= OPERATIONS_MAX:
-            del self._history[write.id]
-            unsettled_write = self._unsettled.pop(write.id, None)
+            del self._history.recent[write.id]
+            unsettled_write = self._unsettled.pop(write.id, None) if self._unsettled else None
             # With an end, it's the stand-in for the settled operations.
             was_settled = unsettled_write is None or unsettled_write.end_us is not None
             if was_settled:
-                self._unsettled = dict(self._history)
+                self._unsettled = None
         if self.verdict.word != "violated":
             self._judge(write.key)
 
     def respond(self, operation: Operation) -> None:
         """Add an operation that has ended with OK."""
         was_violated = self.verdict.word == "violated"
-        self._zones.respond(operation)
+        if not self._is_final or (self._is_proven and operation.reads):
+            self._zones.respond(operation)
         if operation.siblings > 1:
             self._siblings_verdict = self._siblings_verdict or undecidable(operation)
+        if operation.siblings > 1 or self._is_final:
             return
         self._add(operation)
         if not was_violated:
             self._judged_us = operation.end_us
             self._judge(operation.key)
 
+    def operations(self) -> dict[str, Operation]:
+        """Return those that a search would use, by ID."""
+        return self._history.unpacked()
+
+    def forget(self, needed: Needed) -> None:
+        """Free the memory of old operations. No later verdict changes."""
+        was_judged_before = self._judged_us is not None and self._judged_us < needed.since_us
+        if self.verdict.word == "violated" and was_judged_before:
+            self._is_final = True
+        if self._is_final or len(self._history) > OPERATIONS_MAX:
+            self._history.discard()
+            self._unsettled = None
+        else:
+            self._history.pack(needed.since_us)
+        self._zones.forget(needed)
+
     def _add(self, operation: Operation) -> None:
         """Store an operation, or its new state, for later searches. A write that is already settled stays so."""
         if len(self._history) > OPERATIONS_MAX:
             return
-        is_new_or_unsettled = self._unsettled.get(operation.id) is self._history.get(operation.id)
-        if is_new_or_unsettled:
-            self._unsettled[operation.id] = operation
-        self._history[operation.id] = operation
+        unsettled = self._unsettled
+        if unsettled is not None and unsettled.get(operation.id) is self._history.recent.get(operation.id):
+            unsettled[operation.id] = operation
+        self._history.recent[operation.id] = operation
 
     def _judge(self, key: str) -> None:
         """Update the verdict, with a search if the zone test can't decide."""
@@ -143,9 +207,11 @@ class LiveRegister:
         if len(self._history) > OPERATIONS_MAX:
             self._search_verdict = Verdict("unknown", "too_many_operations", {"key": key, "count": OPERATIONS_MAX})
             return
-        has_order = self._settle(self._unsettled) or self._settle(self._history)
-        if not has_order:
-            self._search_verdict = check_register([*self._history.values()], STEPS_MAX)
+        if self._unsettled is not None and self._settle(self._unsettled):
+            return
+        operations = self.operations()
+        if not self._settle(operations):
+            self._search_verdict = check_register([*operations.values()], STEPS_MAX)
 
     def _settle(self, operations: dict[str, Operation]) -> bool:
         """Return True if there's an order. Its beginning then stays as it is, unless a later search gets stuck."""

@@ -22,10 +22,12 @@ written, so ``_EmptyReads`` checks the reads that find nothing after a delete ha
 
 from bisect import bisect_left, bisect_right, insort
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from itertools import compress
 
 from msgspec import Struct, structs
 
+from engine.checks.forgetting import Needed
 from engine.checks.history import INITIAL, HistoryError, Operation, WriteId, quoted
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.model.changes import Fact
@@ -114,6 +116,29 @@ class _EmptyReads:
             self._last_read = len(self.responses)
         self.responses.append(response)
 
+    def forget(self, kept: set[Zone], since_us: Us) -> None:
+        """Forget zones that don't matter for the order. Add the others to ``kept``, which has the latest zones.
+
+        After a delete or an empty read, it only matters which value is the first that can't hide before that.
+        """
+        place = len(self.responses)
+        while place and _is_value(self.responses[place - 1]):
+            place -= 1
+        empty_us = _end_us(self.responses[place - 1]) if place else _BEFORE
+        kept.update(response for response in self.responses[:place] if isinstance(response, Zone))
+
+        values = [response for response in self.responses[place:] if isinstance(response, Zone)]
+        for zone in values:
+            kept.add(zone)
+            if zone.last_us > empty_us:
+                break
+        # A later verdict may name the last value before its read.
+        kept.update([zone for zone in values if zone.first_us < since_us][-1:])
+        del self.responses[place:]
+        for zone in values:
+            if zone in kept:
+                self.add(zone)
+
     def has_read_since(self, at_us: Us) -> bool:
         """Return True if an empty read has ended at this time or later."""
         last = self.responses[self._last_read] if self._last_read >= 0 else None
@@ -188,6 +213,14 @@ class _EmptyReads:
 
 def _is_delete(zone: Zone) -> bool:
     return zone.write is not None and zone.write.value is None
+
+
+def _is_value(response: Zone | Operation) -> bool:
+    return isinstance(response, Zone) and not _is_delete(response)
+
+
+def _end_us(response: Zone | Operation) -> Us:
+    return response.first_us if isinstance(response, Zone) else response.end_us or 0
 
 
 class Zones:
@@ -266,6 +299,41 @@ class Zones:
         if write.value is None:
             self._empty_reads.deletes_began_us.remove(zone.last_us)
         return True
+
+    def forget(self, needed: Needed) -> None:
+        """Forget the zones that no read can extend anymore, unless a later verdict may name or count them.
+
+        A zone that's extended is only compared with the newest zones before its read began.
+        """
+        since_us = needed.since_us
+        kept = {self._zones[None], *self._witnesses_of_values()}
+        for zone in self._zones.values():
+            is_recent = since_us <= zone.first_us < _NEVER or zone.last_us >= since_us
+            if is_recent or _is_delete(zone) or (zone.write and zone.write.id in needed.operations):
+                kept.add(zone)
+        for zones, firsts in ((self._forward, self._forward_firsts), (self._backward, self._backward_firsts)):
+            kept.update(zones[max(0, bisect_left(firsts, since_us) - 1) :])
+        self._empty_reads.forget(kept, since_us)
+
+        self._zones = {name: zone for name, zone in self._zones.items() if zone in kept}
+        self._forward = [zone for zone in self._forward if zone in kept]
+        self._forward_firsts = [zone.first_us for zone in self._forward]
+        is_kept = [zone in kept for zone in self._backward]
+        self._backward = [*compress(self._backward, is_kept)]
+        self._backward_firsts = [*compress(self._backward_firsts, is_kept)]
+        self._backward_lasts = [*compress(self._backward_lasts, is_kept)]
+
+    def _witnesses_of_values(self) -> Iterator[Zone]:
+        """Yield the first zones of each value: two that show that it was written twice, and one that it was read."""
+        written = Counter[object]()
+        read: set[object] = set()
+        for zone in self._zones.values():
+            value = zone.write and zone.write.value
+            written[value] += 1
+            if written[value] <= 2 or (zone.first_read and value not in read):
+                yield zone
+            if zone.first_read:
+                read.add(value)
 
     def is_proven(self) -> bool:
         """Return True if the violation holds whichever write of its value each read returned. This takes O(n)."""

@@ -1,15 +1,17 @@
 """Single-leader replication: one node puts all writes in order, and the others follow its log."""
 
-from collections.abc import Iterable, Mapping
+from bisect import bisect_right
+from collections.abc import Collection, Iterable, Mapping
 
-from engine.cluster import Actor, Client, ClientRole, GossipTimer, Protocol, Role, Topology
+from engine.cluster import Actor, Client, ClientRole, GossipTimer, Message, Protocol, Role, Topology
 from engine.model.commands import AddNode, Command, Promote, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.settings import Settings, majority
+from engine.model.values import Record
 from engine.protocols.leader.client import LeaderClient
 from engine.protocols.leader.election import Election
 from engine.protocols.leader.guarantees import LeaderGuarantees
-from engine.protocols.leader.log import NO_BALLOT, Ballot, LogEntry, LogNode, LogStorage
+from engine.protocols.leader.log import NO_BALLOT, Append, Ballot, LogEntry, LogNode, LogStorage
 from engine.protocols.leader.log_replication import Leadership
 from engine.protocols.leader.switching import fit_one_log, is_up_to_date_with, obstacle_in_records, shared_log
 
@@ -31,6 +33,7 @@ class SingleLeader(Protocol):
     can_change_members = True
     is_portable = True
     storage = LogStorage
+    archived = (LogEntry,)
     guarantees = LeaderGuarantees()
 
     def __init__(self, nodes: Mapping[str, LogNode], topology: Topology) -> None:
@@ -77,6 +80,24 @@ class SingleLeader(Protocol):
 
     def promote(self, node: LogNode) -> None:
         node.role(Leadership).lead(node.storage.next_ballot(node.id))
+
+    def revivable(self, messages: Iterable[Message]) -> Collection[Record]:
+        """Return each key's last record before each place where the entries of a message begin or end.
+
+        A message leaves a follower with the log, and so the records, that its sender had. That log is made of a
+        beginning of the follower's, and of the entries of messages.
+        """
+        appends = [message for message in messages if isinstance(message, Append)]
+        if not appends:
+            return ()
+        cuts = sorted({place for append in appends for place in (append.index, append.index + len(append.entries))})
+        pieces: list[tuple[int, Iterable[LogEntry]]] = [(0, node.storage.log) for node in self.nodes.values()]
+        pieces += [(append.index, append.entries) for append in appends]
+        records: list[Record] = []
+        for start, entries in pieces:
+            last = {(bisect_right(cuts, place), entry.key): entry.record for place, entry in enumerate(entries, start)}
+            records += last.values()
+        return records
 
     # Preconditions
 

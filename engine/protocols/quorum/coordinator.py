@@ -48,6 +48,10 @@ class Coordinator(QuorumRequest[Op]):
         storage.chosen = {name: record for name, record in storage.chosen.items() if name in operations}
         storage.replies = {name: reply for name, reply in storage.replies.items() if name in operations}
 
+    def tidy(self, awaited: Collection[str]) -> None:
+        super().tidy(awaited)
+        self.forget_except(awaited)
+
     def show(self, operation: Op) -> None:
         operation.show_at(self.host)
 

@@ -26,6 +26,7 @@ class QuorumOperation(TalliedOperation, eq=False):
         replies: The records that each node has replied with.
         found: The newest records of all replies.
         winner: The last node whose reply added something to ``found``.
+        place: How many operations this client or node had run before it.
     """
 
     placements: tuple[Placement, ...] = ()
@@ -34,6 +35,7 @@ class QuorumOperation(TalliedOperation, eq=False):
     replies: dict[str, Siblings] = field(default_factory=dict)
     found: Siblings = ()
     winner: str | None = None
+    place: int = 0
 
     def start_over(self) -> None:
         """Forget all answers."""

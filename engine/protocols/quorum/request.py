@@ -11,6 +11,8 @@ A *tally* counts a round's answers. A *placement* says which nodes store each ke
 replicas change, there's an old and a new one. A *note* is a line of the narration on the page.
 """
 
+from bisect import insort
+from collections.abc import Collection
 from typing import Generic, TypeVar
 
 from engine.cluster import Actor, Invocation, Timer, handles, handles_refusal
@@ -60,6 +62,9 @@ class QuorumRequest(MergingRole, Generic[Op]):
     def __init__(self, host: Actor[QuorumStorage]) -> None:
         super().__init__(host)
         self.operations: dict[str, Op] = {}
+        self._begun = 0
+        # The places of those that ``tidy`` has dropped, in order. They still count toward OPERATIONS_KEPT.
+        self._dropped: list[int] = []
 
     # For subclasses
 
@@ -85,7 +90,9 @@ class QuorumRequest(MergingRole, Generic[Op]):
         """Begin an operation. A write gets a version, unless it already has a record, chosen before a crash."""
         settings = operation.settings
         self.operations[operation.id] = operation
-        if len(self.operations) > OPERATIONS_KEPT:
+        operation.place = self._begun
+        self._begun += 1
+        if len(self.operations) + len(self._dropped) > OPERATIONS_KEPT:
             self._forget_oldest_concluded()
         self.out.wake_after(settings.timeout_us, AttemptTimeout(operation.id, 1))
         if operation.type.reads:
@@ -98,10 +105,18 @@ class QuorumRequest(MergingRole, Generic[Op]):
             self._put(operation)
 
     def _forget_oldest_concluded(self) -> None:
-        for name, operation in self.operations.items():
-            if not operation.pending:
+        oldest = next((operation for operation in self.operations.values() if not operation.pending), None)
+        if self._dropped and (oldest is None or self._dropped[0] < oldest.place):
+            del self._dropped[0]
+        elif oldest is not None:
+            del self.operations[oldest.id]
+
+    def tidy(self, awaited: Collection[str]) -> None:
+        """Drop the operations whose missing answers were lost."""
+        for name, operation in [*self.operations.items()]:
+            if not operation.pending and name not in awaited:
                 del self.operations[name]
-                return
+                insort(self._dropped, operation.place)
 
     def _begin_round(self, operation: Op, phase: Phase, number: int, *, sampled: bool = False) -> None:
         operation.begin_round(phase, number, self.tally_for(operation, phase, sampled=sampled))
@@ -440,6 +455,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     def stop(self) -> None:
         self.operations = {}
+        self._dropped = []
 
 
 def newest(records: Siblings) -> dict[str, Fact]:

@@ -1,0 +1,53 @@
+"""A room's memory stops growing while its traffic goes on, and its estimate says so."""
+
+import pytest
+
+from engine.model.commands import Freeze
+from tests.support.long_runs import SITUATIONS, allocated_bytes, run_to_beat, running, tracing
+from webapp.runs.run import Run
+
+# Remembering every operation takes over 5,000 bytes for each beat. What's left is the compressed history of the first
+# 2,000 operations, and a leader's log.
+BYTES_PER_BEAT_MAX = 250
+LOG_BYTES_PER_BEAT_MAX = 350
+
+QUICK = ("cut-small-quorums",)
+
+
+def smallest_size(run: Run, beats: range) -> int:
+    """Return the real size after forgetting. Check the estimate after each beat."""
+    sizes = []
+    for beat in beats:
+        run_to_beat(run, beat)
+        sizes.append(allocated_bytes())
+        assert sizes[-1] <= run.memory_bytes < 1.5 * sizes[-1]
+    return min(sizes)
+
+
+@pytest.mark.parametrize(
+    "situation",
+    [
+        pytest.param(name, marks=pytest.mark.slow if name in QUICK else pytest.mark.release("benchmarks"))
+        for name in SITUATIONS
+    ],
+)
+def test_the_size_levels_off(situation: str) -> None:
+    run_to_beat(running(situation), 20)  # This fills caches.
+    with tracing():
+        run = running(situation)
+        before = smallest_size(run, range(120, 128))
+        after = smallest_size(run, range(220, 228))
+    has_log = SITUATIONS[situation][0] == "one-leader"
+    allowed = BYTES_PER_BEAT_MAX * len(run.clusters) + (LOG_BYTES_PER_BEAT_MAX if has_log else 0)
+    assert (after - before) / 100 < allowed
+
+
+@pytest.mark.slow
+def test_the_estimate_grows_with_the_messages_that_wait_at_a_frozen_node() -> None:
+    run_to_beat(running("five-nodes"), 20)
+    with tracing():
+        run = running("five-nodes")
+        run.apply("", Freeze("n5"))
+        for beat in range(5, 60, 7):
+            run_to_beat(run, beat)
+            assert allocated_bytes() <= run.memory_bytes
