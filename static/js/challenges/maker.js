@@ -48,13 +48,14 @@ export class ChallengeMaker {
    *  @param {FormData} data  @returns {BreakChallenge}
    */
   challengeFrom(data) {
-    // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
+    // Without a latency profile or a distance, every message takes 1 ms, so messages travel in waves that are easy to pick from.
     const {
       nodes,
       kind: _kind,
       overlap: _overlap,
       thresholds: _thresholds,
       latency: _latency,
+      distance_us: _distance,
       skipped_us: _skipped,
       earlier_operations: _earlier,
       ...settings
