@@ -256,6 +256,15 @@ def test_a_far_node_is_not_taken_for_a_silent_one(settings: dict[str, Any], code
     assert not [note for note in notes(sim) if note.endswith(code)]
 
 
+def test_a_leader_waits_for_a_far_follower_that_needs_earlier_entries() -> None:
+    sim = sandbox(strategy="leader", latency="EVEN")
+    sim.apply(commands.Link("n1", "n5", cut=True))
+    finish(sim, Write("A", "x", "apple"))
+    wait(sim, 10 * MS)
+    sim.apply(commands.Heal())
+    assert finish(sim, Write("A", "x", "plum", w=5)).outcome == "ok"
+
+
 @pytest.mark.parametrize("leader", ["n2", "n5"])
 @pytest.mark.parametrize("client", ["A", "B"])
 def test_the_first_write_after_a_promotion_is_ok(client: str, leader: str) -> None:

@@ -15,7 +15,15 @@ test("the page only offers what a protocol has", async () => {
   await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #catch-up, #add-node, #remove-node");
   assert.deepEqual(
     chain.all("#settings-list :is(input, select)").map(({ id, type }) => id || type),
-    ["setting-strategy", "setting-resend_us", "range", "setting-timeout_us", "setting-retries", "setting-latency"],
+    [
+      "setting-strategy",
+      "setting-resend_us",
+      "range",
+      "setting-timeout_us",
+      "setting-retries",
+      "setting-distance_us",
+      "setting-latency",
+    ],
   );
   chain.app.selection.select("node", "n5");
   await chain.shows("#inspector", /\btail\b/);

@@ -24,6 +24,24 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
   await page.gone("#quorum-was");
 });
 
+test("the distance says who is far from whom, and can be changed", async () => {
+  await page.reads("#distance", "Distance 2.5 ms Ada is far from n4–n5, Ben from n1–n2.");
+  await page.fill("#set-distance", "0");
+  await page.reads("#distance", "Distance 0 ms All nodes are equally near.");
+  await page.fill("#set-distance", "2500");
+  await page.shows("#caption", "A write to the other end of the cluster now takes 2.5 ms longer");
+});
+
+test("a message to a far node says why it's slow", async () => {
+  const paused = await openPage();
+  await paused.command({ type: "pause" });
+  await paused.command({ type: "write", client: "A", key: "x", value: "apple" });
+  const messages = () => paused.app.timeline.all("message", paused.app.view.at_us);
+  const [id] = await until(() => messages().find(([, { target }]) => target === "n5"));
+  paused.app.selection.select("message", id);
+  await paused.shows("#inspector", /Distance 2.5 ms slower, because n5 is far from Ada/);
+});
+
 test("the guarantee depends on other settings", async () => {
   await page.expand("#more-settings");
   await setting("sloppy", true);

@@ -8,7 +8,7 @@ await page.command({ type: "set_speed", speed: 0.1 });
 await page.expand("#measure");
 
 test("the curve can be read at any time after a write, and as a table", async () => {
-  await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile “uniform”.$/);
+  await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile “uniform”. Ada writes, .* of 2.5 ms.$/);
   await page.shows("#staleness-sum", "99.9% of reads are fresh");
   await page.shows("#staleness-reading", "after 0 ms: 100%");
   await page.fill("#staleness-at", "39");
@@ -50,6 +50,14 @@ test("a cell of the map sets r and w", async () => {
   page.key("ArrowRight");
   assert.deepEqual({ ...page.document.activeElement.dataset }, { r: "2", w: "3" });
   assert.match(textOf(cell(2, 3)), /w = 3, r = 2: .* fresh right after a write/);
+});
+
+test("small quorums are only always fresh without a distance, and the map says so", async () => {
+  assert.match(textOf(cell(1, 1)), /r = 1: 3\d% of reads are fresh/);
+  await page.gone("#map-all-fresh");
+  await page.fill("#set-distance", "0");
+  await page.shows("#map-all-fresh", "To see stale reads, add distance.");
+  assert.match(textOf(cell(1, 1)), /r = 1: 100% of reads are fresh/);
 });
 
 /** @param {number} r @param {number} w */

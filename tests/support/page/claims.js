@@ -189,8 +189,13 @@ class Evidence {
     if (isAlone) return true;
     // If the threshold is hidden, and the slots don't fit, the foot has no count. The card says who has answered.
     if (!area && this.hub?.summary === "OK") return this.card.reason.includes(` ${text}.`);
-    if (!area && this.hub?.summary)
-      return this.are(text.match(/n\d+|itself/g)?.length.toString() ?? text, Array(this.hub.have));
+    if (!area && this.hub?.summary) {
+      const count = text.match(/n\d+|itself/g)?.length;
+      // While replicas change, the foot counts only one of two quorums. The card names the nodes of both.
+      const isChanging = this.ids(({ status }) => status === "joining" || status === "leaving").length > 0;
+      if (isChanging && count > this.hub.have) return this.card.reason.includes(` ${text}.`);
+      return this.are(count?.toString() ?? text, Array(this.hub.have));
+    }
     return this.are(text, area ?? this.sockets("counted"));
   }
 

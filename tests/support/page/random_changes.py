@@ -15,6 +15,7 @@ from engine.checks.read_reports import LiveReadReports
 from engine.model import commands
 from engine.model.changes import ClusterState, MessageState
 from engine.model.guarantees import LOST_DISKS, Rule
+from engine.model.settings import ROUNDS_MAX
 from engine.model.units import MS
 from tests.engine.cassandra.contention import random_run
 from tests.support.page.once_wrong import ONCE_WRONG
@@ -80,7 +81,8 @@ def describe(seed: int) -> dict[str, object]:
         # If no node could ask another one, the page says so, and sends no command.
         can_ask = any(node.status == "up" and node.role != "leader" for node in run.nodes.values())
         if can_ask or not isinstance(command, commands.Gossip):
-            run.do(command, 100 * MS)
+            # Each of up to three attempts waits longer if there's a distance.
+            run.do(command, 100 * MS + 3 * (1 + ROUNDS_MAX) * run.settings.crossing_us())
             # Over slow links, comparing Merkle trees takes longer.
             while _is_comparing_trees(run):
                 run.wait(100 * MS)
