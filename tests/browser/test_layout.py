@@ -6,6 +6,7 @@ tests/support/browser/layout.py has the rules. CI measures one page of each kind
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -19,6 +20,7 @@ from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
 from tests.support.browser.on_call import IDLE
 from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
+from tests.support.browser.sandbox import run_for
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
@@ -328,6 +330,25 @@ def test_the_sandbox(visitor: Visitor, name: str) -> None:
         page.evaluate(PASS, 200)
         visitor.measure(page, action, from_us=from_us)
     visitor.check()
+
+
+@each([*(start.scenario.name for start in STARTS), "compared"], sample="five-nodes")
+def test_a_sandbox_that_runs(visitor: Visitor, name: str) -> None:
+    page = visitor.open("sandbox" if name == "compared" else f"scenario/{name}")
+    live(page)
+    page.click("label.view:has([value=stage])")
+    send = partial(page.evaluate, "command => quorumscope.connection.command(command)")
+    if name == "compared":
+        send({"type": "compare", "settings": {"strategy": "leader"}})
+    page.click("#let-it-run")
+    for command in ({"type": "crash", "node": "n1"}, {"type": "traffic", "pace": "fast"}, {"type": "restart_all"}):
+        run_for(page, beats=2)
+        send(command)
+    send({"type": "traffic", "pace": "steady"})
+    run_for(page, beats=2)
+    expect(page.locator(".strip .segment").first).to_be_attached()
+    visitor.survey.measure(page, "running")
+    visitor.check(has_messages=False)
 
 
 @pytest.mark.slow

@@ -249,23 +249,6 @@ test("with version vectors, a node is only behind if its value was replaced", as
   assert.deepEqual(await standings(missed), [...Array(4).fill("newest"), "behind"]);
 });
 
-test("“Why?” is about the read on its card, unless the card says that an earlier one was stale", async () => {
-  const screen = await showRun(200, [
-    [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],
-    [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }],
-  ]);
-  const cardsWithWhy = (width, height, isMoving) => {
-    screen.view = { isMoving };
-    screen.resize(width, height);
-    return screen
-      .all("#stage [data-why]")
-      .map(({ dataset, textContent }) => screen.text(`#stage .client[data-client=${dataset.owner}]`) + textContent);
-  };
-  assert.match(cardsWithWhy(900, 640, true)[0], /Stale earlier\. Why\?$/);
-  assert.deepEqual(cardsWithWhy(360, 250, true), []);
-  for (const card of cardsWithWhy(900, 640, false)) assert.match(card, /StaleWhy\?$/);
-});
-
 test("sockets show a reply with siblings", async () => {
   const other = { ...WRITE, client: "B", value: "pear" };
   const split = await showRun(900, [

@@ -93,7 +93,9 @@ test("everything can be selected with the keyboard", async () => {
 
 test("many moving messages are drawn together", async () => {
   const crowd = Array(6).fill([0, { type: "add_client" }]);
-  const page = await openStage(6, [...crowd, [0, { type: "workload", rate: 20_000, read_share: 0.5, keys: 5 }]]);
+  const writes = [..."ABCDEFGH"].flatMap((client) => Array(5).fill([0, { ...WRITE, client }]));
+  const slow = ["n1", "n2", "n3", "n4", "n5"].map((node) => [0, { type: "slow", node, factor: 50 }]);
+  const page = await openStage(6, [...crowd, ...slow, ...writes]);
   await until(() => page.all("#stage [data-message]").length > 80);
   await page.press("#run");
   await until(() => page.all("#stage [data-message]").length === 0 && page.all("#stage .crowd path[d]").length > 0);

@@ -34,6 +34,26 @@ def toggle(page: Page, *nodes: str) -> None:
         expect(switch(page, node)).to_be_checked(checked=not was_on)
 
 
+def run_for(page: Page, *, beats: float) -> None:
+    """Let the traffic run for at least this long, in a hurry, and pause."""
+    page.wait_for_function("quorumscope.run.timeline.at('traffic', 'traffic', Infinity)")
+    page.evaluate(
+        """async (beats) => {
+          const { connection, playhead, run } = quorumscope;
+          const { beat_us, shared_beat_us } = run.timeline.at("traffic", "traffic", Infinity);
+          const until_us = run.now_us + beats * (shared_beat_us ?? beat_us);
+          await connection.command({ type: "set_speed", speed: (8 * beat_us) / 1e6 });
+          if (!playhead.pace.running) await connection.command({ type: "run" });
+          while (run.now_us < until_us) await new Promise((done) => setTimeout(done, 10));
+          await connection.command({ type: "pause" });
+        }""",
+        beats,
+    )
+    page.wait_for_function("!quorumscope.playhead.pace.running")
+    arrived(page)
+    settled(page)
+
+
 def card(page: Page, operation: str):
     page.locator("#history").evaluate("row => { row.open = true; }")
     return page.locator(f"[data-operation={operation}]")

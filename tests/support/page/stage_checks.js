@@ -25,7 +25,9 @@ export function checkStage({ stage, at_us, shown }, changes) {
     // While a question asks how many answers are needed, the late ones count, too.
     if (!shown.hidesThreshold) checkQuorum(named, drawing.picture.areas[i].operation.id, world);
   }
-  if (!stage.messages.isCrowded) checkMessages(stage.messages, boxes, world, at_us);
+  const isTooFast = latest(world.workload.workload) !== null || latest(world.traffic.traffic)?.pace === "fast";
+  if (shown.isMoving && isTooFast) assert.equal(svg.querySelectorAll("[data-message], .crowd path[d]").length, 0);
+  else if (!stage.messages.isCrowded) checkMessages(stage.messages, boxes, world, at_us);
 }
 
 /** The stage bears out each sentence of the caption. @param {import("./screen.js").Screen} screen */
@@ -35,7 +37,8 @@ export function checkClaims({ caption, stage }) {
 
 /** Return all versions of each entity up to a moment, by kind and ID. */
 function worldAt(changes, now_us) {
-  const world = { node: {}, client: {}, record: {}, operation: {}, coordination: {}, message: {}, link: {} };
+  const kinds = ["node", "client", "record", "operation", "coordination", "message", "link", "workload", "traffic"];
+  const world = Object.fromEntries(kinds.map((kind) => [kind, {}]));
   for (const { kind, id, at_us, fields } of changes) {
     if (at_us > now_us || !world[kind]) continue;
     world[kind][id] ??= [];

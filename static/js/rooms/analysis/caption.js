@@ -33,8 +33,20 @@ export function captionIn(view, setting) {
   if (headline) return { headline: [headline], detail: "", staleRead: null };
   const first = captionOfSide(shown, setting);
   if (!view.other || typeof view.side === "number") return first;
-  const both = captionOfBoth(first, captionOfSide({ ...view, ...view.other }, setting), sideNames(view));
-  return { ...both, isSituation: first.isSituation };
+  const second = captionOfSide({ ...view, ...view.other }, setting);
+  if (!first.isSituation) return captionOfBoth(first, second, sideNames(view));
+  // A phone only shows the headline, so that goes to the cluster that's worse off.
+  const both =
+    harmIn(view.other.scene) > harmIn(view.scene)
+      ? captionOfBoth(second, first, sideNames(view).toReversed())
+      : captionOfBoth(first, second, sideNames(view));
+  return { ...both, isSituation: true };
+}
+
+/** Rank what the latest change has cost: failures, stale reads, or nothing. @param {View["scene"]} scene */
+function harmIn({ phase }) {
+  if (!phase?.effect) return 0;
+  return phase.effect.failures === "none" ? Number(phase.effect.has_stale_reads) : 2;
 }
 
 /**
@@ -63,11 +75,12 @@ export class SpokenCaption {
   /** @param {Caption} caption @param {View} view */
   follow(caption, { timeline, scene }) {
     const text = captionText(caption);
-    // The first caption of a run isn't news.
-    const isNews = timeline === this.timeline && text !== this.text && text !== this.situation;
+    // The first caption of a run isn't news. But the first click creates the room, and it may be the one that lets it run.
+    const continues = caption.isSituation ? this.timeline !== null : timeline === this.timeline;
+    const isNews = continues && text !== this.text && text !== this.situation;
     if (caption.isSituation || !scene.phase) this.situation = caption.isSituation ? text : "";
     // What's still waiting to be said about the last run isn't true of this one.
-    if (timeline !== this.timeline) announce("", this.box);
+    if (!continues) announce("", this.box);
     this.timeline = timeline;
     this.text = text;
     if (!isNews) return;

@@ -167,7 +167,10 @@ export class Inspector {
     const attribute = thing.kind === "operation" ? "data-why" : `data-${thing.kind}`;
     // The group of a client's buttons has the same attribute, but can't take the focus.
     const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`);
-    /** @type {SVGElement | null} */ (element)?.focus();
+    // While a cluster runs by itself, its strip has the operations.
+    const strip =
+      thing.kind === "operation" && document.querySelectorAll(".strip [role=slider]")[Number(thing.isOther ?? 0)];
+    /** @type {SVGElement | null} */ (strip || element)?.focus();
   }
 }
 

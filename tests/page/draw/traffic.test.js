@@ -1,0 +1,62 @@
+/** The stage while a cluster runs by itself. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { stillBefore } from "../../../static/js/model/scene.js";
+import { showRun } from "../../support/page/screen.js";
+
+const RUN = [0, { type: "traffic", pace: "steady" }];
+/** Each message takes 1 ms, and to the other end, a write takes 3.5 ms and a read 2.25 ms. */
+const settings = (more) => [0, { type: "configure", versions: "counter", latency: "EVEN", distance_us: 2500, ...more }];
+/** With n3 down, only the far nodes are near Ben. The second write is OK at 9.5 ms, and reaches them at 11 ms. */
+const STALE = [settings({ w: 1, r: 1 }), [0, { type: "crash", node: "n3" }], RUN];
+
+const areas = (screen) => screen.all("#stage .quorums [data-nodes]").map(({ dataset }) => dataset.nodes);
+
+test("the write's quorum stays during the read, and both stay until the next write", async () => {
+  const screen = await showRun(9, [settings(), RUN]);
+  assert.deepEqual(areas(screen.seek(1.5)), []);
+  assert.deepEqual(areas(screen.seek(3)), ["n1 n2 n3"]);
+  // By then, a node has gossiped.
+  assert.deepEqual(areas(screen.seek(7.4)), ["n1 n2 n3", "n3 n4 n5"]);
+  assert.deepEqual(areas(screen.seek(7.6)), []);
+});
+
+test("next to a stale read, its node says what it had", async () => {
+  const screen = (await showRun(14, STALE)).seek(12);
+  screen.shows("#stage .client[data-client=B]", /apple v1.*Stale/);
+  screen.shows("#stage .node[data-node=n4]", /plum v2.*answered with v1/);
+  screen.shows("#stage .node[data-node=n5]", /plum v2.*newest/);
+});
+
+test("the moment of a stale answer shows the write that's still on its way", async () => {
+  const screen = await showRun(14, STALE);
+  const { replied_by, replied_us } = screen.timeline.at("read_report", "op4", Infinity);
+  assert.deepEqual([replied_by, replied_us], ["n4", 10_801]);
+  screen.seek(replied_us / 1000).select("operation", "op4");
+  screen.shows(".headline", /n4 answers Ben’s read with apple v1/);
+  screen.shows(".detail", "The write of plum v2 is already OK. But it’s still on its way to n4.");
+  screen.shows("#stage .node.blamed[data-node=n4]", /apple v1.*behind/);
+  assert.deepEqual(areas(screen), ["n2"]);
+});
+
+test("a request by hand has the caption until the traffic goes on", async () => {
+  const screen = await showRun(20, [settings(), RUN, [6, { type: "read", client: "A", key: "x" }]]);
+  screen.seek(5).shows(".headline", "Ada keeps writing, and Ben keeps reading");
+  screen.seek(12).shows(".headline", /Ada reads apple v1/);
+  screen.seek(13).shows(".headline", "Ada keeps writing, and Ben keeps reading");
+});
+
+test("a fast-forward shows finished reads, and only shows messages while it's paused", async () => {
+  const screen = await showRun(40, [
+    settings(),
+    [0, { type: "traffic", pace: "fast" }],
+    [31, { type: "crash", node: "n5" }],
+  ]);
+  // The third write begins at 15 ms, and the read after it ends 4.3 ms later.
+  assert.equal(stillBefore(screen.timeline, 23_000), 19_301);
+  assert.equal(stillBefore(screen.timeline, 32_000), 32_000, "no read has ended since the crash");
+  assert.ok(screen.seek(19.301).all("#stage [data-message]").length > 0);
+  screen.view = { isMoving: true };
+  assert.equal(screen.draw().all("#stage [data-message]").length, 0);
+  assert.deepEqual(areas(screen), ["n1 n2 n3", "n3 n4 n5"]);
+});
