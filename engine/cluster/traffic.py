@@ -15,6 +15,7 @@ from engine.kernel.journal import Journal
 from engine.kernel.schedule import TIMER, Schedule
 from engine.model import commands
 from engine.model.changes import NoteState
+from engine.model.datacenters import datacenter_of
 from engine.model.outcomes import Refused
 from engine.model.traffic import BEATS_MAX, FAST_BEATS, TrafficState, TrafficStopState, beat_for
 from engine.model.units import Us
@@ -27,6 +28,8 @@ READ_AFTER_US = 300
 REST_US = 600
 # The result of a request by hand stays on screen for this part of a beat.
 BY_HAND_REST = 0.6
+# After this many beats, the traffic goes on without a request's outcome. A real timeout can take minutes to watch.
+PATIENCE_BEATS = 4
 
 VALUES = ("apple", "plum", "mango", "pear", "berry", "cocoa", "lemon")
 # For when a node still has the beat's own value. Clients only see values, so they couldn't tell that it's stale.
@@ -34,7 +37,7 @@ SPARE_VALUES = ("fig", "peach", "kiwi")
 
 
 class TrafficDue(Struct, frozen=True, gc=False):
-    """The event of the next turn, or of the end of a fast-forward. It's void once another has replaced it."""
+    """The event of the next turn, or of the end of a wait or a fast-forward. It's void once another has replaced it."""
 
 
 class TrafficGenerator:
@@ -102,7 +105,6 @@ class TrafficGenerator:
         self._find_missing_nodes()
         self._update(beat_us=beat_for(self._cluster.settings))
         if isinstance(command, commands.OperationCommand) and self._is_busy_with(command):
-            self._turn_due = None
             self._update(by_hand=self._await(command))
 
     def _is_busy_with(self, command: commands.OperationCommand) -> bool:
@@ -162,6 +164,9 @@ class TrafficGenerator:
     def wake(self, event: TrafficDue) -> None:
         if event is self._fast_end_due:
             self._update(pace="steady")
+        elif event is self._turn_due and self.awaited:
+            self.awaited = {}
+            self._plan_turn()
         elif event is self._turn_due:
             self._update(by_hand=None)
             self._take_turn()
@@ -225,6 +230,8 @@ class TrafficGenerator:
         """Wait for the operation that has just begun, and return its ID."""
         operation = f"op{self._cluster.operations}"
         self.awaited[operation] = command.client
+        assert self.state
+        self._turn_due = self._due_in(PATIENCE_BEATS * self.state.beat_us)
         return operation
 
     def _change(self, state: TrafficState) -> commands.OperationCommand:
@@ -249,7 +256,9 @@ class TrafficGenerator:
         picks_any = cluster.protocol.has_coordinator and not cluster.protocol.has_leader
         if not avoided or not picks_any or cluster.settings.session == "sticky":
             return []
-        return self._in_turn([node for node in cluster.topology.members if node not in avoided])
+        datacenters = cluster.settings.datacenters
+        home = (datacenter_of(datacenters, client) or datacenters[0]).nodes if datacenters else cluster.topology.members
+        return self._in_turn([node for node in home if node not in avoided])
 
     def _gossip(self) -> None:
         """Let one node gossip, unless all of them do that by themselves."""

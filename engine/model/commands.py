@@ -282,8 +282,8 @@ class Traffic(_Command, frozen=True, tag="traffic"):
     """Let the cluster run by itself, change the pace of that, or turn it ``off``. It replaces a workload.
 
     In each beat of 7.5 ms, the first client writes ``key``, the second one reads it 0.3 ms after that outcome, and one
-    node gossips. Slow requests stretch the beat. The pace ``fast`` lasts for 200 requests, which a room shows 60 times
-    as fast. Nothing else differs. After 3,000 beats, the traffic stops for good.
+    node gossips. Slow requests stretch the beat, but none is awaited for more than four. The pace ``fast`` lasts for
+    200 requests, which a room shows 60 times as fast. Nothing else differs. After 3,000 beats, the traffic stops.
 
     A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
     ``shared_beat_us``. If it has to turn the traffic off, it gives a ``reason``.

@@ -24,7 +24,7 @@ import { sideNames } from "../analysis/comparison_titles.js";
 /** At the usual speed, the strip moves by about a pixel in this time. */
 const DRAW_MS = 90;
 /** Below this width, two strips are above each other. */
-const PHONE_WIDTH = 600;
+const PHONE_WIDTH = 500;
 /** How many beats of five seconds a strip shows. In a comparison, the beats are longer. */
 const UNITS = { usual: 16, phone: 12, compared: 18 };
 /** How far from a request a press still means it, and how far the pointer moves before it drags. */
