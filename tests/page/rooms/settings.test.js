@@ -39,7 +39,7 @@ test("a message to a far node says why it's slow", async () => {
   const messages = () => paused.app.timeline.all("message", paused.app.view.at_us);
   const [id] = await until(() => messages().find(([, { target }]) => target === "n5"));
   paused.app.selection.select("message", id);
-  await paused.shows("#inspector", /Distance 2.5 ms slower, because n5 is far from Ada/);
+  await paused.shows("#inspector", "2.5 ms slower, because n5 is far from Ada");
 });
 
 test("the guarantee depends on other settings", async () => {

@@ -39,7 +39,7 @@ function whoIsFar(clients) {
     far_nodes ? [{ client: clientName(id), nodes: span(far_nodes) }] : [],
   );
   if (!left) return t("distance.none");
-  return right ? t("distance.both", { ...left, other: right.client, others: right.nodes }) : t("distance.one", left);
+  return right ? t("distance.both", { ...left, other: right.client, others: right.nodes }) : t("distance.alone", left);
 }
 
 /** Name neighbors briefly, as in "n4–n5". @param {readonly string[]} nodes */
