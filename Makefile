@@ -36,7 +36,7 @@ BUILD_LAB := $(BIN)/python -m webapp.static_site.runtime
 LOCK := $(UV) pip compile --quiet --universal --python-version $(OLDEST_PYTHON) --generate-hashes \
   --no-header --no-annotate
 LOCK_PART := $(LOCK) --constraints requirements/test.txt
-BENCHMARKS := browser checker engine first_click first_run goal hall hints lab lab_start large_class large_rooms load long_runs search votes
+BENCHMARKS := browser checker engine first_click first_run goal hall hints lab lab_start large_class large_rooms load long_runs running search votes
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
 unexport PYTHONDONTWRITEBYTECODE
@@ -125,7 +125,7 @@ pictures: $(TEST_READY) $(NODE_READY)
 
 bench: $(TEST_READY) $(NODE_READY)
 	@$(if $(filter-out $(BENCHMARKS),$(NAME)),echo 'There is no benchmark $(NAME). Choose from: $(BENCHMARKS)' >&2; exit 2)
-	@$(if $(filter browser first_click hints lab_start,$(NAME)),$(PROVIDE) browser)
+	@$(if $(filter browser first_click hints lab_start running,$(NAME)),$(PROVIDE) browser)
 	@for name in $(NAME); do echo "== $$name"; $(BIN)/python -m tests.bench.$$name $(ARGS) || exit; done
 
 # test.txt has every package, and keeps its versions if it can. The other files are parts of it.

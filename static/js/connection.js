@@ -38,7 +38,7 @@ export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
  * @property {(refusal: Refusal) => void} onRefused the server refused to let the page join the room, or refused
  *   something else
  * @property {() => void} onReady there's a connection, but no room is wanted yet
- * @property {() => void} onLost the connection is lost; it reconnects automatically
+ * @property {() => void} onLost the connection is lost; it reconnects automatically, unless it's suspended
  */
 
 export class Connection {
@@ -51,6 +51,8 @@ export class Connection {
     this.epoch = "";
     this.number = 0;
     this.isResyncing = false;
+    /** Whether the page has disconnected on purpose. */
+    this.isSuspended = false;
     /** How often the connection was lost, and how often the page has asked for a room. Both end older retries. */
     this.losses = 0;
     this.moves = 0;
@@ -131,10 +133,23 @@ export class Connection {
   /** Reconnect after a delay. @param {Partial<Reconnect>} request */
   reconnect({ in_ms = 0, at = null }) {
     setTimeout(() => {
+      if (this.isSuspended) return;
       this.socket.disconnect();
       this.socket.io.opts.query = this.route(at);
       this.socket.connect();
     }, in_ms);
+  }
+
+  /** Stop watching the room until `resume`. */
+  suspend() {
+    this.isSuspended = true;
+    this.socket.disconnect();
+    this.listeners.onLost();
+  }
+
+  resume() {
+    this.isSuspended = false;
+    this.socket.connect();
   }
 
   /** Join or create the room that `where` describes, and return the server's answer. */

@@ -11,11 +11,16 @@ import { App } from "./app.js";
 import { Connection } from "./connection.js";
 import { byId, setText, toast } from "./lib/dom.js";
 import { useToken } from "./lib/http.js";
-import { showLink, startHeader } from "./lib/theme.js";
+import { isStalled, showLink, startHeader } from "./lib/theme.js";
 import { noteText, t } from "./lib/words.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
 import { showRunNotes } from "./rooms/run_notes.js";
+
+/** If a frame is this much later than its event, the page says that it's waiting. */
+const LATE_MS = 3000;
+/** Timers can't wait much longer. */
+const DAY_MS = 86_400_000;
 
 /**
  * Connect and return the app. The page then starts its parts.
@@ -27,6 +32,12 @@ import { showRunNotes } from "./rooms/run_notes.js";
 export function openPage(boot, where, onRoom) {
   const playhead = new Playhead();
   const firstFrame = where.waits ? boot.first_frame : undefined;
+  let lateTimer = 0;
+  const showState = (/** @type {Parameters<typeof showLink>[0]} */ state) => {
+    const wasStalled = isStalled();
+    showLink(state);
+    if (isStalled() !== wasStalled) app.redraw();
+  };
   const connection = new Connection(where, {
     onFrame(frame) {
       playhead.receive(frame);
@@ -36,7 +47,9 @@ export function openPage(boot, where, onRoom) {
       app.run.receive(frame);
       app.wake();
       if (!isConnected) app.redraw();
-      showLink(frame.pace.running ? "live" : "paused");
+      showState(linkStateOf(frame));
+      clearTimeout(lateTimer);
+      if (frame.awaits === "time") lateTimer = setTimeout(() => showState("late"), waitAfter(frame));
       if (frame.is_keyframe) setConnected(true);
       reportProtocolFailures(frame);
     },
@@ -61,7 +74,8 @@ export function openPage(boot, where, onRoom) {
       setConnected(true);
     },
     onLost() {
-      showLink("lost");
+      clearTimeout(lateTimer);
+      showLink(connection.isSuspended ? "away" : "lost");
       setConnected(false);
       app.redraw();
     },
@@ -91,6 +105,18 @@ export function openPage(boot, where, onRoom) {
   Object.assign(window, { quorumscope: app });
   startHeader();
   return app;
+}
+
+/** @param {Frame} frame */
+function linkStateOf({ pace, awaits }) {
+  if (awaits === "memory" || awaits === "log" || awaits === "store") return awaits;
+  return pace.running ? "live" : "paused";
+}
+
+/** Return after how many ms of wall-clock time the next frame is late. @param {Frame} frame */
+function waitAfter({ now_us, quiet_until_us, pace }) {
+  const quiet_ms = ((quiet_until_us ?? now_us) - now_us) / (1000 * pace.speed);
+  return Math.min(quiet_ms, DAY_MS) + LATE_MS;
 }
 
 /**

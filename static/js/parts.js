@@ -13,6 +13,7 @@ import { startRows } from "./lib/rows.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
+import { Away } from "./rooms/away.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
@@ -92,6 +93,7 @@ export function parts(app) {
     new TimeControl(app, travel),
     new Transport(app, travel),
     new Presentation(app),
+    ...(document.getElementById("away") ? [new Away(app)] : []),
     new BranchesButton(app),
     new Inspector(app),
     new VerdictChip(app),

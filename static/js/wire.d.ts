@@ -1358,10 +1358,15 @@ export interface FoundClass {
  *   loads the room again, a new epoch starts.
  * - `quiet_until_us`: Nothing happens before this time unless someone sends a command. If nothing is scheduled, a
  *   running clock rests at this time until the next command, and a paused one has null here.
+ * - `awaits`: What a running clock needs to get past that time. With `time`, another frame follows then, and with
+ *   `command`, it rests. Otherwise, it is stalled: `memory` is short, its `log` is full, or the `store` has failed.
  * - `seq`: The number of log entries so far.
  * - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
  *   starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a
  *   frame with null in between. A keyframe replaces a very long history.
+ * - `history`: How much of the history before a keyframe is worth loading right away. After a lot of traffic, that is
+ *   only the `recent` part. In a class, it is then `none`, because each request is a replay.
+ * - `is_summary`: A class watches a fast-forward, so the frame leaves out messages, notes, and most operations.
  */
 export interface Frame {
   readonly room: string;
@@ -1374,6 +1379,9 @@ export interface Frame {
   readonly pace: Pace;
   readonly changes: Change[];
   readonly comparison: Change[] | null;
+  readonly awaits: "command" | "log" | "memory" | "store" | "time";
+  readonly history: "all" | "none" | "recent";
+  readonly is_summary: boolean;
 }
 
 /**
@@ -1563,10 +1571,13 @@ export interface HistoryEnd {
 
 /**
  * The next changes of a run, and those of its comparison cluster, if it has one.
+ *
+ * If the history leaves out the start of the run, its first line has the full state at `snapshot_us`.
  */
 export interface HistoryPart {
   readonly changes: Change[];
   readonly comparison: Change[] | null;
+  readonly snapshot_us: number;
 }
 
 /**

@@ -56,6 +56,8 @@ class Heard(Struct):
     seq: int
     pace: Pace
     changes: list[At]
+    awaits: str = "command"
+    history: str = "all"
 
 
 _frame = msgspec.json.Decoder(tuple[str, Heard])
@@ -154,7 +156,9 @@ class Line(WSListener):
     Attributes:
         bytes: The size of all received WebSocket messages with their headers.
         keeps: If it's a list, it gets every message with its time.
-        number: The number of the last frame.
+        number: The number of the last frame. ``now_us``, ``pace``, and ``history`` are from that frame, too.
+        awaited: What the room's clock has awaited in any frame but a keyframe.
+        silence_s: The longest time between two frames.
     """
 
     def __init__(self, crowd: Crowd) -> None:
@@ -162,6 +166,10 @@ class Line(WSListener):
         self.frames = 0
         self.wholes = 0
         self.gaps = 0
+        self.now_us, self.pace, self.history = 0, Pace(), ""
+        self.awaited: set[str] = set()
+        self.silence_s = 0.0
+        self._heard_s = math.inf
         self.room: str | None = None
         self.keeps: list[tuple[float, bytes]] | None = None
         self.is_connected = asyncio.Event()
@@ -226,6 +234,11 @@ class Line(WSListener):
 
     def _take(self, frame: Heard, wall_s: float) -> None:
         self.frames += 1
+        self.now_us, self.pace, self.history = frame.now_us, frame.pace, frame.history
+        if not frame.is_keyframe:
+            self.awaited.add(frame.awaits)
+            self.silence_s = max(self.silence_s, wall_s - self._heard_s)
+            self._heard_s = wall_s
         if frame.is_keyframe:
             self.wholes += 1
             self._previous, self._rested_at_us = frame, 0

@@ -9,7 +9,7 @@ from tests.support import ROOT
 from tools import chromium, programs
 
 WITHOUT_A_BROWSER = ("engine", "checker", "search", "lab", "large_class", "load", "long_runs", "votes", "goal")
-WITH_A_BROWSER = ("lab_start", "browser", "first_click", "hints")
+WITH_A_BROWSER = ("lab_start", "browser", "first_click", "hints", "running")
 
 
 @pytest.mark.release("benchmarks")

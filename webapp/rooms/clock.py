@@ -6,12 +6,14 @@ A *moment* is everything that happens at one virtual time. A *tenant* is the net
 import logging
 import math
 from collections import Counter
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field
 
 from engine.model.outcomes import Refused
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room import Room, Tenant
+from webapp.runs.frames import Stall
 from webapp.store.log_store import SeqTaken
 
 # Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
@@ -29,6 +31,9 @@ CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 # If a network's rooms have no memory left, this many of them can still finish what they do.
 FINISHING_MAX = 3
 
+# If memory is short, turn off the traffic in one of a network's rooms. Then wait this long, because that may be enough.
+STOP_TRAFFIC_EVERY_S = 5.0
+
 # If a room's pause at a stop couldn't be stored, try again after this long.
 RETRY_PAUSE_S = 1.0
 
@@ -42,6 +47,8 @@ class RoomTicker:
     _rooms: Rooms
     unload_after_s: float = UNLOAD_AFTER_S
     _ticks: int = 0
+    # By network: when a room's traffic was turned off, if that was a moment ago.
+    _stopped_s: dict[str, float] = field(default_factory=dict)
 
     def tick(self) -> None:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
@@ -60,7 +67,7 @@ class RoomTicker:
             if room.idle_until_s > wall_s:
                 continue
             if room in starved:
-                room.anchor(wall_s)  # It waits, and won't catch up on this time.
+                self._wait_for_memory(room, wall_s)
             elif cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
                 room.last_tick = self._ticks
                 cost_by_tenant[room.tenant] += self._advance(room, wall_s)
@@ -71,17 +78,46 @@ class RoomTicker:
     def _starved(self) -> set[Room]:
         """Return the rooms that have to wait for memory.
 
-        A room only gives up its memory once it rests. So a few of each network continue: the largest ones.
+        A room only gives up its memory once it rests. So a few of each network continue: the largest ones. Traffic
+        never rests, so it's turned off instead.
         """
         due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
         starved = {room for room in due if not room.has_memory and room.is_running}
         going_on: Counter[str] = Counter()
         for room in sorted(starved, key=lambda room: room.reservation.size, reverse=True):
             network = room.reservation.network
-            if room.can_finish and going_on[network] < FINISHING_MAX:
+            if room.run.traffic:
+                if self._relieve(room):
+                    starved.remove(room)
+            elif room.can_finish and going_on[network] < FINISHING_MAX:
                 going_on[network] += 1
                 starved.remove(room)
         return starved
+
+    def _relieve(self, room: Room) -> bool:
+        """Turn off a starved room's traffic, unless it can wait for its turn. Return whether the room may go on."""
+        rooms = self._rooms
+        wall_s = rooms.clock()
+        network = room.reservation.network
+        self._stopped_s = {name: at_s for name, at_s in self._stopped_s.items() if wall_s < at_s + STOP_TRAFFIC_EVERY_S}
+        if network in self._stopped_s and (room.can_finish or room.stall):
+            return room.can_finish
+        self._stopped_s[network] = wall_s
+        with rooms.lock, suppress(Refused, SeqTaken):
+            is_between_moments = not room.is_outdated and room.advance(room.now_us) is None
+            if is_between_moments and room.run.traffic:
+                room.stop_traffic(wall_s)
+                room.idle_until_s = 0.0
+                rooms.publish_changes(room)
+        return room.can_finish
+
+    def _wait_for_memory(self, room: Room, wall_s: float) -> None:
+        """Hold a room's clock, and tell its viewers why. It won't catch up on this time."""
+        room.anchor(wall_s)
+        if room.stall != "memory":
+            with self._rooms.lock:
+                room.stall = "memory"
+                self._rooms.publish_changes(room)
 
     def _clean_up(self) -> None:
         """Unload idle rooms. About once a second, also look for rooms that others have taken."""
@@ -115,12 +151,12 @@ class RoomTicker:
                     is_done = has_arrived or spent >= MOMENT_MAX
                     if is_done and is_late:
                         room.anchor(wall_s)  # It runs in slow motion instead of catching up.
-                    is_stuck = has_arrived and not _pause_at_stop(room, wall_s)
+                    room.stall = _pause_at_stop(room, wall_s) if has_arrived else None
 
                     if is_done or spent - spent_at_last_frame >= CHANGES_PER_FRAME:
                         spent_at_last_frame = spent
                         self._rooms.publish_changes(room)
-                    if is_stuck:
+                    if room.stall:
                         room.idle_until_s = wall_s + RETRY_PAUSE_S
                         return spent
                     if is_done:
@@ -134,10 +170,12 @@ class RoomTicker:
             self._rooms.yield_now()
 
 
-def _pause_at_stop(room: Room, wall_s: float) -> bool:
-    """Pause a room if it has reached a stop. Return False if that couldn't be stored."""
+def _pause_at_stop(room: Room, wall_s: float) -> Stall | None:
+    """Pause a room if it has reached a stop. If that couldn't be stored, return why."""
     try:
         room.pause_at_stop(wall_s)
-    except (Refused, SeqTaken):
-        return False
-    return True
+    except Refused as refused:
+        return "log" if refused.code == "log_full" else "store"
+    except SeqTaken:
+        return "store"
+    return None

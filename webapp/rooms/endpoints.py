@@ -31,6 +31,7 @@ endpoints = Endpoints()
 
 class HistoryArguments(Arguments, frozen=True):
     seq: Seq | None = None
+    after: Moment | None = None
     until: Moment | None = None
 
 
@@ -65,7 +66,9 @@ class StalenessArguments(Arguments, frozen=True):
 def room_history(call: ApiCall, query: HistoryArguments, room: str) -> JobStream[jobs.StreamHistory]:
     """Stream all changes of a room's run, one per line."""
     is_short = replays_quickly(call, room)
-    return JobStream(lambda: jobs.StreamHistory(*readable_log(call, room, query.until), query.seq), is_short)
+    return JobStream(
+        lambda: jobs.StreamHistory(*readable_log(call, room, query.until), query.seq, query.after), is_short
+    )
 
 
 @endpoints.route("GET", "/r/<room>/log.jsonl", UntilArguments)

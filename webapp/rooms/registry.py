@@ -17,6 +17,7 @@ from weakref import WeakValueDictionary
 import msgspec
 
 from engine import ENGINE_VERSION
+from engine.model.commands import Traffic
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from engine.scenarios.starts import in_sandbox
@@ -481,7 +482,8 @@ class Rooms:
         if self.is_read_only(room_id):
             raise Refused("is_recording", "room")
         # A paused room is evictable, so that makes room.
-        needs_memory = not isinstance(command, Pause)
+        stops_traffic = isinstance(command, Traffic) and command.pace == "off"
+        needs_memory = not isinstance(command, Pause) and not stops_traffic
         loaded_room = self.owned.get(room_id)
         if needs_memory and loaded_room and not loaded_room.reservation.is_in_use:
             self.quotas.wait_for_memory(loaded_room.row.realm)

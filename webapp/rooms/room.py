@@ -5,7 +5,7 @@ import secrets
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TypeAlias
+from typing import Literal, NamedTuple, TypeAlias
 
 from msgspec import structs
 
@@ -13,12 +13,12 @@ from engine.checks.monitored import SLICE
 from engine.model.changes import Change
 from engine.model.commands import Traffic
 from engine.model.outcomes import Refused
-from engine.model.traffic import SHARED_BEAT_US, beat_for
 from engine.model.units import SECOND, Us
 from webapp.rooms.answers import Accepted
 from webapp.rooms.ownership import Loaded
+from webapp.rooms.summary import Summary
 from webapp.runs.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
-from webapp.runs.frames import Frame
+from webapp.runs.frames import Awaited, Frame, Stall
 from webapp.runs.run import Comparison, Run
 from webapp.server.memory import Reservation
 from webapp.store.log_store import LogStore, RoomRow
@@ -31,6 +31,12 @@ Tenant: TypeAlias = tuple[str, bool]
 COMPARISON_CHANGES_MAX = 2_000
 # Sending a longer history would keep others waiting. Viewers get a keyframe instead, and a job replays the history.
 COMPARISON_HISTORY_MAX = 30_000
+# If a run with traffic has cost more than this, pages don't load all of its history. That's about 80 beats.
+WHOLE_HISTORY_MAX = 10_000
+
+# While a class watches a fast-forward, it gets the counts and a picture at these intervals of wall-clock time.
+COUNTS_EVERY_S = 0.1
+PICTURE_EVERY_S = 1.0
 
 # If nothing is scheduled, the clock runs on for this many seconds of wall-clock time, and then rests until the next
 # command. That leaves a gap between two operations, but doesn't fill the run with a viewer's reading time.
@@ -59,6 +65,15 @@ class Audience(Loaded):
         return self.viewers == 0
 
 
+class _Status(NamedTuple):
+    """The parts of a frame that aren't changes."""
+
+    next_us: Us | None
+    seq: int
+    pace: Pace
+    awaits: Awaited
+
+
 class Room(Loaded):
     """A loaded room. All times in seconds are wall-clock times, from whatever clock the caller uses.
 
@@ -71,6 +86,7 @@ class Room(Loaded):
             it.
         waiting: How many requests are waiting for the end of the current moment. The clock waits for them.
         last_tick: The number of the tick that has last advanced it.
+        stall: Why its clock can't go on, although it runs.
     """
 
     def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, reservation: Reservation) -> None:
@@ -87,6 +103,7 @@ class Room(Loaded):
         self.idle_until_s = 0.0
         self.waiting = 0
         self.last_tick = 0
+        self.stall: Stall | None = None
         self._store = store
         self.anchor(wall_s)
         self._epoch = secrets.token_urlsafe(6)
@@ -97,6 +114,10 @@ class Room(Loaded):
         self._published_status = self._status()
         self._published_comparison = run.comparison
         self._keyframe: Frame | None = None
+        # One for each cluster, while a class watches a fast-forward.
+        self._summaries: list[Summary] = []
+        self._counted_us = run.now_us
+        self._follow_fast_forward()
 
     @property
     def now_us(self) -> Us:
@@ -151,25 +172,23 @@ class Room(Loaded):
         Args:
             comparison: The comparison cluster that ``comparison_for`` has created for the command.
         """
+        accepted = self._apply(actor, self.run.as_requested(command), wall_s, comparison)
+        if correction := self.run.beat_correction:
+            # The command is accepted, even if this one isn't. Then the next command tries again.
+            with suppress(Refused):
+                self._apply("room", correction, wall_s)
+        return accepted
+
+    def _apply(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         was_resting = self.now_us == self._rests_at_us()
-        if isinstance(command, Traffic) and command.pace != "off":
-            command = structs.replace(command, shared_beat_us=self._shared_beat_us)
         entry = self.run.apply(actor, command, comparison, partial(self._store.append, self.row.id))
         if was_resting or isinstance(command, PaceCommand):
             self.anchor(wall_s)
-        traffic = self.run.traffic
-        if traffic and traffic.shared_beat_us != self._shared_beat_us:
-            # The command is accepted, even if this one isn't. Then the next command tries again.
-            with suppress(Refused):
-                self.submit("room", Traffic("steady"), wall_s)
         return Accepted(entry.seq, entry.at_us)
 
-    @property
-    def _shared_beat_us(self) -> Us | None:
-        """The beat that's long enough for both clusters, if there are two."""
-        if self.run.comparison is None:
-            return None
-        return max(beat_for(cluster.simulation.settings, SHARED_BEAT_US) for cluster in self.run.clusters)
+    def stop_traffic(self, wall_s: float) -> None:
+        """Turn the traffic off, because memory is short. Raises like ``submit``."""
+        self._apply("room", Traffic("off", reason="memory"), wall_s)
 
     def pause_at_stop(self, wall_s: float) -> None:
         """Pause the clock if it has reached a stop. Raises like ``submit``, and then the clock waits there anyway."""
@@ -212,7 +231,7 @@ class Room(Loaded):
         """Return where the clock will rest, or None if it's paused or something is scheduled."""
         if not self.run.pace.running or self._next_us is not None:
             return None
-        return max(self.now_us, self._active_us + int(REST_AFTER_S * self.run.pace.speed * SECOND))
+        return max(self.now_us, self._active_us + self._virtual_us(REST_AFTER_S))
 
     def advance(self, until_us: Us) -> int | None:
         """Advance toward a time for a millisecond or two. Return the cost, or None if it can't go further."""
@@ -248,6 +267,48 @@ class Room(Loaded):
     def new_frames(self) -> list[Frame]:
         """Return the next frames for viewers, or none if nothing is new."""
         changes, comparison_changes = self.run.drain()
+        if self._summaries:
+            return self._summarized(changes, comparison_changes)
+        frames = self._frames_of(changes, comparison_changes)
+        self._follow_fast_forward()
+        return frames
+
+    def _follow_fast_forward(self) -> None:
+        """Begin to summarize, if a class watches a fast-forward. All changes must have been published."""
+        if not self._needs_summary:
+            return
+        self._counted_us = self.now_us
+        every_us = self._virtual_us(PICTURE_EVERY_S)
+        self._summaries = [Summary(cluster.present(), self.now_us, every_us) for cluster in self.run.clusters]
+
+    @property
+    def _needs_summary(self) -> bool:
+        return self.row.realm is not None and self.run.is_fast_forwarding and self.run.pace.running
+
+    def _virtual_us(self, wall_s: float) -> Us:
+        return int(wall_s * self.run.pace.speed * SECOND)
+
+    def _summarized(self, changes: list[Change], comparison_changes: list[Change] | None) -> list[Frame]:
+        """Return the next frames of a fast-forward for a class."""
+        has_same_comparison = self._published_comparison is self.run.comparison
+        summaries = self._summaries if has_same_comparison else self._summaries[:1]
+        news = list(zip(summaries, (changes, comparison_changes or []), strict=False))
+        if self._needs_summary and has_same_comparison:
+            has_command = self.run.seq != self._published_status.seq
+            for summary, new_changes in news:
+                summary.add(new_changes, has_command=has_command)
+            is_due = self.now_us >= self._counted_us + self._virtual_us(COUNTS_EVERY_S)
+            if not is_due and not has_command and self._awaits == self._published_status.awaits:
+                return []
+            self._counted_us = self.now_us
+            first, *compared = [summary.take() for summary in summaries]
+        else:
+            self._summaries = []
+            first, *compared = [summary.finish(new_changes) for summary, new_changes in news]
+        frames = self._frames_of(first, compared[0] if compared else comparison_changes)
+        return [frame if frame.is_keyframe else structs.replace(frame, is_summary=True) for frame in frames]
+
+    def _frames_of(self, changes: list[Change], comparison_changes: list[Change] | None) -> list[Frame]:
         status = self._status()
         if not changes and not comparison_changes and status == self._published_status:
             return []
@@ -278,11 +339,27 @@ class Room(Loaded):
         """
         if self._keyframe is None or self._keyframe.now_us != self.now_us:
             self._keyframe = self._frame(*self.run.present(), is_keyframe=True)
+            states = self._keyframe.changes, self._keyframe.comparison
+            for summary, state in zip(self._summaries, states, strict=False):
+                summary.notice_keyframe(state or [], self.now_us)
         return self._keyframe
 
-    def _status(self) -> tuple[Us | None, int, Pace]:
-        """Return the parts of a frame that aren't changes."""
-        return self._next_us, self.run.seq, self.run.pace
+    def _status(self) -> _Status:
+        return _Status(self._next_us, self.run.seq, self.run.pace, self._awaits)
+
+    @property
+    def _awaits(self) -> Awaited:
+        if not self.run.pace.running or self._next_us is None:
+            return "command"
+        return self.stall or "time"
+
+    @property
+    def _history_to_load(self) -> Literal["all", "recent", "none"]:
+        if not self.run.has_had_traffic:
+            return "all"
+        if self.row.realm is not None:
+            return "none"
+        return "recent" if self.run.work > WHOLE_HISTORY_MAX else "all"
 
     def _next_frame(self, changes: list[Change], comparison: list[Change] | None) -> Frame:
         self._frame_number += 1
@@ -301,4 +378,6 @@ class Room(Loaded):
             pace=self.run.pace,
             changes=changes,
             comparison=comparison,
+            awaits=self._awaits,
+            history=self._history_to_load,
         )

@@ -1,6 +1,7 @@
 """Rooms that continue from other rooms: branches, copies, and runs that are shared in a link or as a recording."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 import msgspec
 from msgspec import structs
@@ -78,7 +79,10 @@ class Sharing:
                 if comparison is not None and last_comparison(branch_log) != comparison:
                     branch_log.append(self._run_command(run, actor, comparison))
             if command is not None:
-                branch_log.append(self._run_command(run, actor, command))
+                branch_log.append(self._run_command(run, actor, run.as_requested(command)))
+            if correction := run.beat_correction:
+                with suppress(Refused):
+                    branch_log.append(run.apply("room", correction))
             if running not in (None, run.pace.running):
                 branch_log.append(self._run_command(run, actor, RunClock() if running else Pause()))
         branch = structs.replace(

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from engine.checks import from_changes, to_json
 from engine.checks.history import Note
@@ -15,6 +15,7 @@ from webapp.runs import replay
 from webapp.runs.commands import Pace
 from webapp.runs.replay import numbering_refusals, unpack
 from webapp.runs.run import WORK_MAX, Run
+from webapp.runs.scenarios import is_from_other_engine
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_store import Entry, RoomRow
 
@@ -23,10 +24,14 @@ MAP_TRIALS_MAX = 20_000
 
 
 class HistoryPart(Struct, frozen=True):
-    """The next changes of a run, and those of its comparison cluster, if it has one."""
+    """The next changes of a run, and those of its comparison cluster, if it has one.
+
+    If the history leaves out the start of the run, its first line has the full state at ``snapshot_us``.
+    """
 
     changes: list[Change]
     comparison: list[Change] | None
+    snapshot_us: Us | UnsetType = UNSET
 
 
 class HistoryEnd(Struct, frozen=True):
@@ -81,14 +86,24 @@ class StalenessEnd(Struct, frozen=True):
 
 
 class StreamHistory(Job, frozen=True):
-    """Return all changes of a run: the log entries up to ``seq``, then everything until the room's current time."""
+    """Return all changes of a run: the log entries up to ``seq``, then everything until the room's current time.
+
+    With ``from_us``, the state at that time replaces the changes up to it.
+    """
 
     row: RoomRow
     entries: list[Entry]
     seq: int | None = None
+    from_us: Us | None = None
 
     def run(self, emit: Emit[HistoryPart]) -> HistoryEnd:
-        return emit_history(self.row, self.entries[: self.seq], emit)
+        entries = self.entries[: self.seq]
+        # A run from another engine may end before that time.
+        if not self.from_us or is_from_other_engine(self.row):
+            return emit_history(self.row, entries, emit)
+        run = replay.replay(self.row, entries, until_us=min(self.from_us, self.row.clock_us))
+        emit(HistoryPart(*run.present(), snapshot_us=run.now_us))
+        return emit_history(self.row, entries[run.seq :], emit, run=run)
 
 
 class StreamPackedHistory(Job, frozen=True):
@@ -192,10 +207,10 @@ class PredictStaleness(Job, frozen=True):
 
 
 def emit_history(
-    row: RoomRow, entries: Iterable[Entry], emit: Emit[HistoryPart], work_max: int | None = None
+    row: RoomRow, entries: Iterable[Entry], emit: Emit[HistoryPart], work_max: int | None = None, run: Run | None = None
 ) -> HistoryEnd:
-    """Emit a run's changes in batches, and return the facts about its end."""
-    run = Run(row)
+    """Emit a run's changes in batches, and return the facts about its end. ``run`` is one to continue."""
+    run = run or Run(row)
     for changes, comparison in replay.run_of(row, entries, run=run, work_max=work_max):
         emit(HistoryPart(changes, comparison))
     return HistoryEnd(

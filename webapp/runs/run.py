@@ -19,10 +19,10 @@ from engine import Scenario, Scripted, Simulation
 from engine.checks.history import Note, clipped
 from engine.checks.monitored import SLICE, MonitoredCluster
 from engine.model.changes import Change, MessageState, NoteState
-from engine.model.commands import Command, Configure, OperationCommand, combined
+from engine.model.commands import Command, Configure, OperationCommand, Traffic, combined
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
-from engine.model.traffic import FAST_SPEEDUP, TrafficState, far_speedup
+from engine.model.traffic import FAST_SPEEDUP, SHARED_BEAT_US, TrafficState, beat_for, far_speedup
 from engine.model.units import HOUR, SECOND, Us
 from webapp.i18n.text_validation import mark_hidden
 from webapp.runs.commands import (
@@ -225,6 +225,7 @@ class Run:
         self._chosen_pace = Pace(speed=self._usual_speed)
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
+        self.has_had_traffic = False
         self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
         # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
@@ -255,6 +256,27 @@ class Run:
             return 1
         speed = traffic.beat_us / SECOND / BEAT_S * (FAST_SPEEDUP if traffic.pace == "fast" else 1)
         return speed / self._usual_speed
+
+    @property
+    def _shared_beat_us(self) -> Us | None:
+        """The beat that's long enough for both clusters, if there are two."""
+        if self.comparison is None:
+            return None
+        return max(beat_for(cluster.simulation.settings, SHARED_BEAT_US) for cluster in self.clusters)
+
+    @property
+    def beat_correction(self) -> Traffic | None:
+        """The command that makes the traffic's beat fit the comparison, or None if it does."""
+        if self.traffic is None or self.traffic.shared_beat_us == self._shared_beat_us:
+            return None
+        return Traffic("steady", shared_beat_us=self._shared_beat_us)
+
+    def as_requested(self, command: RoomCommand) -> RoomCommand:
+        """Return the command that a viewer's request stands for. Only the room decides on a reason or a shared beat."""
+        if not isinstance(command, Traffic):
+            return command
+        shared_beat_us = None if command.pace == "off" else self._shared_beat_us
+        return structs.replace(command, reason=None, shared_beat_us=shared_beat_us)
 
     def pause_unlogged(self) -> None:
         """Pause the clock of a log that can't get another entry."""
@@ -418,7 +440,7 @@ class Run:
         return self.first.simulation.get("workload", "workload") is not None
 
     @property
-    def _is_fast_forwarding(self) -> bool:
+    def is_fast_forwarding(self) -> bool:
         return self.traffic is not None and self.traffic.pace == "fast"
 
     def _is_met(self, goal_id: str) -> bool:
@@ -434,7 +456,7 @@ class Run:
 
     def advance_to_stop(self, until_us: Us) -> Iterator[int]:
         """Advance like ``advance``, but not beyond the next stop, or the end of a fast-forward."""
-        was_fast = self._is_fast_forwarding
+        was_fast = self.is_fast_forwarding
         # Any moment may meet a goal, or end the fast-forward, so go through them one by one.
         while self.stops or was_fast:
             if (stop_us := self.stop_us) is not None:
@@ -443,7 +465,7 @@ class Run:
             if next_us is None or next_us > until_us:
                 break
             yield from self.advance(next_us)
-            if was_fast and not self._is_fast_forwarding:
+            if was_fast and not self.is_fast_forwarding:
                 return
         yield from self.advance(until_us)
 
@@ -523,6 +545,7 @@ class Run:
             self.comparison = comparison
         else:
             self.first.simulation.apply(command)
+            self.has_had_traffic |= isinstance(command, Traffic)
             if isinstance(command, OperationCommand):
                 self._keys.add(command.key)
             if self.comparison is not None:

@@ -7,6 +7,7 @@
  */
 import { ELSEWHERE } from "../connection.js";
 import { byId, onClick, setText } from "../lib/dom.js";
+import { ScreenLock } from "../lib/screen_lock.js";
 import { loadStyles } from "../lib/styles.js";
 import { milliseconds, t } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
@@ -22,8 +23,7 @@ export function showWhyEmpty(why) {
 
 /** Keep the projector's screen on, and offer full screen. */
 export function startScreen() {
-  stayAwake();
-  document.addEventListener("visibilitychange", stayAwake);
+  new ScreenLock().keepOn(true);
   byId("projector-full").addEventListener("click", ({ detail }) => {
     // After a click with the mouse, Space is meant for the class.
     if (detail > 0) byId("projector-full").blur();
@@ -39,11 +39,6 @@ export function startScreen() {
   });
 }
 
-/** Browsers end the wake lock when the page is hidden, and grant it to secure pages only. */
-function stayAwake() {
-  if (document.visibilityState === "visible") void navigator.wakeLock?.request("screen").catch(() => undefined);
-}
-
 async function toggleFullScreen() {
   // Not every browser supports full screen.
   if (document.fullscreenElement) await document.exitFullscreen();
@@ -56,6 +51,11 @@ const ZOOM_MAX = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */
 class AlwaysFollowing extends Following {
+  /** @override */
+  canShow() {
+    return true;
+  }
+
   /** @override */
   get isOn() {
     return !this.classroom.accessError;

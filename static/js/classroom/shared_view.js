@@ -231,6 +231,15 @@ export class Following {
     return before.at_us + played_us < playhead.present();
   }
 
+  /**
+   * Return false if a moment needs a replay of a long run. A whole class would ask for it at once.
+   * @param {ShareView} shared
+   */
+  canShow({ at_us }) {
+    const { run } = this.app;
+    return !run.loadsInParts || (at_us ?? Infinity) >= run.timeline.from_us;
+  }
+
   /** Show the teacher's view. @param {boolean} isFresh whether to apply all of it, and not only what has changed */
   follow(isFresh) {
     const { app, classroom } = this;
@@ -239,7 +248,7 @@ export class Following {
     this.followed = teacherView;
     // The teacher may not have looked at this room yet.
     const shared =
-      teacherView && teacherView.room === app.run.room
+      teacherView && teacherView.room === app.run.room && this.canShow(teacherView.view)
         ? teacherView.view
         : { type: /** @type {const} */ ("share_view") };
     this.isApplying = true;

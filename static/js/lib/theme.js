@@ -19,11 +19,14 @@ export function startReadingPage() {
   return boot;
 }
 
-/** @param {"connecting" | "live" | "paused" | "lost" | "none"} state */
+/** In these states, the page is connected, but its running clock stands still. */
+const STALLS = ["late", "memory", "log", "store"];
+
+/** @param {"connecting" | "live" | "paused" | "away" | "lost" | "none" | "late" | "memory" | "log" | "store"} state */
 export function showLink(state) {
   const link = byId("link", HTMLElement);
   if (link.dataset.state === state) return;
-  if (state === "lost") announce(t("link.lost"), "link");
+  if (state === "lost" || STALLS.includes(state)) announce(t(`link.${state}`), "link");
   else if (link.dataset.state === "lost") {
     announce(t("link.back"), "link");
     document.dispatchEvent(new Event("reconnected"));
@@ -31,6 +34,9 @@ export function showLink(state) {
   link.dataset.state = state;
   link.textContent = t(`link.${state}`);
 }
+
+/** Return true if the room's clock should run, but doesn't. The header then says why. */
+export const isStalled = () => STALLS.includes(document.getElementById("link")?.dataset.state ?? "");
 
 /** Return true if the page couldn't open its room. Then its caption says why. */
 export const hasNoRoom = () => document.getElementById("link")?.dataset.state === "none";

@@ -2,7 +2,7 @@
  * Load a run's history, which the server streams as lines of JSON, into a timeline.
  *
  * @import { OneOf } from "../lib/http.js"
- * @import { ErrorAnswer, Frame, HistoryEnd, HttpAnswer } from "../wire.js"
+ * @import { Change, ErrorAnswer, Frame, HistoryEnd, HttpAnswer } from "../wire.js"
  */
 import { fetchFrom } from "../lib/http.js";
 import { Timeline } from "./timeline.js";
@@ -56,14 +56,26 @@ export async function history(path, request, shouldContinue = () => true) {
     if (!shouldContinue()) return null;
     if (line.error) throw new Error(line.error.sentence, { cause: line.error });
     if (line.done) return { timeline, comparison, ending: line };
-    timeline.append(line.changes);
-    if (line.comparison) {
-      comparison ??= new Timeline();
-      comparison.append(line.comparison);
-    } else comparison = null;
+    extend(timeline, line.changes, line.snapshot_us);
+    comparison = line.comparison ? extend(comparison ?? new Timeline(), line.comparison, line.snapshot_us) : null;
   }
   return null;
 }
+
+/**
+ * Add changes to a timeline, or begin it with them if they're a snapshot. Return it.
+ * @param {Timeline} timeline @param {readonly Change[]} changes @param {number} [snapshot_us]
+ */
+function extend(timeline, changes, snapshot_us) {
+  if (snapshot_us === undefined) timeline.append(changes);
+  else timeline.begin(changes, snapshot_us);
+  return timeline;
+}
+
+/** A run with much traffic is loaded in parts, which reach this many beats to either side of a moment. */
+const AROUND_BEATS = 40;
+/** The length of a beat, if the traffic is off. */
+const USUAL_BEAT_US = 7500;
 
 /** Delays before retries if a history doesn't arrive: the server may be busy or restarting. */
 const RETRY_MS = [500, 2000, 8000];
@@ -106,6 +118,8 @@ export class Run {
     /** An earlier part of the run, loaded again after the timeline had dropped it. @type {Stretch | null} */
     this.earlier = null;
     this.reaching = false;
+    /** Whether the run is too long, or has too many viewers, to load all of its history. */
+    this.loadsInParts = false;
   }
 
   /** Return what the page knows about the time around a moment. @param {number} at_us @returns {Stretch} */
@@ -121,9 +135,8 @@ export class Run {
     this.reaching = true;
     const { generation, timeline } = this;
     const shouldContinue = () => generation === this.generation;
-    // Load as much as the timeline keeps, with the moment near the middle.
-    const until_us = Math.floor(Math.min(timeline.from_us, at_us + (timeline.until_us - timeline.from_us) / 2));
-    const path = `r/${this.room}/history?until=${until_us}`;
+    const { query, until_us } = this.partAround(at_us);
+    const path = `r/${this.room}/history?${query}`;
     const past = await history(path, undefined, shouldContinue).catch(() => null);
     this.reaching = false;
     if (!shouldContinue()) return;
@@ -135,29 +148,49 @@ export class Run {
     this.onHistory();
   }
 
+  /** Return the part of the history to request for a moment. @param {number} at_us */
+  partAround(at_us) {
+    const { timeline, around_us } = this;
+    if (this.loadsInParts) {
+      const until_us = Math.floor(Math.min(this.now_us, at_us + around_us));
+      return { query: `after=${Math.floor(Math.max(0, at_us - around_us))}&until=${until_us}`, until_us };
+    }
+    // Load as much as the timeline keeps, with the moment near the middle.
+    const until_us = Math.floor(Math.min(timeline.from_us, at_us + (timeline.until_us - timeline.from_us) / 2));
+    return { query: `until=${until_us}`, until_us };
+  }
+
+  get around_us() {
+    return AROUND_BEATS * (this.timeline.at("traffic", "traffic", Infinity)?.beat_us ?? USUAL_BEAT_US);
+  }
+
+  /** Return where the recent part of a run begins: before each request that a strip shows. @param {number} now_us */
+  recentFrom(now_us) {
+    const starts_us = [this.timeline, this.comparison].map((timeline) => timeline?.stripStart() ?? Infinity);
+    return Math.max(0, Math.min(now_us - this.around_us, ...starts_us));
+  }
+
   /** Add a frame. A keyframe starts the run over, and loads the history before it. @param {Frame} frame */
   receive(frame) {
     this.seq = frame.seq;
     this.now_us = frame.now_us;
+    this.loadsInParts = frame.history === "recent" || frame.history === "none";
     if (!frame.is_keyframe) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);
       return;
     }
     this.room = frame.room;
-    this.timeline = new Timeline();
-    this.timeline.begin(frame.changes, frame.now_us);
-    this.comparison = null;
-    if (frame.comparison) {
-      this.comparison = new Timeline();
-      this.comparison.begin(frame.comparison, frame.now_us);
-    }
+    this.timeline = extend(new Timeline(), frame.changes, frame.now_us);
+    this.comparison = frame.comparison ? extend(new Timeline(), frame.comparison, frame.now_us) : null;
     this.since = [];
     this.earlier = null;
     this.reaching = false;
     // A page's first frame has no room to ask.
-    this.waiting = frame.room !== "" && (frame.now_us > 0 || frame.seq > 0);
-    this.starts_us = frame.now_us;
+    const hasPast = frame.room !== "" && (frame.now_us > 0 || frame.seq > 0);
+    const isOnDemand = frame.history === "none";
+    this.waiting = hasPast && !isOnDemand;
+    this.starts_us = isOnDemand ? 0 : frame.now_us;
     this.generation += 1;
     if (this.waiting) void this.loadPast(frame, this.generation);
   }
@@ -165,17 +198,16 @@ export class Run {
   /** Append a frame's changes to the timelines. @param {Frame} frame */
   follow(frame) {
     this.timeline.append(frame.changes);
-    if (!frame.comparison) this.comparison = null;
-    else {
-      this.comparison ??= new Timeline();
-      this.comparison.append(frame.comparison);
-    }
+    this.comparison = frame.comparison ? extend(this.comparison ?? new Timeline(), frame.comparison) : null;
+    if (!frame.is_summary) return;
+    for (const timeline of [this.timeline, this.comparison]) if (timeline) timeline.summarized_us = frame.now_us;
   }
 
   /** Load the history up to a keyframe, and replay the frames since then on top. @param {Frame} frame @param {number} generation */
   async loadPast(frame, generation) {
     const shouldContinue = () => generation === this.generation;
-    const path = `r/${frame.room}/history?seq=${frame.seq}&until=${frame.now_us}`;
+    const after = this.loadsInParts ? `&after=${this.recentFrom(frame.now_us)}` : "";
+    const path = `r/${frame.room}/history?seq=${frame.seq}${after}&until=${frame.now_us}`;
     let refusal = "";
     const load = () =>
       history(path, undefined, shouldContinue).catch((error) => {

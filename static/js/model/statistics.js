@@ -2,7 +2,7 @@
  * A run's totals up to a moment, and what an operation costs: messages, round trips, and latencies.
  *
  * It reads only what's new in the timeline, so it's fast enough to call in every frame. The totals still include what
- * the timeline has dropped.
+ * the timeline has dropped. If it never had some changes, they begin after those.
  *
  * @import { ClusterState, OperationState } from "../wire.js"
  * @import { QuorumRequest } from "./quorums.js"
@@ -19,7 +19,10 @@
  *
  * @typedef {{ at_us: number, outcome: "ok" | "fail" | "unknown", sums: Sums }} EndedOperation an operation that has ended
  *
+ * @typedef {{ at_us: number, messages: number, sums: Sums }} Subtotal what was counted by a moment
+ *
  * @typedef {object} RunTotals
+ * @property {number} since_us when the count begins
  * @property {number} messages sent
  * @property {number} ok
  * @property {number} fail
@@ -54,6 +57,10 @@ class Tallies {
     this.ended = new Set();
     /** The timeline when last read. */
     this.last = { from_us: 0, until_us: -1, size: -1 };
+    /** What was counted before `sent` and `endings`. */
+    this.dropped = { messages: 0, sums: NONE };
+    /** Where the totals begin: at the start, and again after each gap. @type {Subtotal[]} */
+    this.origins = [{ at_us: 0, messages: 0, sums: NONE }];
   }
 
   /** Read everything new. */
@@ -65,12 +72,30 @@ class Tallies {
 
     const firstNew = flights.findLastIndex((flight) => this.counted.has(flight)) + 1;
     for (const flight of flights.slice(firstNew)) this.count(flight);
-    // Forget the messages of operations that the timeline has dropped.
-    if (from_us !== last.from_us)
-      for (const id of this.sentFor.keys()) if (!timeline.versions("operation", id).length) this.sentFor.delete(id);
     const endings = invoked.filter((id) => !this.ended.has(id)).flatMap((id) => this.endingOf(id));
     for (const { id, at_us, fields } of endings.sort((a, b) => a.at_us - b.at_us)) this.add(id, at_us, fields);
+
+    const gapEnd_us = Math.max(timeline.summarized_us, last.size < 0 ? from_us : 0);
+    if (gapEnd_us > (this.origins.at(-1)?.at_us ?? 0)) this.origins.push(this.subtotal(gapEnd_us));
+    if (from_us !== last.from_us) this.forget(from_us);
     return this;
+  }
+
+  /** Only keep the sums of what the timeline has dropped. @param {number} from_us */
+  forget(from_us) {
+    for (const ids of [this.sentFor, this.ended])
+      for (const id of ids.keys()) if (!this.timeline.versions("operation", id).length) ids.delete(id);
+    this.dropped = this.subtotal(from_us - 1);
+    this.sent = this.sent.filter((sent_us) => sent_us >= from_us);
+    this.endings = this.endings.filter(({ at_us }) => at_us >= from_us);
+    this.origins.splice(0, countUntil(this.origins, from_us, ({ at_us }) => at_us) - 1);
+  }
+
+  /** @param {number} at_us @returns {Subtotal} */
+  subtotal(at_us) {
+    const ended = countUntil(this.endings, at_us, (ending) => ending.at_us);
+    const messages = this.dropped.messages + countUntil(this.sent, at_us, (sent_us) => sent_us);
+    return { at_us, messages, sums: this.endings[ended - 1]?.sums ?? this.dropped.sums };
   }
 
   /** Record when a message was sent, for the run and for its operation. @param {Flight} flight */
@@ -95,7 +120,7 @@ class Tallies {
   add(id, at_us, { outcome, type, invoked_us }) {
     if (outcome === "pending") return;
     this.ended.add(id);
-    const before = this.endings.at(-1)?.sums ?? NONE;
+    const before = this.endings.at(-1)?.sums ?? this.dropped.sums;
     const sums = { ...before, [outcome]: before[outcome] + 1 };
     if (outcome === "ok" && writes(type)) {
       sums.writes += 1;
@@ -109,15 +134,17 @@ class Tallies {
 
   /** Return the totals up to a moment. @param {number} at_us @returns {RunTotals} */
   by(at_us) {
-    const ended = countUntil(this.endings, at_us, (ending) => ending.at_us);
-    const { ok, fail, unknown, writes, writes_us, reads, reads_us } = this.endings[ended - 1]?.sums ?? NONE;
+    const origin = this.origins.findLast((candidate) => candidate.at_us <= at_us) ?? this.origins[0];
+    const end = this.subtotal(Math.max(at_us, origin.at_us));
+    const sum = (/** @type {keyof Sums} */ name) => end.sums[name] - origin.sums[name];
     return {
-      messages: countUntil(this.sent, at_us, (sent_us) => sent_us),
-      ok,
-      fail,
-      unknown,
-      write_us: writes ? writes_us / writes : null,
-      read_us: reads ? reads_us / reads : null,
+      since_us: origin.at_us,
+      messages: end.messages - origin.messages,
+      ok: sum("ok"),
+      fail: sum("fail"),
+      unknown: sum("unknown"),
+      write_us: sum("writes") ? sum("writes_us") / sum("writes") : null,
+      read_us: sum("reads") ? sum("reads_us") / sum("reads") : null,
     };
   }
 }
@@ -138,7 +165,10 @@ export function talliesOf(timeline) {
  */
 export function messagesOf(timeline, id, state, at_us) {
   if (state.invoked_us < timeline.from_us) return null;
-  return countUntil(talliesOf(timeline).sentFor.get(id)?.sent ?? [], at_us, (sent_us) => sent_us);
+  const sent = talliesOf(timeline).sentFor.get(id)?.sent ?? [];
+  // A summary has no messages.
+  if (!sent.length && state.invoked_us < timeline.summarized_us) return null;
+  return countUntil(sent, at_us, (sent_us) => sent_us);
 }
 
 /**

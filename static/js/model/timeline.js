@@ -21,6 +21,8 @@
 export const CHANGES_MAX = 60_000;
 /** How many are left after dropping the oldest. Dropping is slow, so it makes room for many new ones. */
 const CHANGES_RETAINED = CHANGES_MAX * 0.8;
+/** For the requests on the traffic's strip, it stores up to this many: 450 beats of 16 nodes have 160,000. */
+const STRIP_CHANGES_MAX = 4 * CHANGES_MAX;
 
 /** Checks put these between the cluster's own changes. They don't count, so that a run has the same order in a lesson. */
 const FINDINGS = new Set([
@@ -39,6 +41,10 @@ export class Timeline {
     this.added = 0;
     /** From this change on, it has all of them, in their true order. */
     this.fromOrder = 0;
+    /** Up to this time, it may only have got a summary of the changes. */
+    this.summarized_us = 0;
+    /** Above this size, it drops the oldest changes. */
+    this.sizeMax = CHANGES_MAX;
     this.clear();
   }
 
@@ -100,7 +106,7 @@ export class Timeline {
   /** Add the changes that follow, in time order. @param {readonly Change[]} changes */
   append(changes) {
     for (const change of changes) this.add(change);
-    if (this.size > CHANGES_MAX) this.forget(this.moments[this.size - CHANGES_RETAINED]);
+    if (this.size > this.sizeMax) this.makeRoom();
   }
 
   /** @param {Change} change */
@@ -329,6 +335,23 @@ export class Timeline {
   }
 
   // Memory
+
+  /** Drop the oldest changes, but not those that the strip can still open. */
+  makeRoom() {
+    const usual_us = this.moments[Math.max(0, this.size - CHANGES_RETAINED)];
+    const oldest_us = this.moments[Math.max(0, this.size - STRIP_CHANGES_MAX)];
+    this.forget(Math.max(oldest_us, Math.min(usual_us, this.stripStart())));
+    this.sizeMax = Math.max(CHANGES_MAX, this.size + CHANGES_MAX - CHANGES_RETAINED);
+  }
+
+  /** Return a moment before all that the traffic's strip shows now; Infinity: it shows no requests. */
+  stripStart() {
+    const traffic = this.at("traffic", "traffic", Infinity);
+    if (!traffic) return Infinity;
+    const parts = [...this.all("mark", Infinity), ...this.all("bar", Infinity)];
+    // The explanation of a read includes the write before it.
+    return Math.min(...parts.map(([, part]) => part.from_us)) - 2 * traffic.beat_us;
+  }
 
   /** Drop what ended before a moment. @param {number} at_us */
   forget(at_us) {

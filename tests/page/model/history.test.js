@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { useEngine } from "../../../static/js/lib/http.js";
 import { history, Run } from "../../../static/js/model/history.js";
+import { talliesOf } from "../../../static/js/model/statistics.js";
 import { useDocument } from "../../support/page/runs.js";
 
 useDocument();
@@ -140,4 +141,45 @@ test("a part that the timeline has dropped is loaded again, or counts as deleted
 
   await run.reach(750);
   assert.deepEqual([paths.at(-1), run.starts_us], ["r/room/history?until=800", 800]);
+});
+
+test("a class's page only loads the history around a moment that it needs", async (context) => {
+  const paths = answering(context, [{ changes: [status(50, "down")], snapshot_us: 700_000 }, { done: true }]);
+  const run = new Run(() => {});
+  run.receive(keyframe(9_000_000, [], { history: "none" }));
+  assert.deepEqual([paths, run.waiting, run.starts_us], [[], false, 0]);
+  await run.reach(1_000_000);
+  assert.deepEqual(paths, ["r/room/history?after=700000&until=1300000"]);
+  assert.deepEqual([run.at(1_000_000).from_us, statusesIn(run.at(1_000_000).timeline)], [700_000, ["50 down"]]);
+});
+
+test("a long run keeps all that its strip can open, and no more than a limit", () => {
+  const run = new Run(() => {});
+  const part = (at_us, kind, id, fields) => ({ at_us, kind, id, fields });
+  const begin = [part(0, "traffic", "traffic", { beat_us: 10 }), part(0, "mark", "op1", { from_us: 5000 })];
+  run.receive(keyframe(0, begin, { room: "" }));
+  let now_us = 0;
+  const add = (count) => {
+    for (const until_us = now_us + count; now_us < until_us; now_us += 1000) {
+      const operation = { invoked_us: now_us, responded_us: now_us, outcome: "ok", type: "read" };
+      const changes = Array.from({ length: 999 }, (_, i) => status(now_us + i, "up"));
+      run.receive(frame(now_us, [part(now_us, "operation", `op${now_us}`, operation), ...changes]));
+      talliesOf(run.timeline);
+    }
+  };
+  add(160_000);
+  assert.equal(run.timeline.from_us, 5000 - 20);
+  add(140_000);
+  assert.ok(run.timeline.size < 260_000);
+  run.receive(frame(now_us, [part(now_us, "mark", "op1", null)]));
+  add(30_000);
+  assert.ok(run.timeline.size <= 60_000);
+
+  const tallies = talliesOf(run.timeline);
+  assert.deepEqual([tallies.by(now_us).since_us, tallies.by(now_us).ok], [0, 330]);
+  assert.ok(Math.max(tallies.endings.length, tallies.ended.size) <= 60);
+  run.receive(frame(now_us, [status(now_us, "up")], { is_summary: true }));
+  talliesOf(run.timeline);
+  add(3000);
+  assert.deepEqual([tallies.by(now_us).since_us, tallies.by(now_us).ok], [330_000, 3]);
 });

@@ -26,8 +26,15 @@ export function titleOf(word, view) {
 
 /** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
 export function coverageOf({ timeline, at_us }) {
-  const { ok, fail, unknown } = talliesOf(timeline).by(at_us);
-  return t("verdict.covered", {}, ok + fail + unknown);
+  const { since_us, ok, fail, unknown } = talliesOf(timeline).by(at_us);
+  return t("verdict.covered", {}, since_us > 0 ? endedBy(timeline, at_us) : ok + fail + unknown);
+}
+
+/** Count the operations that have ended, even if the page never got them. Their IDs are numbered. @param {View["timeline"]} timeline @param {number} at_us */
+function endedBy(timeline, at_us) {
+  const operations = timeline.operationsBy(at_us, Infinity);
+  const begun = Math.max(0, ...operations.map(([id]) => Number(id.slice("op".length))));
+  return begun - operations.filter(([, { outcome }]) => outcome === "pending").length;
 }
 
 /** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */

@@ -30,7 +30,7 @@ export class RecordingAutoplay {
     this.phase = "playing";
     // The viewer may change the speed.
     playhead.pacing = (at_us) => pacingOf(timelines, playhead.present(), playhead.speed)(at_us);
-    playhead.seek(run.starts_us);
+    playhead.seek(run.loadsInParts ? run.timeline.from_us : run.starts_us);
     playhead.play();
     toast(t("share.replaying"));
   }

@@ -5,7 +5,16 @@
  * @import { Travel } from "./time.js"
  */
 import { byId, setText } from "../../lib/dom.js";
+import { isStalled } from "../../lib/theme.js";
 import { t } from "../../lib/words.js";
+
+const WHERE_CODES = {
+  live: "time.live",
+  waiting: "time.waiting",
+  away: "link.away",
+  offline: "time.offline",
+  past: "time.past",
+};
 
 /** @implements {Part} */
 export class Transport {
@@ -72,14 +81,19 @@ export class Transport {
     const isReadOnly = isLive && !this.app.can("arrange");
     byId("step", HTMLButtonElement).disabled = isReadOnly;
     this.speed.disabled = isReadOnly;
-    const present = document.documentElement.dataset.connection === "down" ? "offline" : "live";
-    const where = isLive ? present : "past";
+    const where = isLive ? this.presentState : "past";
     if (this.where.dataset.where === where) return;
     this.where.dataset.where = where;
-    const text = t({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
+    const text = t(WHERE_CODES[where]);
     setText(this.where, text);
     this.where.setAttribute("aria-label", isLive ? text : `${text}: ${t("time.back_to_live")}`);
     this.where.title = isLive ? "" : t("time.back_to_live");
+  }
+
+  get presentState() {
+    if (this.app.connection.isSuspended) return "away";
+    if (document.documentElement.dataset.connection === "down") return "offline";
+    return isStalled() ? "waiting" : "live";
   }
 
   move() {

@@ -1,0 +1,97 @@
+/** A cluster that's left running: a forgotten page, a projector, a silent server, and a reload. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, runAt, until } from "../../support/page/page.js";
+
+const traffic = { type: "traffic", pace: "steady" };
+
+async function runningPage() {
+  const page = await openPage();
+  await page.command(traffic);
+  await until(() => page.scene.traffic);
+  return page;
+}
+
+/** Move a page's wall clock on, and wait until it has looked at it. @param {any} page @param {number} seconds */
+async function pass(page, seconds) {
+  const { playhead, parts } = page.app;
+  const { clock } = playhead;
+  playhead.clock = () => clock() + 1000 * seconds;
+  parts.find((/** @type {any} */ part) => part.screenLock).check();
+}
+
+/** @param {any} page @param {boolean} hidden */
+function setHidden(page, hidden) {
+  Object.defineProperty(page.document, "hidden", { value: hidden, configurable: true });
+  page.document.dispatchEvent(new page.window.Event("visibilitychange"));
+}
+
+const isAway = (/** @type {any} */ page) => page.document.getElementById("away").open;
+
+test("a forgotten page pauses, but not for someone who still watches, and it can continue", async () => {
+  const page = await runningPage();
+  const other = await openPage(`r/${page.app.joined.room}`);
+  await pass(page, 590);
+  page.key("Shift");
+  await pass(page, 590);
+  assert.equal(isAway(page), false);
+  await pass(page, 20);
+  await page.shows("#away", "Paused while you were away");
+  await page.reads("#where", "Paused");
+
+  const left_us = page.app.run.now_us;
+  await until(() => other.app.run.now_us > left_us + 500);
+  assert.equal(page.app.run.now_us, left_us);
+  setHidden(other, true);
+  await pass(other, 50);
+  assert.equal(isAway(other), false);
+  await pass(other, 20);
+  assert.equal(isAway(other), true);
+
+  await page.press("#away-resume");
+  await page.reads("#where", "Live");
+  await until(() => page.app.run.now_us > other.app.run.now_us);
+});
+
+test("a presented cluster runs on, and keeps the screen on until it stops", async () => {
+  const page = await runningPage();
+  let locks = 0;
+  const request = async () => {
+    locks += 1;
+    return { release: () => (locks -= 1) };
+  };
+  Object.defineProperty(page.window.navigator, "wakeLock", { value: { request } });
+  await page.press("#present");
+  await until(() => locks === 1);
+  await pass(page, 700);
+  assert.equal(isAway(page), false);
+  await page.command({ type: "pause" });
+  await until(() => locks === 0);
+});
+
+test("a page doesn’t say Live while its room is stalled, or the server is silent", async () => {
+  const page = await runningPage();
+  const { listeners } = page.app.connection;
+  const { onFrame } = listeners;
+  listeners.onFrame = (/** @type {object} */ frame) => onFrame({ ...frame, awaits: "memory" });
+  await page.reads("#where", "Waiting");
+  await page.announces("the server is short of memory");
+  listeners.onFrame = onFrame;
+  await page.reads("#where", "Live");
+  listeners.onFrame = () => {};
+  await page.reads("#link", "Waiting for the cluster…");
+  await page.reads("#where", "Waiting");
+});
+
+test("a long run loads its recent past first, and older parts when they’re needed", async () => {
+  const page = await openPage(await runAt(1200, [[0, traffic]]));
+  const { run, playhead } = page.app;
+  await until(() => !run.waiting);
+  const oldestMark_us = Math.min(...run.timeline.all("mark", Infinity).map(([, mark]) => mark.from_us));
+  assert.ok(run.timeline.from_us > 800_000 && run.timeline.from_us < oldestMark_us);
+
+  playhead.seek(400_000);
+  await until(() => page.scene.at_us === 400_000);
+  assert.ok(run.earlier.from_us > 0);
+  assert.ok(400_000 - page.scene.operations[0][1].invoked_us < 7500);
+});
