@@ -79,7 +79,9 @@ class Summary:
 
     def _end_beat(self) -> None:
         now_us = self._beat[-1].at_us
-        if now_us < self._picture_us + self._every_us:
+        # A page would show that read, so it needs the cluster around it.
+        ends_followed_read = any(change.id in self._followed and _ends_read(change) for change in self._beat)
+        if now_us < self._picture_us + self._every_us and not ends_followed_read:
             self._leave_out_beat()
             return
         self._picture_us = now_us

@@ -236,9 +236,6 @@ def test_a_class_gets_a_summary_of_a_fast_forward(tmp_path: Path, side: str) -> 
     def records_at(changes: list[Change], at_us: int) -> object:
         return of_kinds((change for change in changes if change.at_us <= at_us), "record")
 
-    true_reads = [
-        read
-        for read in shown
-        if all(records_at(got, at_us) == records_at(truth, at_us) for at_us in (read.invoked_us, read.responded_us))
-    ]
-    assert len(true_reads) == len(shown)
+    for read in shown:
+        for at_us in (read.invoked_us, read.responded_us):
+            assert records_at(got, at_us) == records_at(truth, at_us)
