@@ -21,7 +21,7 @@ import { changeCommands } from "../model/operations.js";
 import { pictureOf } from "../model/picture.js";
 import { inOrder } from "../model/quorums.js";
 import { colorOf, VALUES } from "../model/values.js";
-import { addCaption, drawCaption } from "./analysis/caption.js";
+import { addCaption, captionIn, drawCaption } from "./analysis/caption.js";
 import { Lookup } from "./inspector/lookup.js";
 
 /** A node's card, the height of its first line, its font size, and its distance from the ring. */
@@ -91,7 +91,7 @@ export class Ring {
       app.redraw();
     };
     const remark = html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`;
-    drawCaption(this.caption, captionOf(walk, picture));
+    drawCaption(this.caption, scene.traffic ? captionIn(view) : captionOf(walk, picture));
     show(drawRing(walk, picture, isToScale, this.size), this.drawing);
     show([this.writeButton(view), table(walk, picture, choose), isToScale ? nothing : remark], this.keys);
   }

@@ -108,7 +108,9 @@ export class SpaceTime {
     this.view = view;
     const [first, second] = sidesOf(view);
     this.fit(view);
-    const caption = second ? null : violationCaption(first, this.excerpt !== null);
+    // While the cluster runs by itself, the diagram follows it, instead of staying at its first violation.
+    const isRunningOn = view.scene.traffic !== null && view.isMoving;
+    const caption = second || isRunningOn ? null : violationCaption(first, this.excerpt !== null);
     this.caption.hidden = !caption;
     if (caption) drawCaption(this.caption, caption);
     this.layOut();
