@@ -22,7 +22,6 @@
  * @typedef {{ at_us: number, messages: number, sums: Sums }} Subtotal what was counted by a moment
  *
  * @typedef {object} RunTotals
- * @property {number} since_us when the count begins
  * @property {number} messages sent
  * @property {number} ok
  * @property {number} fail
@@ -132,13 +131,17 @@ class Tallies {
     this.endings.push({ at_us, outcome, sums });
   }
 
+  /** Return where the totals up to a moment begin. @param {number} at_us */
+  originOf(at_us) {
+    return this.origins.findLast((origin) => origin.at_us <= at_us) ?? this.origins[0];
+  }
+
   /** Return the totals up to a moment. @param {number} at_us @returns {RunTotals} */
   by(at_us) {
-    const origin = this.origins.findLast((candidate) => candidate.at_us <= at_us) ?? this.origins[0];
+    const origin = this.originOf(at_us);
     const end = this.subtotal(Math.max(at_us, origin.at_us));
     const sum = (/** @type {keyof Sums} */ name) => end.sums[name] - origin.sums[name];
     return {
-      since_us: origin.at_us,
       messages: end.messages - origin.messages,
       ok: sum("ok"),
       fail: sum("fail"),

@@ -176,10 +176,10 @@ test("a long run keeps all that its strip can open, and no more than a limit", (
   assert.ok(run.timeline.size <= 60_000);
 
   const tallies = talliesOf(run.timeline);
-  assert.deepEqual([tallies.by(now_us).since_us, tallies.by(now_us).ok], [0, 330]);
+  assert.deepEqual([tallies.originOf(now_us).at_us, tallies.by(now_us).ok], [0, 330]);
   assert.ok(Math.max(tallies.endings.length, tallies.ended.size) <= 60);
   run.receive(frame(now_us, [status(now_us, "up")], { is_summary: true }));
   talliesOf(run.timeline);
   add(3000);
-  assert.deepEqual([tallies.by(now_us).since_us, tallies.by(now_us).ok], [330_000, 3]);
+  assert.deepEqual([tallies.originOf(now_us).at_us, tallies.by(now_us).ok], [330_000, 3]);
 });

@@ -135,7 +135,9 @@ function verdictOf({ verdict }) {
 
 /** @param {Timeline} timeline @param {number} at_us */
 function costsOf(timeline, at_us) {
-  const { since_us, messages, ok, fail, unknown, write_us, read_us } = talliesOf(timeline).by(at_us);
+  const tallies = talliesOf(timeline);
+  const since_us = tallies.originOf(at_us).at_us;
+  const { messages, ok, fail, unknown, write_us, read_us } = tallies.by(at_us);
   const costs = [t("sides.messages", {}, messages), t("sides.outcomes", { ok, fail, unknown })];
   if (write_us !== null) costs.push(t("sides.write", { ms: milliseconds(write_us) }));
   if (read_us !== null) costs.push(t("sides.read", { ms: milliseconds(read_us) }));

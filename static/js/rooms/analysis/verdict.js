@@ -26,8 +26,10 @@ export function titleOf(word, view) {
 
 /** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
 export function coverageOf({ timeline, at_us }) {
-  const { since_us, ok, fail, unknown } = talliesOf(timeline).by(at_us);
-  return t("verdict.covered", {}, since_us > 0 ? endedBy(timeline, at_us) : ok + fail + unknown);
+  const tallies = talliesOf(timeline);
+  const { ok, fail, unknown } = tallies.by(at_us);
+  const hasAll = tallies.originOf(at_us).at_us === 0;
+  return t("verdict.covered", {}, hasAll ? ok + fail + unknown : endedBy(timeline, at_us));
 }
 
 /** Count the operations that have ended, even if the page never got them. Their IDs are numbered. @param {View["timeline"]} timeline @param {number} at_us */
