@@ -339,7 +339,7 @@ export class Timeline {
   /** Drop the oldest changes, but not those that the strip can still open. */
   makeRoom() {
     const usual_us = this.moments[Math.max(0, this.size - CHANGES_RETAINED)];
-    const oldest_us = this.moments[Math.max(0, this.size - STRIP_CHANGES_MAX)];
+    const oldest_us = this.size > STRIP_CHANGES_MAX ? this.moments[this.size - STRIP_CHANGES_MAX] : 0;
     this.forget(Math.max(oldest_us, Math.min(usual_us, this.stripStart())));
     this.sizeMax = Math.max(CHANGES_MAX, this.size + CHANGES_MAX - CHANGES_RETAINED);
   }
