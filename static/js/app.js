@@ -68,7 +68,6 @@
  * @property {boolean} compares_vectors whether the lane compares version vectors
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
- * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
  *
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
@@ -103,6 +102,8 @@
  * @property {number} [prepared_us] what happened before this time has only set the scene
  * @property {boolean} [hidesRule] whether to leave out that quorums overlap
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
+ * @property {boolean} [hidesEffect] whether to leave out what a change has done to a workload
+ * @property {boolean} [hasText] whether a lesson explains what's on screen, in its own order
  * @property {string} [question] what a class is voting on. It takes the headline's place
  * @property {Shown["describe"]} [describe]
  *
@@ -204,6 +205,10 @@ export class App {
     this.hidesThreshold = false;
     /** Whether it's why a goal can't be reached. */
     this.hidesRule = false;
+    /** Whether it's how the requests of a workload end. */
+    this.hidesEffect = false;
+    /** Whether the lesson's step does without the strip. */
+    this.hidesStrip = false;
     /** Whether the slider and the diagram keep back what happens after the moment on screen. */
     this.hidesFuture = false;
     /** What the class is voting on; "": nothing. */
@@ -522,6 +527,8 @@ export class App {
       question: this.question,
       describe: this.describe,
       hidesRule: this.hidesRule,
+      hidesEffect: this.hidesEffect,
+      hasText: this.boot.lesson !== undefined,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       hasGossip: this.boot.lesson?.has_gossip,
       bystanders: this.bystanders,

@@ -14,7 +14,7 @@ import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { Away } from "./rooms/away.js";
-import { ClientControls, WorkloadControls } from "./rooms/clients.js";
+import { ClientControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
 import { CONSOLE, onFirstView, STRIPS } from "./rooms/on_demand.js";
@@ -54,7 +54,7 @@ const ON_DEMAND = [
   },
   { isNeeded: ({ scene }) => purges(scene.cluster), load: async () => (await import("./rooms/upkeep.js")).Upkeep },
   {
-    isNeeded: (_, app) => isOpen("measure") && app.introduced?.has("lab") !== false,
+    isNeeded: () => isOpen("measure"),
     load: async () => (await import("./rooms/analysis/staleness.js")).Staleness,
     styles: "lab",
   },
@@ -104,7 +104,6 @@ export function parts(app) {
     new NodeCount(app),
     new DistanceSlider(app),
     ...(document.getElementById("strategy") ? [new StrategySwitch(app)] : []),
-    new WorkloadControls(app),
     new ActiveFaults(app),
     ...ON_DEMAND.map((part) => onFirstView(app, part)),
   ];

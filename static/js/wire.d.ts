@@ -3150,6 +3150,8 @@ export interface ShareRequest {
  * - `at_us`: The moment in the past, or null for live.
  * - `speed`: The playback speed from there. 0 is paused.
  * - `kind` and `id`: The selected item.
+ * - `is_other`: Whether that's an operation of the comparison cluster.
+ * - `strip_us`: Where the strip ends, if it's held for a look at the past.
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
  * - `shows_code`: Whether the join code fills the projector.
@@ -3167,6 +3169,8 @@ export interface ShareView {
   readonly view?: "spacetime" | "stage";
   readonly shows_code?: boolean;
   readonly figure?: string;
+  readonly is_other?: boolean;
+  readonly strip_us?: number | null;
 }
 
 /**

@@ -1,4 +1,4 @@
-"""The panel and the controls around the stage: clients, settings, workload, scenarios, tables, and colors."""
+"""The panel and the controls around the stage: clients, settings, scenarios, tables, and colors."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -101,7 +101,7 @@ def test_a_row_expands_into_view_and_the_stage_stays(server: Server, open_page: 
     page.keyboard.press("Enter")
     expect(page.locator("#log")).to_be_in_viewport()
     page.keyboard.press("3")
-    expect(page.locator("#workload")).to_be_in_viewport()
+    expect(page.locator("#staleness-title")).to_be_in_viewport()
     assert page.locator("#stage").bounding_box() == before
 
 

@@ -22,7 +22,7 @@ from engine.model.goals import problems as pattern_problems
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.i18n.catalog import explain
-from webapp.lessons.experiment import CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
+from webapp.lessons.experiment import CONTROLS, FORMER_CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
 from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
@@ -349,7 +349,7 @@ def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None)
         yield "", "a step of the kind number must show a number: <q-number of=…>"
 
     for number, control in enumerate(step.controls):
-        if control not in CONTROLS and control.removeprefix("settings:") not in declared_settings():
+        if control not in CONTROLS + FORMER_CONTROLS and control.removeprefix("settings:") not in declared_settings():
             yield f".controls[{number}]", f"unknown control {control}. Choose from {', '.join(CONTROLS)}"
 
     goals = {goal.id for goal in lesson.experiment.goals}

@@ -213,8 +213,9 @@ CONTROLS = (
     "spacetime",
     "time",
     "verdict",
-    "workload",
 )
+# These are gone from the page, but lessons that name them still load. A step has a button for each of its commands.
+FORMER_CONTROLS = ("workload",)
 
 STEPS_MAX = 20
 

@@ -159,7 +159,6 @@ def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str
         "solution": msgspec.to_builtins(commands if step.is_goal else []),
         "near": [{name: getattr(near, name) for name in ("id", "at_least", "until", "together")} for near in step.near],
         "writes": [{"client": write.client, "value": write.value} for write in writes],
-        "workload": _first_workload(commands),
         "bystanders": [] if is_puzzle else bystanders,
     }
 
@@ -173,15 +172,7 @@ def _commands(experiment: Experiment) -> list[Command]:
 def _idle_clients(story: Experiment) -> list[str]:
     """Return the clients that no step of a story uses, unless it uses none. A workload uses them all."""
     commands = _commands(story)
-    if _first_workload(commands):
+    if any(isinstance(command, Workload) for command in commands):
         return []
     used = {getattr(command, "client", None) for command in commands}
     return [client for client in story.scenario.clients if client not in used] if any(used) else []
-
-
-def _first_workload(commands: list[Command]) -> dict[str, Any] | None:
-    """Return the settings of the first workload that these commands start."""
-    for command in commands:
-        if isinstance(command, Workload) and command.rate:
-            return {"rate": command.rate, "read_share": command.read_share, "keys": command.keys}
-    return None

@@ -65,7 +65,9 @@ export class FewClients {
  * Return all clients, starting with those that acted last. While they run by themselves, that order would change all the time.
  * @param {Scene} scene
  */
-function activeClients({ operations, clients, strip }) {
+function activeClients({ operations, clients, strip, traffic }) {
   const latest = strip ? [] : operations.map(([, { client }]) => client);
-  return [...latest, ...clients.map(({ id }) => id)];
+  // Only the reader's card shows a stale read.
+  const automatic = traffic ? [traffic.reader, traffic.writer] : [];
+  return [...latest, ...automatic, ...clients.map(({ id }) => id)];
 }

@@ -46,7 +46,7 @@ async function toggleFullScreen() {
 }
 
 /** Draw at this size in pixels, then scale up. In a narrow frame, nodes and cards are narrow too. */
-const DRAWN = { width: 630, narrow: 440, height: 400 };
+const DRAWN = { width: 630, narrow: 440, height: 400, aboveStrip: 290 };
 const ZOOM_MAX = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */
@@ -77,6 +77,8 @@ export class ProjectorStage {
     this.past = byId("projector-past");
     this.frames = { stages: byId("frame-stages"), spacetime: byId("frame-spacetime") };
     this.following = new AlwaysFollowing(app, classroom);
+    // The teacher chooses what it shows.
+    app.element("strip").inert = true;
     this.isGoing = false;
     this.isLoading = false;
     /** @type {SpaceTime | null} */
@@ -138,7 +140,8 @@ function enlarge(frame) {
   new ResizeObserver(([entry]) => {
     const { width = 0, height = 0 } = entry?.contentRect ?? {};
     const drawnWidth = width < DRAWN.width ? DRAWN.narrow : DRAWN.width;
-    const zoom = Math.min(ZOOM_MAX, Math.max(1, Math.min(width / drawnWidth, height / DRAWN.height)));
+    const drawnHeight = frame.closest("[data-has-strip]") ? DRAWN.aboveStrip : DRAWN.height;
+    const zoom = Math.min(ZOOM_MAX, Math.max(1, Math.min(width / drawnWidth, height / drawnHeight)));
     frame.style.setProperty("--times", zoom.toFixed(3));
   }).observe(frame);
 }

@@ -4,7 +4,7 @@ import { readBoot } from "../lib/boot.js";
 import { startPops } from "../lib/dialogs.js";
 import { startHeader } from "../lib/theme.js";
 import { t } from "../lib/words.js";
-import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
+import { CONSOLE, onFirstView, STRIPS } from "../rooms/on_demand.js";
 import { Stages } from "../rooms/views.js";
 import { openClass } from "./classroom.js";
 import { passKeysToTeacher } from "./presenter_keys.js";
@@ -19,7 +19,7 @@ if (opened) {
   const { app, classroom } = opened;
   app.start([new Stages(app), new ProjectorStage(app, classroom), new ProjectorText(app, classroom)]);
   app.permissions = new Set();
-  app.add(onFirstView(app, CONSOLE));
+  for (const part of [CONSOLE, STRIPS]) app.add(onFirstView(app, part));
   startScreen();
   passKeysToTeacher(classroom.id);
 } else {

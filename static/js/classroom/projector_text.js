@@ -121,7 +121,7 @@ export class ProjectorText {
     const steps = app.boot.lesson?.steps ?? [];
     const place = steps.findIndex(({ id }) => id === classView?.step);
     const lessonStep = /** @type {LessonStep | undefined} */ (steps[place]);
-    if (lessonStep !== this.lessonStep) limitPicture(app, lessonStep);
+    if (lessonStep !== this.lessonStep) limitPicture(app, lessonStep, section);
     this.lessonStep = lessonStep;
 
     const hasOtherQuestion = classView?.poll?.step === null;

@@ -1,5 +1,5 @@
 /**
- * What the teacher sees, the class sees: the moment, the selection, the key, and the view. The teacher's page reports
+ * What the teacher sees, the class sees: the moment, the selection, the key, the view, and the strip. The teacher's page reports
  * it, and the students' and the projector's pages follow.
  *
  * @import { App, Part } from "../app.js"
@@ -28,7 +28,7 @@ function requestView(shared) {
  */
 function applyView(app, shared, before) {
   const { playhead, selection } = app;
-  const { at_us = null, speed = 0, kind = null, id = null } = shared;
+  const { at_us = null, speed = 0, kind = null, id = null, is_other: isOther = false } = shared;
   const { past } = playhead;
   const isInStep = past?.playing === true && past.speed === speed;
   if (at_us === null) playhead.goLive();
@@ -36,11 +36,13 @@ function applyView(app, shared, before) {
     playhead.seek(at_us);
     if (speed > 0) playhead.play(speed);
   }
-  if (!before || shared.kind !== before.kind || shared.id !== before.id) {
+  if (!before || shared.kind !== before.kind || shared.id !== before.id || shared.is_other !== before.is_other) {
+    const isSelected = kind && id && selection.is(kind, id) && Boolean(selection.thing?.isOther) === isOther;
     if (kind === null || id === null) selection.clear();
     // It's only offered, so the page doesn't scroll to it.
-    else if (!selection.is(kind, id)) selection.change({ kind, id, isOffered: true });
+    else if (!isSelected) selection.change({ kind, id, isOther, isOffered: true });
   }
+  app.heldStrip_us = shared.strip_us ?? null;
   app.key = shared.key ?? "x";
   app.redraw();
 }
@@ -115,7 +117,7 @@ export class ViewSharing {
 
   /** @returns {ShareView} */
   currentView() {
-    const { playhead, selection, key } = this.app;
+    const { playhead, selection, key, heldStrip_us } = this.app;
     const { past } = playhead;
     const thing = selection.thing;
     const view = this.world?.dataset.view === "spacetime" ? "spacetime" : "stage";
@@ -125,6 +127,8 @@ export class ViewSharing {
       speed: past?.playing ? past.speed : 0,
       kind: thing?.kind ?? null,
       id: thing?.id ?? null,
+      is_other: thing?.isOther === true,
+      strip_us: past && heldStrip_us !== null ? Math.floor(heldStrip_us) : null,
       key,
       view,
       shows_code: this.showsCode,

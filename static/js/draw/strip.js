@@ -14,8 +14,11 @@
  * @property {string} [selected] the ID of an operation
  * @property {[writer: string, reader: string]} [clients] those of the two rows, if each has only one
  * @property {boolean} [isLow] whether to save height
+ * @property {Rows} [rows] default: all
+ * @property {boolean} [namesOnlyCosts] whether the titles leave out how many requests were OK, and have one line
  * @property {boolean} [scrollsInSteps] for reduced motion
  *
+ * @typedef {"all" | "requests" | "reads"} Rows which ones to draw. requests: the writes and the reads, without lanes
  * @typedef {ReturnType<typeof layOutStrip>} StripLayout
  * @typedef {{ left: number, right: number, y: number }} Span
  * @typedef {Span & { bar: BarState, isRead: boolean, result: Result, count: number }} Segment the part of a bar for one result
@@ -36,38 +39,43 @@ const NARROW = 600;
 const HEAD = { line: 13, padding: 6 };
 /** The height of all lanes together, and the least height of one. More nodes than fit share one band. */
 const LANES = { usual: 50, low: 35, pitchMin: 7 };
-/** With reduced motion, the strip jumps by this many units when it's full. */
+/** With reduced motion, the strip jumps by this many units when it's full, or by a third of a short one. */
 const STEP_UNITS = 4;
 /** @type {Record<Result, string>} */
 const SIGNS = { ok: ICONS.ok, stale: ICONS.clock, fail: ICONS.no, unknown: ICONS.unknown };
 const SIGN_SCALE = 0.68;
 
 /** @param {Strip} strip @param {StripOptions} options */
-export function layOutStrip(strip, { width, units, isLow, scrollsInSteps }) {
+export function layOutStrip(strip, { width, units, isLow, rows = "all", namesOnlyCosts = false, scrollsInSteps }) {
   const { scales } = strip;
-  const isNarrow = width < NARROW;
+  const isNarrow = width < NARROW && !namesOnlyCosts;
   const rowNames = [t("strip.writes"), t("strip.reads")];
   const left = Math.ceil(Math.max(...rowNames.map((name) => widthOf(name, 600))) * LETTER.row) + 4 * GAP;
   // The last mark may begin at the right end.
   const right = width - ROW;
   const unitWidth = (right - left) / units;
   const overflow = Math.max(0, placeOf(scales, strip.at_us) - units);
-  const firstPlace = scrollsInSteps ? Math.ceil(overflow / STEP_UNITS) * STEP_UNITS : overflow;
+  const step = Math.min(STEP_UNITS, units / 3);
+  const firstPlace = scrollsInSteps ? Math.ceil(overflow / step) * step : overflow;
 
   const headHeight = (isNarrow ? 2 : 1) * HEAD.line + HEAD.padding;
-  const lanesTop = headHeight + ROW + GAP;
-  const lanesHeight = isLow ? LANES.low : LANES.usual;
+  const lanesTop = headHeight + (rows === "reads" ? 0 : ROW + GAP);
+  const allLanesHeight = isLow ? LANES.low : LANES.usual;
+  const lanesHeight = rows === "all" ? allLanesHeight : 0;
   const readsTop = lanesTop + lanesHeight + 1;
   return {
     width,
     height: readsTop + ROW + GAP + 2,
     isNarrow,
+    namesOnlyCosts,
     left,
     right,
     rowNames,
     headHeight,
     lanesTop,
     lanesHeight,
+    /** For each row of requests, whether it's that of the reads. */
+    requestRows: rows === "reads" ? [true] : [false, true],
     /** Return the top of a row. @param {boolean} isRead */
     rowTop: (isRead) => (isRead ? readsTop : headHeight),
     /** Return where a time is, even beyond the left end; null: the strip's right end. @param {number | null} at_us */
@@ -81,19 +89,19 @@ export function layOutStrip(strip, { width, units, isLow, scrollsInSteps }) {
 export function drawStrip(strip, layout, options) {
   const { width, height, left, headHeight, lanesTop, lanesHeight } = layout;
   const hatch = `${options.name}-hatch`;
-  const rowNames = layout.rowNames.map((name, isRead) =>
-    text("row-name", name, left - 2 * GAP, layout.rowTop(Boolean(isRead)) + ROW / 2, LETTER.row),
+  const rowNames = layout.requestRows.map((isRead) =>
+    text("row-name", layout.rowNames[Number(isRead)], left - 2 * GAP, layout.rowTop(isRead) + ROW / 2, LETTER.row),
   );
   const cursorX = px(Math.max(left, layout.xOf(options.cursor_us)));
   return html`<svg viewBox="0 0 ${width} ${height}" aria-hidden="true">
     <pattern id=${hatch} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M1 0V5"></path></pattern>
     ${rowNames}
-    ${drawLanes(strip, layout, options, hatch)}
+    ${lanesHeight ? drawLanes(strip, layout, options, hatch) : nothing}
     ${drawPhases(strip, layout, options.side)}
     ${markSpans(strip, layout).map((span) => drawMark(span, span.mark.id === options.selected))}
     ${segmentsOf(strip, layout).map(drawSegment)}
     <path class="cursor" d="M${cursorX} ${headHeight}V${height - GAP}"></path>
-    <circle class="thumb" cx=${cursorX} cy=${lanesTop + lanesHeight / 2 - 1} r="5"></circle>
+    ${lanesHeight ? svg`<circle class="thumb" cx=${cursorX} cy=${lanesTop + lanesHeight / 2 - 1} r="5"></circle>` : nothing}
   </svg>`;
 }
 
@@ -108,8 +116,9 @@ const box = (left, right, top, height) =>
 // Requests
 
 /** Return where each mark is, unless its sign has scrolled away. @param {Strip} strip @param {StripLayout} layout */
-export function markSpans({ marks, bars }, { left, xOf, rowTop }) {
+export function markSpans({ marks, bars }, { left, xOf, rowTop, requestRows }) {
   return marks.flatMap((mark) => {
+    if (!requestRows.includes(mark.is_read)) return [];
     const widthMin = mark.result ? ROW : 2;
     // The last mark before a bar moves aside for it.
     const nextBar = bars.find((bar) => bar.from_us >= mark.from_us);
@@ -134,9 +143,9 @@ function drawMark({ mark: { id, result }, left, right, y }, isSelected) {
 }
 
 /** Divide each bar by its results. @param {Strip} strip @param {StripLayout} layout @returns {Segment[]} */
-export function segmentsOf({ bars }, { left, xOf, rowTop }) {
+export function segmentsOf({ bars }, { left, xOf, rowTop, requestRows }) {
   return bars.flatMap((bar) =>
-    [false, true].flatMap((isRead) => {
+    requestRows.flatMap((isRead) => {
       const counts = isRead ? bar.reads : bar.writes;
       const total = RESULTS.reduce((sum, result) => sum + counts[result], 0);
       let x = Math.max(left, xOf(bar.from_us));
@@ -256,9 +265,9 @@ export function countTexts(counts) {
   return results.map((result) => ({ result, words: t(`strip.count.${result}`, {}, counts[result]) }));
 }
 
-/** Return the ways to title a phase, from the longest to the shortest. @param {PhaseState} phase @param {boolean} isNarrow */
-function titlesOf(phase, isNarrow, side = "") {
-  const counts = countTexts(totalOf(phase));
+/** Return the ways to title a phase, from the longest to the shortest. @param {PhaseState} phase @param {StripLayout} layout */
+function titlesOf(phase, { isNarrow, namesOnlyCosts }, side = "") {
+  const counts = countTexts(totalOf(phase)).filter(({ result }) => result !== "ok" || !namesOnlyCosts);
   const countsWidth = widthOf(counts.map(({ words }) => words).join(" · "), 700) * LETTER.head;
   const names = [changeName(phase), changeName(phase, true)];
   return [...(side ? names.map((name) => `${side} · ${name}`) : []), ...names].map((name) => {
@@ -273,12 +282,13 @@ function titlesOf(phase, isNarrow, side = "") {
  * each other. An earlier one is left out if it doesn't fit.
  * @param {Strip} strip @param {StripLayout} layout @param {string} [side]
  */
-function placeTitles({ phases }, { width, left, isNarrow, xOf }, side) {
+function placeTitles({ phases }, layout, side) {
+  const { width, left, xOf } = layout;
   const [last, before, ...earlier] = phases.toReversed();
   const lineOf = (/** @type {PhaseState} */ phase) => Math.max(left, xOf(phase.from_us));
-  const titlesBefore = before ? titlesOf(before, isNarrow) : [];
+  const titlesBefore = before ? titlesOf(before, layout) : [];
   const leastBefore = titlesBefore.at(-1)?.width ?? 0;
-  const lastTitle = longestWithin(titlesOf(last, isNarrow, side), width - leastBefore);
+  const lastTitle = longestWithin(titlesOf(last, layout, side), width - leastBefore);
   const wantedX = Math.max(lineOf(last), before ? left + titlesBefore[0].width : 0);
   const placed = [{ phase: last, ...lastTitle, x: Math.max(0, Math.min(wantedX, width - lastTitle.width)) }];
   if (!before) return placed;
@@ -288,7 +298,7 @@ function placeTitles({ phases }, { width, left, isNarrow, xOf }, side) {
   for (const [i, phase] of earlier.entries()) {
     const x = lineOf(phase);
     const ends = Math.min(placed[placed.length - 1].x, lineOf(earlier[i - 1] ?? before) + ROW);
-    const fitting = titlesOf(phase, isNarrow).find((candidate) => x + candidate.width <= ends);
+    const fitting = titlesOf(phase, layout).find((candidate) => x + candidate.width <= ends);
     if (fitting) placed.push({ phase, ...fitting, x });
   }
   return placed;

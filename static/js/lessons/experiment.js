@@ -13,7 +13,7 @@ import { byId, setText } from "../lib/dom.js";
 import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
-import { showFigures } from "./figures.js";
+import { hasReadBars, showFigures } from "./figures.js";
 import { withVectorQuestion, withVectorTable } from "./vectors.js";
 
 const SETTING = "settings:";
@@ -27,8 +27,7 @@ const COUNTED_MIN = 10;
 const KINDS = ["operation", "node", "client", "message", "link"];
 
 /**
- * Introduce the page's controls one by one. Each control stays for all later steps. Those that are new in the current
- * step are marked.
+ * Introduce the page's controls one by one. Each control stays for all later steps.
  *
  * `data-control` names an element's control, or several controls of which any one is enough. The element is visible
  * while it has `data-in` (lesson.css). Its own code may still hide it with `hidden`.
@@ -62,35 +61,35 @@ export class Controls {
     if (signature === this.last_shown) return;
     this.last_shown = signature;
     const introduced = controlsOf(steps.slice(0, reached + 1), limit);
-    const ofEarlierSteps = controlsOf(steps.slice(0, place));
-    const ofThisStep = controlsOf([step], limit);
     app.introduced = introduced;
     app.suggestions = step.writes;
     for (const element of this.elements) {
-      const isIn = (/** @type {Set<string>} */ set) =>
-        (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
-      element.toggleAttribute("data-in", isIn(introduced));
-      element.toggleAttribute("data-new", isIn(ofThisStep) && !isIn(ofEarlierSteps));
+      const names = (element.dataset.control ?? "").split(" ");
+      element.toggleAttribute(
+        "data-in",
+        names.some((name) => introduced.has(name)),
+      );
     }
     // The lesson introduces a thing's actions first, and its details later.
     byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
-    const needed = controlsOf([step]);
     // Expand what the learner needs in this step.
-    if (needed.has("settings")) this.settings.open = true;
-    if (needed.has("workload")) byId("measure", HTMLDetailsElement).open = true;
-    if (step.workload) presetWorkload(step.workload);
-    limitPicture(app, step);
+    if (controlsOf([step]).has("settings")) this.settings.open = true;
+    limitPicture(app, step, document.querySelector(`#prose [data-step="${step.id}"]`));
   }
 }
 
 /**
  * Leave out of the picture what a step isn't about, or what would give its answer away.
  * @param {App} app @param {LessonStep | undefined} step undefined: show everything
+ * @param {Element | null} text the step's
  */
-export function limitPicture(app, step) {
+export function limitPicture(app, step, text) {
   app.hidesThreshold = step?.hides_threshold ?? false;
   // Only the question after an impossible goal has no proof.
   app.hidesRule = step !== undefined && (step.impossible.length > 0 || (step.kind === "predict" && !step.proof));
+  app.hidesEffect = step?.kind === "predict";
+  // The strip counts up to the moment on screen. A text that looks back, or has its own bars, counts other requests.
+  app.hidesStrip = step !== undefined && (step.tasks.length === 0 || (text !== null && hasReadBars(text)));
   const withVectors = step?.kind === "predict" ? withVectorQuestion : withVectorTable;
   app.describe = step?.compares_vectors ? withVectors : undefined;
   app.bystanders = step?.bystanders ?? [];
@@ -104,16 +103,6 @@ function controlsOf(steps, limit = null) {
   const names = steps.flatMap(({ controls }) => controls);
   if (names.some((name) => name.startsWith(SETTING))) names.push("settings");
   return new Set(names.filter((name) => limit?.has(name) ?? true));
-}
-
-/** The learner can still choose another workload. @param {NonNullable<LessonStep["workload"]>} workload */
-function presetWorkload({ rate, read_share, keys }) {
-  const sliders = { "load-rate": Math.log10(rate), "load-reads": 100 * read_share, "load-keys": keys };
-  for (const [id, value] of Object.entries(sliders)) {
-    const field = byId(id, HTMLInputElement);
-    field.value = String(value);
-    field.dispatchEvent(new Event("input"));
-  }
 }
 
 /**

@@ -9,7 +9,7 @@ import { loadStyles } from "../lib/styles.js";
 /** @type {Record<string, { load: () => Promise<{ draw: Draw }>, isLarge?: boolean }>} */
 const FIGURES = {
   majorities: { load: () => import("./majorities.js"), isLarge: true },
-  reads: { load: () => import("./read_dots.js") },
+  reads: { load: () => import("./read_bar.js") },
 };
 
 /** @type {Promise<unknown> | null} */
@@ -20,6 +20,9 @@ const figuresIn = (root) => /** @type {HTMLElement[]} */ ([...root.querySelector
 
 /** Return the figures that take the stage's place. @param {Element} root */
 export const largeFigures = (root) => figuresIn(root).filter(({ dataset }) => FIGURES[dataset.figure ?? ""]?.isLarge);
+
+/** Whether a text has its own bars. @param {Element} root */
+export const hasReadBars = (root) => figuresIn(root).some(({ dataset }) => dataset.figure === "reads");
 
 /** Draw the figures that are shown. @param {Element} root @param {Clusters} clusters */
 export function showFigures(root, clusters) {

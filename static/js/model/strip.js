@@ -107,6 +107,14 @@ export function copiesOf({ lanes, bars }, nodes) {
   });
 }
 
+/** Return how an operation has ended. @param {Timeline} timeline @param {string} id */
+export function resultOf(timeline, id) {
+  const missed = timeline.at("stale_read", id, Infinity);
+  // A read that went back in time missed a write that wasn't OK yet, so it isn't stale.
+  const isStale = missed !== null && missed.reason !== "inversion";
+  return isStale ? "stale" : timeline.at("operation", id, Infinity)?.outcome;
+}
+
 /**
  * Return the last request in a bar that had a result; null: the timeline has none.
  * @param {Timeline} timeline @param {BarState} bar @param {boolean} isRead @param {Result} result @returns {Request | null}
@@ -116,8 +124,7 @@ export function exampleIn(timeline, bar, isRead, result) {
     const operation = timeline.at("operation", id, Infinity);
     if (!operation || operation.invoked_us >= (bar.to_us ?? Infinity) || reads(operation.type) !== isRead) continue;
     if (operation.invoked_us < bar.from_us) break;
-    const reason = timeline.at("stale_read", id, Infinity)?.reason ?? "inversion";
-    if (result !== (reason === "inversion" ? operation.outcome : "stale")) continue;
+    if (resultOf(timeline, id) !== result) continue;
     const replied_us = result === "stale" ? (timeline.at("read_report", id, Infinity)?.replied_us ?? null) : null;
     const times = { from_us: operation.invoked_us, to_us: operation.responded_us, replied_us };
     return { kind: "mark", id, is_read: isRead, result, ...times };

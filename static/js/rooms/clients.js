@@ -1,6 +1,6 @@
 /**
  * The clients' controls: the buttons on their cards, and in the panel, their own values and the options for a single
- * operation. A workload sends operations automatically.
+ * operation.
  *
  * @import { App, Part, Suggestion, View } from "../app.js"
  * @import { Action } from "../draw/stage_types.js"
@@ -8,7 +8,7 @@
  * @import { ClusterState, RoomCommand } from "../wire.js"
  */
 import { html, live, repeat } from "lit";
-import { byId, options, setText } from "../lib/dom.js";
+import { byId, options } from "../lib/dom.js";
 import { hasLevels, merges, protocolOf, purges, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { clientName, sampleFor, sampleText, t } from "../lib/words.js";
@@ -17,8 +17,6 @@ import { VALUES } from "../model/values.js";
 
 /** With more clients than this, the list scrolls. */
 const SHOWN = 5;
-/** A workload speeds up the clock until this many operations start in a second of wall-clock time. */
-const BUSY_RATE = 4;
 
 /** @implements {Part} */
 export class ClientControls {
@@ -399,84 +397,4 @@ function quorumOptions(usual, most) {
 function chosenOption(name, field) {
   if (!field.value || field.closest("label")?.hidden) return {};
   return { [name]: name === "via" || name === "level" ? field.value : Number(field.value) };
-}
-
-/** @implements {Part} */
-export class WorkloadControls {
-  /** @param {App} app */
-  constructor(app) {
-    this.app = app;
-    this.rate = byId("load-rate", HTMLInputElement);
-    this.reads = byId("load-reads", HTMLInputElement);
-    this.keys = byId("load-keys", HTMLInputElement);
-    this.isRunning = false;
-    /** The speed to return to when the workload stops. @type {number | null} */
-    this.speedBefore = null;
-    for (const field of [this.rate, this.reads, this.keys]) {
-      field.addEventListener("input", () => this.showValues());
-      field.addEventListener("change", () => this.isRunning && void this.send(this.chosenRate));
-    }
-    byId("load-run", HTMLButtonElement).addEventListener(
-      "click",
-      () => void this.send(this.isRunning ? 0 : this.chosenRate),
-    );
-    this.showValues();
-  }
-
-  /** Operations per second of virtual time. The slider's values are powers of ten. */
-  get chosenRate() {
-    return Number((10 ** Number(this.rate.value)).toPrecision(2));
-  }
-
-  /**
-   * Start or change the workload, and speed up the clock for it.
-   *  @param {number} rate 0: stop, and restore the speed
-   */
-  async send(rate) {
-    const { actions, boot, connection, introduced, playhead } = this.app;
-    const answer = await actions.send({
-      type: "workload",
-      rate,
-      read_share: Number(this.reads.value) / 100,
-      keys: Number(this.keys.value),
-      // Next to its version, a value such as "w48" would look like another one.
-      value: "# sold",
-    });
-    // A lesson sets its own speed.
-    if (!answer || "error" in answer || introduced) return;
-    this.speedBefore ??= playhead.speed;
-    const speed = rate ? Math.min(boot.speed.max, Math.max(this.speedBefore, BUSY_RATE / rate)) : this.speedBefore;
-    if (!rate) this.speedBefore = null;
-    if (speed !== playhead.speed) await connection.command({ type: "set_speed", speed });
-  }
-
-  /** Show the sliders' values. */
-  showValues() {
-    showSliderValue(this.rate, t("workload.every", { ms: interval_ms(this.chosenRate) }));
-    showSliderValue(this.reads, `${this.reads.value}%`);
-    showSliderValue(this.keys, this.keys.value);
-  }
-
-  /** @param {View} view */
-  draw({ scene: { workload } }) {
-    this.isRunning = workload !== null;
-    setText(byId("load-run", HTMLElement), t(workload ? "workload.stop" : "workload.run"));
-    setText(
-      byId("load-state", HTMLElement),
-      workload
-        ? t("workload.runs", { ms: interval_ms(workload.rate), reads: Math.round(workload.read_share * 100) })
-        : "",
-    );
-  }
-}
-
-/** @param {HTMLInputElement} slider @param {string} text */
-function showSliderValue(slider, text) {
-  setText(/** @type {HTMLElement} */ (slider.nextElementSibling), text);
-  slider.setAttribute("aria-valuetext", text);
-}
-
-/** @param {number} rate */
-function interval_ms(rate) {
-  return Number((1000 / rate).toPrecision(2));
 }

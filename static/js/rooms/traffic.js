@@ -28,9 +28,9 @@ export class TrafficControls {
     this.fast = byId("fast-forward", HTMLButtonElement);
     this.stopped = byId("traffic-stopped", HTMLElement);
     this.buttons = app.element("strip-buttons");
-    this.world = /** @type {HTMLElement} */ (this.switch.closest(".world"));
+    this.world = app.element("world");
     this.lowWindow = matchMedia(LOW_WINDOW);
-    this.switch.addEventListener("click", () => void this.setPace(this.traffic ? "off" : "steady"));
+    this.switch.addEventListener("click", () => void this.toggle());
     this.fast.addEventListener("click", () => void this.setPace(this.traffic?.pace === "fast" ? "steady" : "fast"));
     byId("traffic-again", HTMLButtonElement).addEventListener("click", () => document.getElementById("again")?.click());
   }
@@ -38,6 +38,17 @@ export class TrafficControls {
   /** The room's traffic, even while the page shows the past. */
   get traffic() {
     return this.app.run.timeline.at("traffic", "traffic", Infinity);
+  }
+
+  /** A link, a log, or a starting point can bring one. The switch stops that, too. */
+  get hasWorkload() {
+    return this.app.run.timeline.at("workload", "workload", Infinity) !== null;
+  }
+
+  async toggle() {
+    if (!this.hasWorkload) return this.setPace(this.traffic ? "off" : "steady");
+    this.app.playhead.goLive();
+    await this.app.actions.send({ type: "workload", rate: 0 });
   }
 
   /** @param {TrafficCommand["pace"]} pace */
@@ -56,7 +67,7 @@ export class TrafficControls {
     const { app, traffic } = this;
     const mayControl = app.can("arrange") && !scene.session;
     this.switch.hidden = !mayControl;
-    this.switch.setAttribute("aria-checked", String(traffic !== null));
+    this.switch.setAttribute("aria-checked", String(traffic !== null || this.hasWorkload));
     this.fast.hidden = !mayControl || !traffic;
     this.fast.setAttribute("aria-pressed", String(traffic?.pace === "fast"));
     this.world.toggleAttribute("data-runs", traffic !== null);

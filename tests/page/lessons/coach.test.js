@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inMenu, openPage, until } from "../../support/page/page.js";
+import { widenStrips } from "../../support/page/strips.js";
 import { pass } from "../../support/page/virtual_time.js";
 
 /** @typedef {import("../../support/page/page.js").Page} Page */
@@ -253,12 +254,34 @@ test("a step that explains an earlier read shows the cluster at that time, and d
   await page.shows("#why", "n3");
 });
 
-test("each dot is a read of the run, and as many are stale as the text says", async () => {
+test("the text's bar has as many stale reads as it says", async () => {
   const page = await openAt("stale", 3, "one-random-node");
-  await until(() => page.all("[data-read=fresh]").length === 91);
-  assert.equal(page.all("[data-read=stale]").length, 9);
+  await page.shows("[data-step=stale] .read-bar [data-result=ok]", "91 OK");
+  await page.shows("[data-step=stale] .read-bar [data-result=stale]", /^9$/);
   assert.equal(page.all("[data-number=old-reads]")[0].textContent, "9");
-  assert.match(page.all("[data-read=stale]")[0].title, /^Stale: (\d+ sold|–) instead of \d+ sold$/);
+  assert.equal(page.one("[data-step=stale] .read-bar").getAttribute("aria-label"), "Reads: 91 OK and 9 stale.");
+});
+
+test("a workload's bars count what the table does, and a prediction has neither bars nor their headline", async () => {
+  const page = await openAt("below", 2, "tune-w-r-n");
+  await page.press("#lesson-do", "Start the workload");
+  await widenStrips(page);
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "run" });
+  await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
+  const { value: stale } = page.app.run.timeline.at("measure", "old-1", Infinity);
+  assert.ok(stale >= 5);
+  await page.reads(".strip .phase", `w = 2, r = 1 ${stale} stale`);
+  await page.shows(".strip .segment.ok", `${100 - stale} OK`);
+  assert.equal(page.all(".strip .lane").length, 0);
+  // Why they are is the next step's to tell.
+  await page.reads("#caption", "Some reads are stale");
+
+  await page.press(".frame-opener");
+  await page.press(".frame-steps button", "2");
+  await page.shows(".step h2", "Can it go wrong?");
+  await page.reads("#caption", "The clients keep writing and reading");
+  await page.gone(".strip");
 });
 
 test("two majorities can't be pulled apart, but smaller quorums can", async () => {
@@ -354,7 +377,8 @@ test("time stops only once both clusters have had all their reads (long)", async
   await until(() => page.app.run.timeline.at("goal", "reads", Infinity).count >= 95);
   await page.command({ type: "set_speed", speed: 0.001 });
   await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
-  await until(() => page.all("[data-side=comparison] [data-read=fresh]").length === 100);
+  await page.shows("[data-step=count] [data-side=comparison] [data-result=ok]", "100 OK");
+  assert.ok(page.one(".strip").hidden, "the text has the bars");
 });
 
 test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {

@@ -1,4 +1,4 @@
-/** Settings, clients, and workloads in the panel. */
+/** Settings and clients in the panel. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, until } from "../../support/page/page.js";
@@ -209,20 +209,13 @@ test("a strategy without data centers or counters offers a new sandbox", async (
   await counters.shows("#start-over", /has no counters or sets\..*a new sandbox/);
 });
 
-test("a workload runs until it's stopped", async () => {
-  await page.expand("#measure");
-  await page.fill("#load-rate", "3");
-  await page.shows("#show-rate", "1 ms");
-  await page.fill("#load-reads", "100");
-  await page.press("#load-run", "Start");
-  await page.shows("#load-state", "Running: one operation every 1 ms, 100% reads.");
-  await until(() => page.scene.operations.length > 3);
-  assert.ok(page.scene.operations.every(([, { type }]) => type === "read"));
-  await page.fill("#load-reads", "0");
-  await until(() => page.scene.workload?.read_share === 0);
-  await until(() => page.scene.operations.some(([, { value }]) => /^\d+ sold$/.test(value)));
-  await page.press("#load-run", "Stop");
+test("the switch stops a workload, such as one that came with a link", async () => {
+  await page.command({ type: "workload", rate: 1000 });
+  await until(() => page.one("#let-it-run").getAttribute("aria-checked") === "true");
+  await page.press("#let-it-run");
+  await until(() => page.one("#let-it-run").getAttribute("aria-checked") === "false");
   await until(() => page.scene.workload === null);
+  assert.equal(page.scene.traffic, null);
 });
 
 test("a coordinator can be chosen", async () => {

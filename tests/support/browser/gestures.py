@@ -1,6 +1,5 @@
 """Give commands as a learner would, with the mouse or the keyboard."""
 
-import math
 from abc import ABC, abstractmethod
 
 from msgspec import structs
@@ -24,7 +23,6 @@ from engine.model.commands import (
     Restart,
     Skew,
     Wipe,
-    Workload,
     Write,
 )
 from tests.support.browser.pages import reveal
@@ -270,8 +268,6 @@ class Gestures:
                 self.device.press(reveal(self.page, "#network[data-do=heal]", self.device.press))
             case Partition(groups):
                 self.device.press(self.page.locator(f"#stage [data-members='{' '.join(groups[0])}']"))
-            case Workload():
-                self._load(command)
             case Configure():
                 self._configure(command)
             case _:
@@ -343,17 +339,6 @@ class Gestures:
             self._unfold()
         self.device.type(form.locator("input"), f"{ms:g}")
         self.device.press(form.locator("button"))
-
-    def _load(self, command: Workload) -> None:
-        reveal(self.page, "#workload", self.device.press)
-        if command.rate:
-            self.device.slide(self.page.locator("#load-rate"), math.log10(command.rate))
-            self.device.slide(self.page.locator("#load-reads"), 100 * command.read_share)
-            self.device.slide(self.page.locator("#load-keys"), command.keys)
-        # The button's action depends on what's drawn.
-        button = self.page.locator("#load-run")
-        expect(button).to_have_text("Start" if command.rate else "Stop")
-        self.device.press(button)
 
     def _configure(self, command: Configure) -> None:
         for name, value in structs.asdict(command).items():

@@ -210,3 +210,8 @@ def test_claims_are_checked_against_the_learners_run(
     for place in range(steps_played):
         player.run_script(place, experiment.steps[place])
     assert dict(checking.ending_problems(lesson, experiment.steps[experiment.place(step)], player)) == problems
+
+
+def test_a_lesson_can_still_name_the_control_that_started_a_workload() -> None:
+    lesson = skeleton_with({"controls: [clients, nodes]": "controls: [clients, nodes, workload]"})
+    assert checking.script_problems(lesson) == []

@@ -587,10 +587,15 @@ class LiveClasses:
     def _pick_client(self, state: ClassState, member: str) -> str:
         """Pick a free client of the class cluster, or a new one, or else the least used one."""
         students_by_client = Counter(state.live.clients.values())
-        clients = self._clients(state.lectures.stage)
-        if all(students_by_client[client] for client in clients) and len(clients) < CLIENTS_MAX:
-            self.rooms.submit(state.lectures.stage, "class", AddClient())
-            clients = self._clients(state.lectures.stage)
+        room = state.lectures.stage
+        clients = self._clients(room)
+        # The traffic's clients are busy, and it would wait for each request that a student gave them.
+        traffic = self.rooms.current_run(room).traffic
+        busy = {traffic.writer, traffic.reader} if traffic else set()
+        if all(client in busy or students_by_client[client] for client in clients) and len(clients) < CLIENTS_MAX:
+            self.rooms.submit(room, "class", AddClient())
+            clients = self._clients(room)
+        clients = [client for client in clients if client not in busy]
         # If several are equally free, pick the one that the student had before.
         previous_client = state.people.members[member].client
         return min(clients, key=lambda client: (students_by_client[client], client != previous_client))

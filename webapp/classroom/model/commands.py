@@ -279,6 +279,8 @@ class ShareView(_ClassCommand, frozen=True):
     - `at_us`: The moment in the past, or null for live.
     - `speed`: The playback speed from there. 0 is paused.
     - `kind` and `id`: The selected item.
+    - `is_other`: Whether that's an operation of the comparison cluster.
+    - `strip_us`: Where the strip ends, if it's held for a look at the past.
     - `key`: The selected key of the database.
     - `view`: The visible part of the page.
     - `shows_code`: Whether the join code fills the projector.
@@ -295,6 +297,8 @@ class ShareView(_ClassCommand, frozen=True):
     view: Literal["stage", "spacetime"] = "stage"
     shows_code: bool = False
     figure: Annotated[str, Meta(max_length=32)] = ""
+    is_other: bool = False
+    strip_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)] | None = None
 
 
 class AskQuestion(_ClassCommand, frozen=True):

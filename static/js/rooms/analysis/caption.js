@@ -10,9 +10,10 @@ import { valueChip } from "../../draw/values.js";
 import { announce } from "../../lib/announcer.js";
 import { createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { withPeriod } from "../../lib/words.js";
+import { t, withPeriod } from "../../lib/words.js";
 import { captionOf, captionOfBoth, captionText, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
+import { isRushing } from "../../model/scene.js";
 import { situationOf } from "../../model/situation.js";
 import { sideNames } from "./comparison_titles.js";
 
@@ -57,7 +58,11 @@ function captionOfSide(shown, setting) {
   const { scene, selection } = shown;
   const isAboutOperation = selection.thing?.kind === "operation" || scene.traffic?.by_hand;
   if (!scene.phase || isAboutOperation) return captionOf(pictureOf(shown), setting);
-  return { ...situationOf(scene, scene.phase, setting?.suggests), isSituation: true };
+  const phase = shown.hidesEffect ? { ...scene.phase, effect: null } : scene.phase;
+  const situation = { ...situationOf(scene, phase, setting?.suggests), isSituation: true };
+  if (!shown.hasText) return situation;
+  // The detail says why, which is what a lesson has its learners find out.
+  return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };
 }
 
 /** Tell screen readers what a caption says. If it changes faster than they speak, they skip to the latest. */

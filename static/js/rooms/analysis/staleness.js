@@ -20,6 +20,8 @@ const SAMPLES = 100_000;
 const SETTLE_MS = 600;
 /** Shortest time between two measurements of the cluster's reads. */
 const MEASURE_MS = 4000;
+/** A measurement replays the whole run, and traffic goes on for hours. So the run has to grow by this factor first. */
+const TRAFFIC_GROWTH = 1.25;
 
 /** @implements {Part} */
 export class Staleness {
@@ -46,15 +48,15 @@ export class Staleness {
     this.computeTimer = 0;
     this.redrawTimer = 0;
     this.isMeasuring = false;
-    /** The last measurement: its room, the number of events by then, and its time. */
-    this.lastMeasurement = { room: "", turns: -1, wall_ms: -Infinity };
+    /** The last measurement: its room, the number of events by then, its moment in the run, and its time. */
+    this.lastMeasurement = { room: "", turns: -1, at_us: 0, wall_ms: -Infinity };
     this.timeSlider.addEventListener("input", () => this.drawChart());
     this.computeButton.addEventListener("click", () => (this.computation ? this.stop() : void this.compute()));
     byId("staleness-again", HTMLButtonElement).addEventListener("click", () => void this.measure());
   }
 
   /** @param {View} view */
-  draw({ scene, timeline, isLive }) {
+  draw({ scene, timeline, isLive, at_us }) {
     if (isFolded(this.box)) return;
     const cluster = { ...scene.cluster, r: readQuorumOf(scene.cluster) };
     const hasModel = uses(cluster, "w");
@@ -75,7 +77,10 @@ export class Staleness {
 
     if (this.isMeasuring) return;
     const isNewRoom = this.lastMeasurement.room !== this.app.run.room;
-    const isOutdated = isLive && this.lastMeasurement.turns !== timeline.turns.length;
+    const { turns, at_us: measured_us } = this.lastMeasurement;
+    const hasGrown = scene.traffic ? at_us >= measured_us * TRAFFIC_GROWTH : turns !== timeline.turns.length;
+    const isOutdated = isLive && hasGrown;
+    byId("staleness-scope", HTMLElement).hidden = scene.strip === null;
     const isDue = this.app.playhead.wall_ms() - this.lastMeasurement.wall_ms >= MEASURE_MS;
     if (isNewRoom || (isOutdated && isDue)) void this.measure();
     // Measure again later, even if nothing else happens.
@@ -190,7 +195,12 @@ export class Staleness {
   async measure() {
     const { run, timeline, playhead } = this.app;
     this.isMeasuring = true;
-    this.lastMeasurement = { room: run.room, turns: timeline.turns.length, wall_ms: playhead.wall_ms() };
+    this.lastMeasurement = {
+      room: run.room,
+      turns: timeline.turns.length,
+      at_us: playhead.present(),
+      wall_ms: playhead.wall_ms(),
+    };
     // This request needs only the measurements, so keep the model's part minimal.
     const query = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
     try {

@@ -6,7 +6,7 @@
  * move under their pointer.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Span, StripLayout } from "../../draw/strip.js"
+ * @import { Span, StripLayout, StripOptions } from "../../draw/strip.js"
  * @import { Request, Strip } from "../../model/strip.js"
  * @import { Timeline } from "../../model/timeline.js"
  *
@@ -25,8 +25,8 @@ import { sideNames } from "../analysis/comparison_titles.js";
 const DRAW_MS = 90;
 /** Below this width, two strips are above each other. */
 const PHONE_WIDTH = 500;
-/** How many beats of five seconds a strip shows. In a comparison, the beats are longer. */
-const UNITS = { usual: 16, phone: 12, compared: 18 };
+/** How many beats of five seconds a strip shows. In a comparison, the beats are longer. A lesson's has 300 requests. */
+const UNITS = { usual: 16, phone: 12, compared: 18, lesson: 6 };
 /** How far from a request a press still means it, and how far the pointer moves before it drags. */
 const REACH = 14;
 const DRAG = 5;
@@ -102,8 +102,10 @@ export class Strips {
     const end_us = this.endFor(cursor_us);
     const { timeline, comparison } = app.run.at(end_us);
     const otherTimeline = app.comparedBranch?.timeline ?? comparison;
+    // A vote on the next operation is about the stage, which needs the height.
+    const isLeftOut = app.hidesStrip || app.classroom?.isPausedForVote;
     const sides = [timeline, ...(otherTimeline ? [otherTimeline] : [])].flatMap((shown, index) => {
-      const strip = (view.side ?? index) === index && stripAt(shown, end_us);
+      const strip = !isLeftOut && (view.side ?? index) === index && stripAt(shown, end_us);
       return strip ? { strip, timeline: shown, isOther: index > 0 } : [];
     });
     this.box.hidden = !sides.length;
@@ -118,7 +120,9 @@ export class Strips {
       units: sides.length > 1 ? UNITS.compared : usualUnits,
       isLow: isStacked,
       scrollsInSteps: app.reducedMotion.matches,
+      ...this.omissions(view, isStacked && sides.length > 1),
     };
+    this.box.dataset.rows = size.rows ?? "all";
     this.row.classList.toggle("stacked", isStacked);
     this.drawn = (this.width ? sides : []).map((side) => {
       const layout = layOutStrip(side.strip, { ...size, cursor_us, name: this.name });
@@ -128,6 +132,15 @@ export class Strips {
       this.drawn.map((drawn) => this.drawSide(drawn, view, { ...size, cursor_us })),
       this.row,
     );
+  }
+
+  /**
+   * A lesson only needs the bars. And a frame doesn't scroll, so it has no height for two whole strips.
+   * @param {View} view @param {boolean} areStacked @returns {Partial<StripOptions>}
+   */
+  omissions({ hasText }, areStacked) {
+    if (hasText) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
+    return areStacked && this.world.matches(".frame > *") ? { rows: "requests" } : {};
   }
 
   /** @param {DrawnStrip} drawn @param {View} view @param {{ width: number, units: number, cursor_us: number }} size */
