@@ -1,6 +1,7 @@
 """Rooms whose traffic goes on for a long time, in situations that leave old writes behind."""
 
 import gc
+import sys
 import tracemalloc
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -65,11 +66,17 @@ def run_to_beat(run: Run, beat: int) -> None:
         run.drain()
 
 
+def _empty_caches() -> None:
+    """These belong to the whole process, and have limits. Python's own keeps the names that unpickling looks up."""
+    packing._decompress.cache_clear()
+    getattr(sys, "_clear_internal_caches", sys._clear_type_cache)()  # Python 3.13 has a new name.
+    gc.collect()
+
+
 @contextmanager
 def tracing() -> Iterator[None]:
     """Count allocations, for ``allocated_bytes``."""
-    packing._decompress.cache_clear()
-    gc.collect()
+    _empty_caches()
     tracemalloc.start()
     try:
         yield
@@ -79,7 +86,6 @@ def tracing() -> Iterator[None]:
 
 def allocated_bytes() -> int:
     """Return the bytes that were allocated while ``tracing``, and are still in use, without caches and free lists."""
-    packing._decompress.cache_clear()
-    gc.collect()
+    _empty_caches()
     size, _peak = tracemalloc.get_traced_memory()
     return size
