@@ -10,6 +10,8 @@ from webapp.runs.run import Run
 # 2,000 operations, and a leader's log.
 BYTES_PER_BEAT_MAX = 250
 LOG_BYTES_PER_BEAT_MAX = 350
+# Each link gets its random streams when it's first used. With many nodes, that takes over a thousand beats.
+STREAM_BYTES = 650
 
 QUICK = ("cut-small-quorums",)
 
@@ -36,10 +38,12 @@ def test_the_size_levels_off(situation: str) -> None:
     with tracing():
         run = running(situation)
         before = smallest_size(run, range(120, 128))
+        streams_before = run.first.simulation.counts()["streams"]
         after = smallest_size(run, range(220, 228))
+    new_streams = run.first.simulation.counts()["streams"] - streams_before
     has_log = SITUATIONS[situation][0] == "one-leader"
     allowed = BYTES_PER_BEAT_MAX * len(run.clusters) + (LOG_BYTES_PER_BEAT_MAX if has_log else 0)
-    assert (after - before) / 100 < allowed
+    assert (after - before - STREAM_BYTES * new_streams) / 100 < allowed
 
 
 @pytest.mark.slow
