@@ -27,6 +27,7 @@ import { html, nothing, svg } from "lit";
 import { t } from "../lib/words.js";
 import { changeName } from "../model/changes.js";
 import { copiesOf, placeOf, RESULTS, timeAt, totalOf } from "../model/strip.js";
+import { sum } from "./geometry.js";
 import { ICONS, widthOf } from "./labels.js";
 import { classes, px } from "./svg.js";
 
@@ -37,6 +38,8 @@ const LETTER = { head: 12, row: 12, lane: 11, bar: 11 };
 /** Below this width, a phase's counts go below its name. */
 const NARROW = 600;
 const HEAD = { line: 13, padding: 6 };
+/** How far a title may move away from its line, to make room for an earlier one. */
+const SHIFT_MAX = 60;
 /** The height of all lanes together, and the least height of one. More nodes than fit share one band. */
 const LANES = { usual: 50, low: 35, pitchMin: 7 };
 /** With reduced motion, the strip jumps by this many units when it's full, or by a third of a short one. */
@@ -278,34 +281,55 @@ function titlesOf(phase, { isNarrow, namesOnlyCosts }, side = "") {
 }
 
 /**
- * Place the titles of the phases, each at its line if that's possible. The last two are always there, and move aside for
- * each other. An earlier one is left out if it doesn't fit.
+ * Title the latest phases: always the last two, and as many before them as fit. None is skipped, because its requests
+ * would seem to belong to its neighbor. Return them in order, each with its place.
  * @param {Strip} strip @param {StripLayout} layout @param {string} [side]
  */
 function placeTitles({ phases }, layout, side) {
   const { width, left, xOf } = layout;
-  const [last, before, ...earlier] = phases.toReversed();
-  const lineOf = (/** @type {PhaseState} */ phase) => Math.max(left, xOf(phase.from_us));
-  const titlesBefore = before ? titlesOf(before, layout) : [];
-  const leastBefore = titlesBefore.at(-1)?.width ?? 0;
-  const lastTitle = longestWithin(titlesOf(last, layout, side), width - leastBefore);
-  const wantedX = Math.max(lineOf(last), before ? left + titlesBefore[0].width : 0);
-  const placed = [{ phase: last, ...lastTitle, x: Math.max(0, Math.min(wantedX, width - lastTitle.width)) }];
-  if (!before) return placed;
+  const isInSight = (/** @type {number} */ i) => i >= phases.length - 2 || xOf(phases[i + 1].from_us) > left + ROW;
+  let titles = phases
+    .filter((_, i) => isInSight(i))
+    .map((phase) => {
+      const wordings = titlesOf(phase, layout, phase === phases.at(-1) ? side : "");
+      return { phase, wordings, lineX: Math.max(left, xOf(phase.from_us)), ...wordings[wordings.length - 1] };
+    });
+  const fit = (/** @type {typeof titles} */ row) => sum(row.map((title) => title.width)) <= width;
+  const shiftOf = (/** @type {typeof titles} */ row) =>
+    Math.max(...sideBySide(row, width).map(({ x, lineX }) => Math.abs(x - lineX)));
+  while (titles.length > 2 && (!fit(titles) || shiftOf(titles) > Math.max(SHIFT_MAX, shiftOf(titles.slice(1)))))
+    titles = titles.slice(1);
 
-  const title = longestWithin(titlesBefore, placed[0].x - Math.min(left, placed[0].x - leastBefore));
-  placed.push({ phase: before, ...title, x: Math.max(0, Math.min(lineOf(before), placed[0].x - title.width)) });
-  for (const [i, phase] of earlier.entries()) {
-    const x = lineOf(phase);
-    const ends = Math.min(placed[placed.length - 1].x, lineOf(earlier[i - 1] ?? before) + ROW);
-    const fitting = titlesOf(phase, layout).find((candidate) => x + candidate.width <= ends);
-    if (fitting) placed.push({ phase, ...fitting, x });
+  // Then each gets its longest wording that pushes no other title further away. The name of a side is worth that.
+  for (const i of [...titles.keys()].reverse()) {
+    const namesSide = Boolean(side) && i === titles.length - 1;
+    const shiftMax = Math.max(shiftOf(titles), namesSide ? width : SHIFT_MAX / 2);
+    const rows = titles[i].wordings.map((wording) =>
+      titles.map((title, k) => (k === i ? { ...title, ...wording } : title)),
+    );
+    titles = rows.find((row) => fit(row) && shiftOf(row) <= shiftMax) ?? titles;
+  }
+  return sideBySide(titles, width);
+}
+
+/**
+ * Put each title at its line, or as close to it as the others allow.
+ * @template {{ lineX: number, width: number }} T @param {T[]} titles @param {number} width
+ */
+function sideBySide(titles, width) {
+  const placed = titles.map((title) => ({ ...title, x: title.lineX }));
+  let end = width;
+  for (const title of placed.toReversed()) {
+    title.x = Math.min(title.x, end - title.width);
+    end = title.x;
+  }
+  let start = 0;
+  for (const title of placed) {
+    title.x = Math.max(title.x, start);
+    start = title.x + title.width;
   }
   return placed;
 }
-
-/** Return the first title that fits, or else the last. @template {{ width: number }} T @param {T[]} titles @param {number} width */
-const longestWithin = (titles, width) => titles.find((title) => title.width <= width) ?? titles[titles.length - 1];
 
 /** @param {Strip} strip @param {StripLayout} layout @param {string} [side] */
 function drawPhases(strip, layout, side) {
@@ -320,7 +344,7 @@ function drawPhases(strip, layout, side) {
     const start = title ? `M${px(title.x)} ${GAP}V${elbowY}H${px(x)}` : `M${px(x)} ${elbowY}`;
     return `${start}V${height - GAP}`;
   });
-  const drawn = titles.toReversed().map(({ phase, name, counts, x }) => {
+  const drawn = titles.map(({ phase, name, counts, x }) => {
     const textX = px(x + 2 * GAP - 1);
     const parts = counts.map(({ result, words }, i) => {
       if (i > 0) return svg` · <tspan class=${result}>${words}</tspan>`;

@@ -45,7 +45,7 @@ export function subjectName(subject, { conditions, settings, wiped }, isShort) {
     case "disks":
       return t("change.wiped", { node: wiped[0] }, wiped.length);
     case "network":
-      return t(isShort && network === "cut" ? "change.cut.short" : `change.${network}`);
+      return t(isShort && network !== "faulty_links" ? `change.${network}.short` : `change.${network}`);
     case "slow":
       return t("change.slow", { node: slow[0] ?? "" }, slow.length);
     case "settings":
@@ -67,8 +67,8 @@ function quorumsName({ levels, nodes, n, w, r }, isShort) {
 /** @param {Conditions} conditions @param {boolean} isShort */
 function outageName({ down, frozen, leader, nodes }, isShort) {
   const names = [];
-  if (leader && down.includes(leader)) names.push(t("change.leader_down"));
-  if (down.length > names.length) names.push(t(isShort ? "change.down.short" : "change.down", { nodes }, down.length));
+  if (leader && down.includes(leader)) names.push(t("change.leader_down", {}, down.length - 1));
+  else if (down.length) names.push(t(isShort ? "change.down.short" : "change.down", { nodes }, down.length));
   if (frozen.length) names.push(t("change.frozen", {}, frozen.length));
   return names.join(t("language.comma")) || t("change.all_up");
 }
