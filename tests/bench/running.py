@@ -113,6 +113,8 @@ class Sandbox:
     async def watch(self, seconds: float) -> float:
         """Watch and act at the real pace. Return how many beats that was."""
         every_s = REAL_ACTION_BEATS * BEAT_S
+        # A server that can't keep up with the faster clock lets its rooms take turns.
+        self.line.silence_s = 0
         began_us, end_s = self.line.now_us, time.monotonic() + seconds
         due_s = time.monotonic() + self.rng.uniform(0, every_s)
         while due_s < end_s:
@@ -251,15 +253,17 @@ def main() -> None:
     options.add_argument("--beats", type=int, default=1080, help="how long each one runs [1080]")
     options.add_argument("--seconds", type=float, default=60, help="how long to measure the real pace [60]")
     options.add_argument("--students", type=int, default=500, help="the size of the class [500]")
+    options.add_argument("--memory", help="QUORUMSCOPE_MEMORY, in place of the default")
     options.add_argument("--short", action="store_true", help="only check that the benchmark works")
     if options.parse_args().short:
         options.set_defaults(rooms=3, beats=30, seconds=5, students=5)
     args = options.parse_args()
     raise_file_limit(10_000)
     print(f"The {cores()}.")
+    settings = {"QUORUMSCOPE_MEMORY": args.memory} if args.memory else {}
     problems: list[str] = []
     for part in [args.only] if args.only else PARTS:
-        with tempfile.TemporaryDirectory() as folder, serving(Path(folder)) as server:
+        with tempfile.TemporaryDirectory() as folder, serving(Path(folder), **settings) as server:
             if part == "reload":
                 problems += run_reload(server, args)
             else:
