@@ -6,8 +6,7 @@ A *moment* is everything that happens at one virtual time. A *tenant* is the net
 import logging
 import math
 from collections import Counter
-from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from engine.model.outcomes import Refused
 from webapp.rooms.ownership import UNLOAD_AFTER_S
@@ -31,10 +30,7 @@ CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 # If a network's rooms have no memory left, this many of them can still finish what they do.
 FINISHING_MAX = 3
 
-# If memory is short, turn off the traffic in one of a network's rooms. Then wait this long, because that may be enough.
-STOP_TRAFFIC_EVERY_S = 5.0
-
-# If a room's pause at a stop couldn't be stored, try again after this long.
+# If a room's pause couldn't be stored, try again after this long.
 RETRY_PAUSE_S = 1.0
 
 _log = logging.getLogger(__name__)
@@ -47,8 +43,6 @@ class RoomTicker:
     _rooms: Rooms
     unload_after_s: float = UNLOAD_AFTER_S
     _ticks: int = 0
-    # By network: when a room's traffic was turned off, if that was a moment ago.
-    _stopped_s: dict[str, float] = field(default_factory=dict)
 
     def tick(self) -> None:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
@@ -78,38 +72,46 @@ class RoomTicker:
     def _starved(self) -> set[Room]:
         """Return the rooms that have to wait for memory.
 
-        A room only gives up its memory once it rests. So a few of each network continue: the largest ones. Traffic
-        never rests, so it's turned off instead.
+        A room only gives up its memory once it rests. Traffic never does, so it's turned off, in as few rooms as
+        necessary. Of the other rooms, a few of each network continue: the largest ones.
         """
         due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
-        starved = {room for room in due if not room.has_memory and room.is_running}
+        without_memory = [room for room in due if not room.has_memory and room.is_running]
+        without_memory.sort(key=lambda room: room.reservation.size, reverse=True)
+        for room in without_memory:
+            if room.run.traffic and not room.has_memory:
+                self._stop_traffic(room)
+
+        starved = set()
         going_on: Counter[str] = Counter()
-        for room in sorted(starved, key=lambda room: room.reservation.size, reverse=True):
+        for room in without_memory:
             network = room.reservation.network
-            if room.run.traffic:
-                if self._relieve(room):
-                    starved.remove(room)
-            elif room.can_finish and going_on[network] < FINISHING_MAX:
+            if room.has_memory or not room.is_running:
+                continue
+            if room.can_finish and going_on[network] < FINISHING_MAX:
                 going_on[network] += 1
-                starved.remove(room)
+            else:
+                starved.add(room)
         return starved
 
-    def _relieve(self, room: Room) -> bool:
-        """Turn off a starved room's traffic, unless it can wait for its turn. Return whether the room may go on."""
+    def _stop_traffic(self, room: Room) -> None:
+        """Stop a room's traffic, and offer its memory. If that can't be stored, the room waits like any other."""
         rooms = self._rooms
         wall_s = rooms.clock()
-        network = room.reservation.network
-        self._stopped_s = {name: at_s for name, at_s in self._stopped_s.items() if wall_s < at_s + STOP_TRAFFIC_EVERY_S}
-        if network in self._stopped_s and (room.can_finish or room.stall):
-            return room.can_finish
-        self._stopped_s[network] = wall_s
-        with rooms.lock, suppress(Refused, SeqTaken):
-            is_between_moments = not room.is_outdated and room.advance(room.now_us) is None
-            if is_between_moments and room.run.traffic:
+        if room.idle_until_s > wall_s and room.stall:
+            return
+        with rooms.lock:
+            if room.is_outdated or room.advance(room.now_us) is not None or not room.run.traffic:
+                return
+            try:
                 room.stop_traffic(wall_s)
-                room.idle_until_s = 0.0
-                rooms.publish_changes(room)
-        return room.can_finish
+            except (Refused, SeqTaken):
+                self._wait_for_memory(room, wall_s)
+                room.idle_until_s = wall_s + RETRY_PAUSE_S
+                return
+            rooms.publish_changes(room)
+            room.skip()
+            rooms.count_memory(room)
 
     def _wait_for_memory(self, room: Room, wall_s: float) -> None:
         """Hold a room's clock, and tell its viewers why. It won't catch up on this time."""

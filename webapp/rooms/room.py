@@ -187,8 +187,9 @@ class Room(Loaded):
         return Accepted(entry.seq, entry.at_us)
 
     def stop_traffic(self, wall_s: float) -> None:
-        """Turn the traffic off, because memory is short. Raises like ``submit``."""
+        """Turn the traffic off because memory is short, and pause, so that the room rests. Raises like ``submit``."""
         self._apply("room", Traffic("off", reason="memory"), wall_s)
+        self._apply("room", Pause(), wall_s)
 
     def pause_at_stop(self, wall_s: float) -> None:
         """Pause the clock if it has reached a stop. Raises like ``submit``, and then the clock waits there anyway."""

@@ -33,8 +33,9 @@ export class Away {
 
   get runsByItself() {
     const { playhead, run } = this.app;
-    const sources = /** @type {const} */ (["traffic", "workload"]);
-    return playhead.pace.running && sources.some((kind) => run.timeline.at(kind, kind, Infinity));
+    const isOn = (/** @type {"traffic" | "workload"} */ kind) =>
+      run.timeline.at(kind, kind, Infinity) ?? run.comparison?.at(kind, kind, Infinity);
+    return playhead.pace.running && Boolean(isOn("traffic") ?? isOn("workload"));
   }
 
   draw() {

@@ -7,6 +7,7 @@
 import { closePops } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { hasLevels, sizesOf } from "../lib/protocols.js";
+import { isStalled } from "../lib/theme.js";
 import { t, textOr } from "../lib/words.js";
 
 /** How long the controls stay after the pointer has stopped. */
@@ -76,6 +77,7 @@ export class Presentation {
       : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);
     const parts = [textOr(`strategy.${cluster.strategy}`, cluster.strategy), ...(hidesThreshold ? [] : quorums)];
     if (this.app.playhead.isPaused) parts.push(t("link.paused"));
+    if (isStalled()) parts.push(byId("link", HTMLElement).textContent);
     setText(byId("presented", HTMLElement), parts.join(" · "));
   }
 }

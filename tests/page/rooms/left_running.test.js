@@ -1,6 +1,7 @@
 /** A cluster that's left running: a forgotten page, a projector, a silent server, and a reload. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { newClass } from "../../support/page/classes.js";
 import { openPage, runAt, until } from "../../support/page/page.js";
 
 const traffic = { type: "traffic", pace: "steady" };
@@ -12,8 +13,8 @@ async function runningPage() {
   return page;
 }
 
-/** Move a page's wall clock on, and wait until it has looked at it. @param {any} page @param {number} seconds */
-async function pass(page, seconds) {
+/** Move a page's wall clock on, and let it look at it. @param {any} page @param {number} seconds */
+function pass(page, seconds) {
   const { playhead, parts } = page.app;
   const { clock } = playhead;
   playhead.clock = () => clock() + 1000 * seconds;
@@ -31,11 +32,11 @@ const isAway = (/** @type {any} */ page) => page.document.getElementById("away")
 test("a forgotten page pauses, but not for someone who still watches, and it can continue", async () => {
   const page = await runningPage();
   const other = await openPage(`r/${page.app.joined.room}`);
-  await pass(page, 590);
+  pass(page, 590);
   page.key("Shift");
-  await pass(page, 590);
+  pass(page, 590);
   assert.equal(isAway(page), false);
-  await pass(page, 20);
+  pass(page, 20);
   await page.shows("#away", "Paused while you were away");
   await page.reads("#where", "Paused");
 
@@ -43,9 +44,9 @@ test("a forgotten page pauses, but not for someone who still watches, and it can
   await until(() => other.app.run.now_us > left_us + 500);
   assert.equal(page.app.run.now_us, left_us);
   setHidden(other, true);
-  await pass(other, 50);
+  pass(other, 50);
   assert.equal(isAway(other), false);
-  await pass(other, 20);
+  pass(other, 20);
   assert.equal(isAway(other), true);
 
   await page.press("#away-resume");
@@ -63,7 +64,7 @@ test("a presented cluster runs on, and keeps the screen on until it stops", asyn
   Object.defineProperty(page.window.navigator, "wakeLock", { value: { request } });
   await page.press("#present");
   await until(() => locks === 1);
-  await pass(page, 700);
+  pass(page, 700);
   assert.equal(isAway(page), false);
   await page.command({ type: "pause" });
   await until(() => locks === 0);
@@ -75,7 +76,7 @@ test("a page doesn’t say Live while its room is stalled, or the server is sile
   const { onFrame } = listeners;
   listeners.onFrame = (/** @type {object} */ frame) => onFrame({ ...frame, awaits: "memory" });
   await page.reads("#where", "Waiting");
-  await page.announces("the server is short of memory");
+  await page.announces("low on memory");
   listeners.onFrame = onFrame;
   await page.reads("#where", "Live");
   listeners.onFrame = () => {};
@@ -94,4 +95,31 @@ test("a long run loads its recent past first, and older parts when they’re nee
   await until(() => page.scene.at_us === 400_000);
   assert.ok(run.earlier.from_us > 0);
   assert.ok(400_000 - page.scene.operations[0][1].invoked_us < 7500);
+});
+
+test("students follow a fast-forward and a look at its stale reads without loading a history (long)", async () => {
+  const taught = await newClass();
+  const teacher = await taught.teacher();
+  const student = await taught.student("Ann");
+  await until(() => !student.app.run.waiting);
+  const { timeline } = student.app.run;
+  await teacher.command({ type: "configure", w: 1, r: 1, distance_us: 2500 });
+  await teacher.command({ type: "traffic", pace: "fast" });
+  await until(() => student.scene.hasBars && student.scene.operations.length > 0);
+  const latecomer = await taught.student("Bob");
+  await until(() => !student.scene.hasBars && !latecomer.scene.hasBars);
+  await teacher.command({ type: "pause" });
+  await until(() => student.app.run.seq === teacher.app.run.seq && latecomer.app.run.seq === teacher.app.run.seq);
+  const counts = (/** @type {any} */ page) => JSON.stringify(page.app.run.timeline.all("bar", Infinity));
+  assert.equal(counts(student), counts(latecomer));
+  assert.equal(timeline.all("bar", Infinity)[0][1].writes.ok, 100);
+
+  const [[read]] = teacher.app.run.timeline.all("stale_read", Infinity);
+  teacher.app.revisit(read, false);
+  await until(() => !student.app.playhead.isLive && student.app.selection.is("operation", read));
+  await until(() => student.scene.at_us === teacher.scene.at_us);
+  assert.equal(student.scene.operations[0][0], read);
+  assert.equal(student.text("#caption"), teacher.text("#caption"));
+  assert.match(student.text("#caption"), /Ben/);
+  assert.deepEqual([student.app.run.timeline === timeline, latecomer.app.run.earlier], [true, null]);
 });

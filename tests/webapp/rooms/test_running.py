@@ -127,14 +127,28 @@ def shrink_memory(site: Site, share: float) -> None:
 
 def test_if_memory_is_short_only_as_many_rooms_stop_as_necessary_and_none_freezes(site: Site) -> None:
     rooms = [running(site) for _ in range(4)]
-    site.pass_time(55, tick_s=0.5)
-    shrink_memory(site, 0.97)
-    site.pass_time(8)
-    reasons = [of_kinds(site.keyframe(room).changes, "traffic_stop").get(("traffic_stop", "traffic")) for room in rooms]
-    assert [stop.reason for stop in reasons if stop] == ["memory"]
+    site.pass_time(10, tick_s=0.5)
+    shrink_memory(site, 0.7)
+    site.pass_time(1)
+    stops = {frame.room: stop for frame in site.frames for stop in of_kinds(frame.changes, "traffic_stop").values()}
+    assert [stop.reason for stop in stops.values()] == ["memory", "memory"]
     assert {frame.awaits for frame in site.frames} == {"time", "command"}
-    for room, stop in zip(rooms, reasons, strict=True):
-        assert stop or speed_of(site, room) == pytest.approx(STEADY, rel=0.01)
+    going_on = next(room for room in rooms if room not in stops)
+    assert speed_of(site, going_on) == pytest.approx(STEADY, rel=0.01)
+
+
+def test_a_room_whose_traffic_cannot_be_turned_off_says_that_it_waits(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    room = running(site)
+    monkeypatch.setattr("webapp.runs.run.LOG_MAX", 1)
+    shrink_memory(site, 0.5)
+    site.pass_time(2)
+    assert site.frames[-1].awaits == "memory"
+    shrink_memory(site, 5)
+    site.pass_time(1)
+    assert speed_of(site, room) == pytest.approx(STEADY, rel=0.01)
+    assert site.frames[-1].awaits == "time"
 
 
 def test_a_workload_without_memory_says_so_until_it_goes_on(site: Site) -> None:
