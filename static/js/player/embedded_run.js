@@ -49,7 +49,7 @@ export async function loadEmbeddedRun(source, moves) {
     body: JSON.stringify({ options: givenOptions(source), moves }),
   };
   const run = await withSharedEngine(() =>
-    source.room ? history(`r/${source.room}/history`) : history("embed-history", request),
+    source.room ? history(storedPath(source)) : history("embed-history", request),
   );
   if (!run) throw new Error("the run was cut short");
   const {
@@ -64,5 +64,13 @@ export async function loadEmbeddedRun(source, moves) {
   let copy = `scenario/${scenario}?seed=${seed}`;
   if (source.room) copy = `run/${source.room}`;
   else if (packed) copy = `run#${packed}`;
-  return { ...run, title, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };
+  // Of a very long run, the timelines only keep the last part.
+  const from_us = Math.max(options.from * 1000, run.timeline.from_us, run.comparison?.from_us ?? 0);
+  return { ...run, title, options, moves, from_us: Math.min(from_us, to_us), to_us, copy };
+}
+
+/** Return the path of a stored run's history, up to the end of the embedded part. @param {RunSource} source */
+function storedPath({ room, embed }) {
+  const query = typeof embed.to === "number" ? `?until=${Math.ceil(embed.to * 1000)}` : "";
+  return `r/${room}/history${query}`;
 }
