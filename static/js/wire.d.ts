@@ -1216,6 +1216,8 @@ export interface Effect {
 
 /**
  * The last line of an embedded run. `packed` is the log for a copy, or null if it's a built-in scenario.
+ *
+ * At its end, the player `stops`, or the traffic `goes_on` after another request, or it `starts_over`.
  */
 export interface EmbedEnd {
   readonly digest: string;
@@ -1227,6 +1229,7 @@ export interface EmbedEnd {
   readonly notes: Note[];
   readonly options: EmbedOptions;
   readonly packed: string | null;
+  readonly at_end: "goes_on" | "starts_over" | "stops";
 }
 
 /**
@@ -1244,6 +1247,7 @@ export interface EmbedOptions {
   readonly seed: number;
   readonly settings: string;
   readonly speed: number;
+  readonly running: boolean;
   readonly paused: boolean;
   readonly loop: boolean;
   readonly controls: string;

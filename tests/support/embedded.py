@@ -7,18 +7,19 @@ from lxml import html
 from engine import Scripted
 from engine.model.commands import Command
 from webapp.paths import TEMPLATES
-from webapp.player.embed import EmbedRequest
+from webapp.player.embed import EmbedRequest, Window
 from webapp.player.jobs import StreamEmbed
 
 
 class EmbeddedRun:
     """An embedded cluster at the end of its run."""
 
-    def __init__(self, options: dict[str, str], *moves: Scripted) -> None:
+    def __init__(self, options: dict[str, str], *moves: Scripted, window: Window | None = None) -> None:
         self.options, self.moves = options, moves
         lines: list[dict[str, Any]] = []
-        self.ending = StreamEmbed(EmbedRequest(options, moves)).run(lines.append)
-        self._changes = [change for line in lines for change in line.changes]
+        self.ending = StreamEmbed(EmbedRequest(options, moves, window)).run(lines.append)
+        self.changes = [change for line in lines for change in line.changes]
+        self.compared = [change for line in lines for change in line.comparison or ()]
 
     def then(self, *commands: Command, wait_us: int = 1) -> "EmbeddedRun":
         """Run each command when the player has stopped."""
@@ -28,7 +29,7 @@ class EmbeddedRun:
         return embedded
 
     def all(self, kind: str) -> dict[str, Any]:
-        return {change.id: change.fields for change in self._changes if change.kind == kind and change.fields}
+        return {change.id: change.fields for change in self.changes if change.kind == kind and change.fields}
 
     def operations(self, kind: str) -> list[Any]:
         return [operation for operation in self.all("operation").values() if operation.type == kind]

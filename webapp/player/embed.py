@@ -5,7 +5,7 @@ person who has embedded it.
 """
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Annotated, Any, TypeAlias, get_args
 
 import msgspec
@@ -15,23 +15,26 @@ from engine import SCENARIOS, Scripted
 from engine.checks.history import Note
 from engine.cluster import declared_settings
 from engine.model.changes import ClusterState, GoalState, HintState, MessageState, OperationState
-from engine.model.commands import Configure, combined
+from engine.model.commands import Configure, Traffic, combined
 from engine.model.goals import EventKind, Goal, Kind, problems
 from engine.model.outcomes import Refused, validated
 from engine.model.spelling import suggestion
 from engine.model.units import MS, Us
+from engine.scenarios.starts import in_sandbox
 from engine.simulation import SEED_MAX
 from webapp.arguments import checked_settings
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import mark_hidden
 from webapp.player.options import THEMES, VIEWS, PlayerOptions
 from webapp.runs.commands import SPEED_DEFAULT, Speed
-from webapp.runs.replay import adopted, pack, replay, replay_strictly, unpack
+from webapp.runs.jobs import HistoryPart
+from webapp.runs.replay import adopted, numbering_refusals, pack, replay_strictly, run_of, unpack
 from webapp.runs.run import WORK_MAX, Run
-from webapp.runs.scenarios import entries_of, is_from_other_engine, row_of, scenario_of, text_of, with_settings
-from webapp.store.log_store import Entry, RoomRow
+from webapp.runs.scenarios import is_from_other_engine, row_of, scenario_of, text_of, with_settings
+from webapp.store.log_store import NOBODY, Entry, RoomRow
 
-ACTIONS = ("write", "read", "crash", "partition", "gossip", "w", "r")
+TRAFFIC_CONTROLS = ("running", "fast")
+ACTIONS = ("write", "read", "crash", "partition", "gossip", "w", "r", *TRAFFIC_CONTROLS)
 CONTROLS = ("time", "views", "operations", "open", *ACTIONS)
 
 # The ID of a task's last goal.
@@ -40,12 +43,18 @@ TASK = "task"
 _EVENTS = (*get_args(EventKind), "stale_read")
 
 _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
+_Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 
 MOVES_MAX = 200
 # A cluster with a workload never settles, so it stops after this many moments.
 SETTLE_MOMENTS_MAX = 200
 # An election needs more than one timeout, because the followers wait for different times.
 _TIMEOUTS_PER_ELECTION = 3
+
+# Traffic never settles either. Each request plays it this far ahead, which is two minutes of watching.
+AHEAD_BEATS = 24
+# Each request replays all of the traffic so far, so it starts over at this cost. With five nodes, that's 70 minutes.
+TRAFFIC_WORK_MAX = 80_000
 
 
 class EmbedOptions(PlayerOptions, frozen=True):
@@ -56,6 +65,7 @@ class EmbedOptions(PlayerOptions, frozen=True):
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] = 1
     settings: _Text = ""
     speed: Speed = SPEED_DEFAULT
+    running: bool = False
     paused: bool = False
     loop: bool = False
     controls: _Text = "time open"
@@ -66,6 +76,10 @@ class EmbedOptions(PlayerOptions, frozen=True):
     def can_act(self) -> bool:
         return any(control in ACTIONS for control in self.controls.split())
 
+    @property
+    def can_run(self) -> bool:
+        return self.running or any(control in TRAFFIC_CONTROLS for control in self.controls.split())
+
 
 def parse_options(given: Mapping[str, str]) -> EmbedOptions:
     """Check the options, as far as that's possible without a run. Raises Refused("invalid") with the wrong one."""
@@ -74,14 +88,14 @@ def parse_options(given: Mapping[str, str]) -> EmbedOptions:
     _check_choice("view", given.get("view", "stage"), VIEWS)
     _check_choice("theme", given.get("theme", "auto"), THEMES)
     # In HTML, a switch is on if its attribute is empty, or repeats its name.
-    switches = {name: "1" for name in ("paused", "loop") if given.get(name) in ("", name)}
+    switches = {name: "1" for name in ("running", "paused", "loop") if given.get(name) in ("", name)}
     options = validated({**given, **switches}, EmbedOptions, strict=False)
     if options.scenario is not None:
         _check_choice("scenario", options.scenario, sorted(SCENARIOS))
     for control in options.controls.split():
         _check_choice("controls", control, CONTROLS)
-    # If readers can act, there doesn't have to be anything to watch first.
-    is_empty = options.to_ms == options.from_ms and not options.can_act
+    # If it runs, or readers can act, there doesn't have to be anything to watch first.
+    is_empty = options.to_ms == options.from_ms and not (options.can_act or options.running)
     is_backward = options.to_ms is not None and options.to_ms < options.from_ms
     if is_empty or is_backward:
         raise Refused("invalid", "to", reason=f"must be more than from, which is {options.from_ms:g}")
@@ -158,11 +172,19 @@ def _check_choice(option: str, value: str, choices: Collection[str]) -> None:
         raise Refused("invalid", option, reason=f"“{value[:40]}” is unknown. {advice.removesuffix('.')}")
 
 
+class Window(Struct, frozen=True, forbid_unknown_fields=True):
+    """What a player needs of a cluster that runs: no changes before ``from_us``, and some beats after ``at_us``."""
+
+    from_us: _Moment
+    at_us: _Moment
+
+
 class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):
     """The author's options, as they were written, and the reader's commands, in the order of their times."""
 
     options: Annotated[dict[str, str], Meta(max_length=50)]
     moves: Annotated[tuple[Scripted, ...], Meta(max_length=MOVES_MAX)] = ()
+    window: Window | None = None
 
 
 def for_this_engine(options: EmbedOptions) -> tuple[EmbedOptions, list[Note]]:
@@ -185,30 +207,94 @@ def _unpacked(run: str) -> tuple[RoomRow, list[Entry]]:
     return unpack(run.strip().rpartition("#")[2])
 
 
-def embed_log(options: EmbedOptions, moves: tuple[Scripted, ...] = ()) -> tuple[RoomRow, list[Entry]]:
-    """Return the log of an embedded cluster. After a move, it lasts until the cluster has settled.
+class EmbedReplay:
+    """Plays an embedded cluster once, and writes its log on the way.
 
-    As in a branch, a scenario's script continues after the first move, but the commands of a recording don't.
+    After a move, it lasts until the cluster has settled, or its traffic is some beats ahead. As in a branch, a
+    scenario's script continues after the first move, but the commands of a recording don't.
 
-    Raises:
-        Refused: invalid with the option, bad_log, too_long, or the reason why the cluster refuses a move.
+    Attributes:
+        has_traffic_ahead: Whether the player is meant to go on after the end of this log.
     """
-    row, entries = _authors_log(options)
-    if not moves:
-        _check_start(row, entries, options)
-        return row, entries
-    move_times_us = [move.at_us for move in moves]
-    if move_times_us != sorted(move_times_us):
-        raise Refused("invalid", "moves", reason="must be in the order of their times")
 
-    # The reader's moves replace everything that the author's log has after the first one.
-    entries = [entry for entry in entries if entry.at_us <= move_times_us[0]]
-    run = replay_strictly(row, entries, until_us=move_times_us[0])
-    move_entries = entries_of(moves, run.seq + 1)
-    entries = entries[: run.seq] + move_entries
-    replay(row, move_entries, run=run, work_max=WORK_MAX)
-    _settle(row, run, move_times_us[-1])
-    return structs.replace(row, clock_us=run.now_us), entries
+    def __init__(self, options: EmbedOptions, request: EmbedRequest, emit: Callable[[HistoryPart], None]) -> None:
+        """Play it, and emit its changes.
+
+        Raises:
+            Refused: invalid with the option, bad_log, too_long, or the reason why the cluster refuses a move.
+        """
+        moves, window = request.moves, request.window
+        self._emit = emit
+        self.row, self.entries = _authors_log(options)
+        end_us = self.row.clock_us
+        move_times_us = [move.at_us for move in moves]
+        if move_times_us != sorted(move_times_us):
+            raise Refused("invalid", "moves", reason="must be in the order of their times")
+        if not moves:
+            _check_start(self.row, self.entries, options)
+
+        # The reader's moves replace everything that the author's log has after the first one.
+        branches_us = min([end_us, *move_times_us])
+        self.entries = [entry for entry in self.entries if entry.at_us <= branches_us]
+        # Until then, changes are left out.
+        self._snapshot_us = window.from_us if window and window.from_us > branches_us else None
+        with numbering_refusals(self.entries) as numbered:
+            self.run = Run(self.row)
+            self._play(numbered, branches_us)
+
+        self._make(move for move in moves if move.at_us < end_us)
+        self._advance(end_us)
+        if options.running and not self.run.traffic:
+            self._make([Scripted(end_us, Traffic("steady"))])
+        self._make(move for move in moves if move.at_us >= end_us)
+        if window:
+            self._advance(max(window.from_us, window.at_us))
+
+        self.has_traffic_ahead = self.run.traffic is not None and bool(options.running or moves)
+        if self.has_traffic_ahead:
+            self._run_ahead()
+        elif moves:
+            self._settle(move_times_us[-1])
+        self.row = structs.replace(self.row, clock_us=self.run.now_us)
+
+    def _play(self, entries: Iterable[Entry], until_us: Us) -> None:
+        for changes, comparison in run_of(self.row, entries, until_us, self.run, WORK_MAX):
+            if self._snapshot_us is None:
+                self._emit(HistoryPart(changes, comparison))
+
+    def _advance(self, until_us: Us) -> None:
+        if self._snapshot_us is not None and self._snapshot_us <= until_us:
+            self._play((), self._snapshot_us)
+            self._emit(HistoryPart(*self.run.present(), snapshot_us=self._snapshot_us))
+            self._snapshot_us = None
+        if until_us > self.run.now_us:
+            self._play((), until_us)
+
+    def _make(self, moves: Iterable[Scripted]) -> None:
+        for move in moves:
+            self._advance(move.at_us)
+            command = msgspec.json.encode(self.run.as_requested(move.command)).decode()
+            entry = Entry(self.run.seq + 1, move.at_us, NOBODY, command)
+            self._play([entry], move.at_us)
+            self.entries.append(entry)
+
+    def _run_ahead(self) -> None:
+        """Play to the end of a fast-forward, which only takes a few seconds to watch, and then some beats."""
+        run = self.run
+        while run.traffic and run.traffic.pace == "fast":
+            self._advance(run.now_us + run.traffic.beat_us)
+        if run.traffic:
+            self._advance(run.now_us + AHEAD_BEATS * run.traffic.beat_us)
+
+    def _settle(self, moved_us: Us) -> None:
+        """Give the cluster's timers time to react to the last move, then wait for all operations and messages."""
+        run = self.run
+        until_us = moved_us + _reaction_time_us(run)
+        for _ in range(SETTLE_MOMENTS_MAX):
+            self._play((), max(run.now_us, until_us))
+            if not _is_busy(run) or run.next_event_us is None:
+                return
+            until_us = run.next_event_us
 
 
 def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
@@ -221,8 +307,10 @@ def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
     else:
         raise Refused("invalid", "scenario", reason="choose either a scenario or a run")
     _, end_us = options.range_us(max([row.clock_us, *(entry.at_us for entry in entries)]))
-    if options.can_act or options.settings or options.goal:
+    if options.can_act or options.running or options.settings or options.goal:
         scenario = scenario_of(row.scenario)
+        if options.scenario and options.can_run:
+            scenario = in_sandbox(scenario)
         scenario = structs.replace(
             with_settings(scenario, parse_settings(options.settings.split())),
             script=tuple(step for step in scenario.script if step.at_us <= end_us),
@@ -248,16 +336,6 @@ def _check_start(row: RoomRow, entries: list[Entry], options: EmbedOptions) -> N
         goals = {change.id: change.fields for change in present if isinstance(change.fields, GoalState)}
         if goals[TASK].done_us is not None:
             raise Refused("invalid", "goal", reason="it’s already met at the start")
-
-
-def _settle(row: RoomRow, run: Run, moved_us: Us) -> None:
-    """Give the cluster's timers time to react to the last move, then wait for all operations and messages."""
-    until_us = max(run.now_us, moved_us + _reaction_time_us(run))
-    for _ in range(SETTLE_MOMENTS_MAX):
-        replay(row, (), until_us=until_us, run=run, work_max=WORK_MAX)
-        if not _is_busy(run) or run.next_event_us is None:
-            return
-        until_us = run.next_event_us
 
 
 def _reaction_time_us(run: Run) -> Us:

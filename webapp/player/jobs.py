@@ -1,39 +1,56 @@
 """The player's slow work: replaying an embedded cluster, and saving a run as a page."""
 
 from functools import partial
+from typing import Literal
 
 import msgspec
 from msgspec import structs
 
-from webapp.player.embed import EmbedOptions, EmbedRequest, embed_log, for_this_engine, parse_options
+from webapp.player.embed import (
+    TRAFFIC_WORK_MAX,
+    EmbedOptions,
+    EmbedReplay,
+    EmbedRequest,
+    for_this_engine,
+    parse_options,
+)
 from webapp.player.options import PlayerOptions
-from webapp.runs.jobs import HistoryEnd, HistoryPart, emit_history
-from webapp.runs.replay import numbering_refusals, pack
-from webapp.runs.run import WORK_MAX, Run
+from webapp.runs.jobs import HistoryEnd, HistoryPart, history_end
+from webapp.runs.replay import pack
+from webapp.runs.run import Run
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_store import Entry, RoomRow
 
 
 class EmbedEnd(HistoryEnd, frozen=True):
-    """The last line of an embedded run. ``packed`` is the log for a copy, or null if it's a built-in scenario."""
+    """The last line of an embedded run. ``packed`` is the log for a copy, or null if it's a built-in scenario.
+
+    At its end, the player ``stops``, or the traffic ``goes_on`` after another request, or it ``starts_over``.
+    """
 
     options: EmbedOptions
     packed: str | None
+    at_end: Literal["stops", "goes_on", "starts_over"]
 
 
 class StreamEmbed(Job, frozen=True):
-    """Return all changes of an embedded cluster, and then its checked options."""
+    """Return the changes of an embedded cluster, and then its checked options."""
 
     request: EmbedRequest
 
     def run(self, emit: Emit[HistoryPart]) -> EmbedEnd:
         options, notes = for_this_engine(parse_options(self.request.options))
-        row, entries = embed_log(options, self.request.moves)
-        with numbering_refusals(entries) as numbered:
-            ending = emit_history(row, numbered, emit, WORK_MAX)
-        is_built_in = row.scenario == options.scenario and not entries
-        packed = None if is_built_in else pack(row, entries)
-        return EmbedEnd(**structs.asdict(structs.replace(ending, notes=notes)), options=options, packed=packed)
+        played = EmbedReplay(options, self.request, emit)
+        is_built_in = played.row.scenario == options.scenario and not played.entries
+        packed = None if is_built_in else pack(played.row, played.entries)
+        ending = structs.replace(history_end(played.run), notes=notes)
+        return EmbedEnd(**structs.asdict(ending), options=options, packed=packed, at_end=_at_end(played))
+
+
+def _at_end(played: EmbedReplay) -> Literal["stops", "goes_on", "starts_over"]:
+    if not played.has_traffic_ahead:
+        return "stops"
+    return "goes_on" if played.run.traffic and played.run.work < TRAFFIC_WORK_MAX else "starts_over"
 
 
 class ExportPlayer(Job, frozen=True):

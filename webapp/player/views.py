@@ -41,7 +41,8 @@ def player() -> str:
 def embedded_room(room_id: str) -> str:
     site()[Rooms].row(room_id)
     options = _options()
-    for name, is_used in (("controls", options.can_act), ("settings", options.settings), ("goal", options.goal)):
+    uses = {"controls": options.can_act, "running": options.running, "settings": options.settings, "goal": options.goal}
+    for name, is_used in uses.items():
         if is_used:
             raise Refused("invalid", name, reason="a run that’s stored on the server can only be watched")
     return _player(options, room=room_id)

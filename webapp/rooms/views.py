@@ -94,6 +94,8 @@ class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
     """URL parameters for a new room."""
 
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] | None = None
+    # The page's script reads this one.
+    running: str | None = None
 
 
 @feature.get("/sandbox")

@@ -213,6 +213,10 @@ def emit_history(
     run = run or Run(row)
     for changes, comparison in replay.run_of(row, entries, run=run, work_max=work_max):
         emit(HistoryPart(changes, comparison))
+    return history_end(run)
+
+
+def history_end(run: Run) -> HistoryEnd:
     return HistoryEnd(
         digest=run.digest(),
         at_us=run.now_us,

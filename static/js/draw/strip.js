@@ -90,22 +90,26 @@ export function layOutStrip(strip, { width, units, isLow, rows = "all", namesOnl
 
 /** @param {Strip} strip @param {StripLayout} layout @param {StripOptions} options */
 export function drawStrip(strip, layout, options) {
-  const { width, height, left, headHeight, lanesTop, lanesHeight } = layout;
+  return html`<svg viewBox="0 0 ${layout.width} ${layout.height}" aria-hidden="true">${stripShapes(strip, layout, options)}</svg>`;
+}
+
+/** @param {Strip} strip @param {StripLayout} layout @param {StripOptions} options */
+export function stripShapes(strip, layout, options) {
+  const { height, left, headHeight, lanesTop, lanesHeight } = layout;
   const hatch = `${options.name}-hatch`;
   const rowNames = layout.requestRows.map((isRead) =>
     text("row-name", layout.rowNames[Number(isRead)], left - 2 * GAP, layout.rowTop(isRead) + ROW / 2, LETTER.row),
   );
   const cursorX = px(Math.max(left, layout.xOf(options.cursor_us)));
-  return html`<svg viewBox="0 0 ${width} ${height}" aria-hidden="true">
-    <pattern id=${hatch} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M1 0V5"></path></pattern>
+  return svg`
+    <defs><pattern id=${hatch} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="1.3" height="5"></rect></pattern></defs>
     ${rowNames}
     ${lanesHeight ? drawLanes(strip, layout, options, hatch) : nothing}
     ${drawPhases(strip, layout, options.side)}
     ${markSpans(strip, layout).map((span) => drawMark(span, span.mark.id === options.selected))}
     ${segmentsOf(strip, layout).map(drawSegment)}
     <path class="cursor" d="M${cursorX} ${headHeight}V${height - GAP}"></path>
-    ${lanesHeight ? svg`<circle class="thumb" cx=${cursorX} cy=${lanesTop + lanesHeight / 2 - 1} r="5"></circle>` : nothing}
-  </svg>`;
+    ${lanesHeight ? svg`<circle class="thumb" cx=${cursorX} cy=${lanesTop + lanesHeight / 2 - 1} r="5"></circle>` : nothing}`;
 }
 
 /** @param {string} name its CSS class @param {string} words @param {number} x @param {number} middleY @param {number} size */

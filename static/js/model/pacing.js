@@ -15,11 +15,24 @@ const IDLE_MS = { steady: 3000, fitted: 500 };
 
 /** As in engine/model/traffic.py. */
 const FAST_SPEEDUP = 60;
+/** How long a beat of the traffic takes on screen, and a unit of a workload's strip. */
+const BEAT_MS = 5000;
 
 /** Return how many times as fast a fast-forward makes time run from a moment on, and until when. @param {Timeline} timeline @param {number} at_us */
 export function speedupAt(timeline, at_us) {
   const until_us = timeline.versions("traffic", "traffic").find((version) => version.at_us > at_us)?.at_us ?? Infinity;
   return { until_us, times: timeline.at("traffic", "traffic", at_us)?.pace === "fast" ? FAST_SPEEDUP : 1 };
+}
+
+/**
+ * Return the speed of a cluster that runs by itself; null: it doesn't. Its rests are a part of its rhythm.
+ * @param {Timeline} timeline @param {number} at_us @param {number | null} speed that of a workload; null: fit it
+ */
+export function steadySpeedAt(timeline, at_us, speed) {
+  const traffic = timeline.at("traffic", "traffic", at_us);
+  if (traffic) return (speedupAt(timeline, at_us).times * traffic.beat_us) / (1000 * BEAT_MS);
+  const scale = timeline.at("workload", "workload", at_us) && timeline.at("strip", "strip", at_us)?.scales.at(-1);
+  return scale ? (speed ?? scale.unit_us / (1000 * BEAT_MS)) : null;
 }
 
 /** Return the messages that move at a moment. @param {Timeline} timeline @param {number} at_us */
@@ -28,7 +41,7 @@ export function movingAt(timeline, at_us) {
 }
 
 /**
- * Return a pacing that hurries through the time in which no message moves.
+ * Return a pacing that hurries through the time in which no message moves. Traffic keeps its own pace, as in a room.
  * @param {Timeline[]} timelines
  * @param {number} to_us where playing ends
  * @param {number | null} speed while messages move; null: fit it to them
@@ -39,6 +52,9 @@ export function pacingOf(timelines, to_us, speed) {
     const last_us = Math.max(...timelines.map((timeline) => timeline.momentBefore(Math.floor(at_us) + 1) ?? 0));
     const next_us = Math.min(...timelines.map((timeline) => timeline.momentAfter(at_us) ?? Infinity));
     const until_us = at_us < to_us ? Math.min(next_us, to_us) : next_us;
+    const steadySpeed = steadySpeedAt(timelines[0], at_us, speed);
+    if (steadySpeed !== null) return { until_us, speed: steadySpeed };
+
     const flights_us = timelines
       .flatMap((timeline) => movingAt(timeline, at_us))
       .map(({ sent_us, due_us }) => Math.max(1, due_us - sent_us));

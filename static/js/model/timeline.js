@@ -344,11 +344,11 @@ export class Timeline {
     this.sizeMax = Math.max(CHANGES_MAX, this.size + CHANGES_MAX - CHANGES_RETAINED);
   }
 
-  /** Return a moment before all that the traffic's strip shows now; Infinity: it shows no requests. */
-  stripStart() {
-    const traffic = this.at("traffic", "traffic", Infinity);
+  /** Return a moment before all that the traffic's strip shows; Infinity: it shows no requests. */
+  stripStart(at_us = Infinity) {
+    const traffic = this.at("traffic", "traffic", at_us);
     if (!traffic) return Infinity;
-    const parts = [...this.all("mark", Infinity), ...this.all("bar", Infinity)];
+    const parts = [...this.all("mark", at_us), ...this.all("bar", at_us)];
     // The explanation of a read includes the write before it.
     return Math.min(...parts.map(([, part]) => part.from_us)) - 2 * traffic.beat_us;
   }

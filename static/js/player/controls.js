@@ -4,7 +4,7 @@
  * @import { App, Part, View } from "../app.js"
  * @import { Action } from "../draw/stage_types.js"
  * @import { Scene } from "../model/scene.js"
- * @import { RoomCommand } from "../wire.js"
+ * @import { RoomCommand, TrafficCommand } from "../wire.js"
  * @import { Player, Replay } from "./player.js"
  */
 import { html, live } from "lit";
@@ -78,7 +78,29 @@ export class EmbedControls {
     if (enabled.has("gossip")) controls.push(button(t("gossip.title"), () => actions.gossip()));
     if (enabled.has("w")) controls.push(this.quorum("w", scene));
     if (enabled.has("r")) controls.push(this.quorum("r", scene));
+    if (enabled.has("running")) controls.push(this.trafficSwitch(scene));
+    if (enabled.has("fast")) controls.push(this.fastForward(scene));
     show(controls, this.box);
+  }
+
+  /** @param {Scene} scene */
+  trafficSwitch({ traffic }) {
+    const toggle = () => this.setPace(traffic ? "off" : "steady");
+    return html`<button class="button with-switch" id="let-it-run" type="button" role="switch" aria-checked=${traffic !== null}
+      @click=${toggle}><span class="switch"></span><span>${t("traffic.switch")}</span></button>`;
+  }
+
+  /** @param {Scene} scene */
+  fastForward({ traffic }) {
+    const isFast = traffic?.pace === "fast";
+    return html`<button class="button" id="fast-forward" type="button" aria-pressed=${isFast} aria-label=${t("traffic.fast.name")}
+      @click=${() => this.setPace(isFast ? "steady" : "fast")}><svg class="icon" viewBox="0 0 20 20" aria-hidden="true"><path d="M3 5v10l6.5-5zM11 5v10l6.5-5z"/></svg>${t("traffic.fast")}</button>`;
+  }
+
+  /** @param {TrafficCommand["pace"]} pace */
+  setPace(pace) {
+    this.app.playhead.keepsPause &&= pace === "off";
+    void this.app.actions.send({ type: "traffic", pace });
   }
 
   /** @param {string} client */

@@ -14,6 +14,7 @@ import { t } from "../lib/words.js";
 import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { showRunNotes } from "../rooms/run_notes.js";
 import { togglePower } from "../rooms/views.js";
+import { Continuation } from "./continuation.js";
 import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
@@ -42,8 +43,11 @@ async function start() {
   const player = new Player(embedded, embedded.options, remote, handlers);
   const { app } = player;
   app.add(onFirstView(app, CONSOLE));
+  /** @type {import("./player.js").Replay} */
+  const replay = (moves, window) => loadEmbeddedRun(boot, moves, window);
+  app.add(new Continuation(player, replay));
   if (buttons) {
-    controls = new buttons.EmbedControls(app, player, (moves) => loadEmbeddedRun(boot, moves));
+    controls = new buttons.EmbedControls(app, player, replay);
     app.add(controls);
   }
   notifyHost("ready");

@@ -3,10 +3,11 @@
  * them (webapp/player/embed.py).
  *
  * @import { Timeline } from "../model/timeline.js"
- * @import { EmbedOptions, HistoryEnd, RoomCommand } from "../wire.js"
+ * @import { EmbedEnd, EmbedOptions, HistoryEnd, RoomCommand } from "../wire.js"
  *
  * @typedef {{ room: string | null, scenario: string | null, embed: EmbedOptions }} RunSource what the page's path says
  * @typedef {{ at_us: number, command: RoomCommand }} TimedCommand
+ * @typedef {{ from_us: number, at_us: number }} RunWindow what the player needs of a cluster that runs
  *
  * @typedef {object} EmbeddedRun
  * @property {Timeline} timeline
@@ -16,6 +17,7 @@
  * @property {TimedCommand[]} moves
  * @property {number} from_us
  * @property {number} to_us
+ * @property {EmbedEnd["at_end"]} [atEnd] missing: it stops
  * @property {string} title
  * @property {string} copy the path of a sandbox with this run
  */
@@ -40,13 +42,14 @@ export function givenOptions({ scenario }) {
  * Load the run. Throws an error whose `cause` is the refusal, if there is one.
  * @param {RunSource} source
  * @param {TimedCommand[]} moves
+ * @param {RunWindow} [window] missing: all of it
  * @returns {Promise<EmbeddedRun>}
  */
-export async function loadEmbeddedRun(source, moves) {
+export async function loadEmbeddedRun(source, moves, window) {
   const request = {
     method: "POST",
     headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ options: givenOptions(source), moves }),
+    body: JSON.stringify({ options: givenOptions(source), moves, window }),
   };
   const run = await withSharedEngine(() =>
     source.room ? history(storedPath(source)) : history("embed-history", request),
@@ -59,14 +62,16 @@ export async function loadEmbeddedRun(source, moves) {
     title,
     packed,
     options = source.embed,
-  } = /** @type {HistoryEnd & { packed?: string | null, options?: EmbedOptions }} */ (run.ending);
-  const to_us = moves.length || options.to === null ? at_us : Math.min(at_us, options.to * 1000);
+    at_end: atEnd = "stops",
+  } = /** @type {HistoryEnd & Partial<EmbedEnd>} */ (run.ending);
+  const isExtended = moves.length > 0 || options.running;
+  const to_us = isExtended || options.to === null ? at_us : Math.min(at_us, options.to * 1000);
   let copy = `scenario/${scenario}?seed=${seed}`;
   if (source.room) copy = `run/${source.room}`;
-  else if (packed) copy = `run#${packed}`;
+  else if (packed) copy = `run${atEnd === "stops" ? "" : "?start"}#${packed}`;
   // Of a very long run, the timelines only keep the last part.
   const from_us = Math.max(options.from * 1000, run.timeline.from_us, run.comparison?.from_us ?? 0);
-  return { ...run, title, options, moves, from_us: Math.min(from_us, to_us), to_us, copy };
+  return { ...run, title, options, moves, from_us: Math.min(from_us, to_us), to_us, atEnd, copy };
 }
 
 /** Return the path of a stored run's history, up to the end of the embedded part. @param {RunSource} source */

@@ -74,6 +74,16 @@ export class Playback {
     app.redraw();
   }
 
+  /** Switch to a longer copy of the run, and keep the moment and the selection. @param {FinishedRun} run @param {Range} range */
+  extend({ timeline, comparison = null }, range) {
+    const { app, playhead } = this;
+    Object.assign(app.run, { timeline, comparison, starts_us: range.from_us });
+    playhead.range = range;
+    playhead.pacing = this.pacingUntil(range.to_us);
+    if (playhead.isMoving) playhead.play();
+    app.redraw();
+  }
+
   /**
    * Play a passage, and stop at its end. With reduced motion, go straight there. This replaces the passage before it,
    * whose `onEnd` is then never called.

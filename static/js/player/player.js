@@ -7,12 +7,12 @@
  * @import { FinishedRun } from "./playback.js"
  * @import { EmbedOptions, RoomCommand } from "../wire.js"
  * @import { Direction } from "./deck.js"
- * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
+ * @import { EmbeddedRun, RunWindow, TimedCommand } from "./embedded_run.js"
  * @import { PlayerRemote } from "./remote.js"
  *
  * @typedef {{ at_us: number, operation: string | null }} Finding
- * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy"> & { verdict?: Finding | null }} PlayedRun
- * @typedef {(moves: TimedCommand[]) => Promise<PlayedRun>} Replay
+ * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy" | "atEnd"> & { verdict?: Finding | null }} PlayedRun
+ * @typedef {(moves: TimedCommand[], window?: RunWindow) => Promise<PlayedRun>} Replay
  */
 import { byId, setText, toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
@@ -95,7 +95,16 @@ export class Player {
 
   /** Whether the run waits for its viewer, and doesn't give away what comes next. */
   get waits() {
-    return this.options.paused || (this.remote.isOnSlide && !this.options.loop);
+    return this.options.paused || (this.remote.isOnSlide && !this.isEndless);
+  }
+
+  /** Whether its traffic continues beyond what's loaded. */
+  get runsOn() {
+    return (this.embedded.atEnd ?? "stops") !== "stops";
+  }
+
+  get isEndless() {
+    return this.options.loop || this.runsOn;
   }
 
   /** The end of the step in progress, or else the moment on screen. */
@@ -113,14 +122,39 @@ export class Player {
    *  @param {PlayedRun} embedded  @param {number} at_us
    */
   show(embedded, at_us) {
-    this.embedded = embedded;
-    const range = { from_us: this.from_us, to_us: this.to_us };
-    this.playback.show(embedded, range, at_us);
-    this.app.hidesFuture = this.waits;
-    this.stops = stopsOf(embedded.timeline, range, embedded.verdict?.at_us);
+    this.playback.show(embedded, this.adopt(embedded), at_us);
     this.remote.offerSteps();
+  }
+
+  /** Switch to a longer copy of the run on screen, without an interruption. @param {PlayedRun} embedded */
+  extend(embedded) {
+    const { playhead } = this.app;
+    const hasRunOut = playhead.now() >= this.to_us && !playhead.keepsPause;
+    this.playback.extend(embedded, this.adopt(embedded));
+    if (hasRunOut) playhead.play();
+  }
+
+  /** Set up the controls for a run, and return its range. @param {PlayedRun} embedded @returns {Range} */
+  adopt(embedded) {
+    this.embedded = embedded;
+    const range = { from_us: Math.max(this.from_us, embedded.from_us), to_us: this.to_us };
+    this.app.hidesFuture = this.waits || this.runsOn;
+    this.app.root.toggleAttribute("data-runs-on", this.runsOn);
+    this.stops = stopsOf(embedded.timeline, range, embedded.verdict?.at_us);
     this.time.play.toggleAttribute("disabled", this.from_us === this.to_us);
     if (embedded.copy) this.open.href = urlOf(embedded.copy);
+    return range;
+  }
+
+  /**
+   * Return what to load in order to go on from a moment. While a cluster runs, its past is only needed for its strips.
+   * @param {number} at_us @returns {RunWindow}
+   */
+  windowAt(at_us) {
+    const { timeline, comparison } = this.embedded;
+    const now_us = this.app.playhead.now();
+    const strips_us = Math.min(timeline.stripStart(now_us), comparison?.stripStart(now_us) ?? Infinity);
+    return { from_us: strips_us === Infinity ? timeline.from_us : Math.max(0, strips_us), at_us };
   }
 
   /** @param {() => unknown} change */
@@ -149,7 +183,7 @@ export class Player {
       const at_us = Math.floor(playhead.now()) + 1;
       try {
         const earlierMoves = this.embedded.moves.filter((move) => move.at_us < at_us);
-        const embedded = await replay([...earlierMoves, { at_us, command }]);
+        const embedded = await replay([...earlierMoves, { at_us, command }], this.windowAt(at_us));
         this.show(embedded, at_us);
       } catch (error) {
         toast(/** @type {Error} */ (error).message);
@@ -210,7 +244,7 @@ export class Player {
     const { at_us } = view;
     this.remote.offerSteps();
     if (this.resumes && this.isWatched) playhead.play();
-    const loops = this.options.loop && this.embedded === this.original;
+    const loops = this.options.loop && this.embedded === this.original && !this.runsOn;
     const hasJustEnded = at_us >= this.to_us && this.wasMoving && !playhead.isMoving;
     if (loops && hasJustEnded) playhead.play();
     // The playhead may have reached the end since this view was made. The next frame still has to loop.

@@ -11,7 +11,7 @@
  * @property {(direction: Direction) => void} step
  * @property {() => Direction[]} directions returns where there are steps left
  * @property {import("../rooms/time/time.js").Travel} travel
- * @property {{ loop: boolean }} options
+ * @property {boolean} isEndless
  */
 import { hasModifier } from "../lib/dom.js";
 import { Deck, DIRECTIONS, directionOnSlide, FRAME_ON_SLIDE, isOnSlide, Loading } from "./deck.js";
@@ -53,9 +53,9 @@ export class PlayerRemote {
     if (message === "slide:stop" && document.hasFocus()) parent.focus();
   }
 
-  /** Tell the slides where the run has steps left. A loop has no end, so they don't wait for it. */
+  /** Tell the slides where the run has steps left. They don't wait for one that has no end. */
   offerSteps() {
-    const directions = !this.player || this.player.options.loop ? [] : this.player.directions();
+    const directions = !this.player || this.player.isEndless ? [] : this.player.directions();
     if (String(directions) !== String(this.offered)) this.deck?.offer(directions);
     this.offered = directions;
   }

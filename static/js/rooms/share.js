@@ -22,6 +22,8 @@ export class Share {
     this.at_us = 0;
     /** @type {Shared | null} */
     this.shared = null;
+    /** Whether the traffic is on at that moment. */
+    this.isRunning = false;
     const downloads = new ImageDownloads(app, this.dialog);
     this.dialog.addEventListener("click", (event) => {
       const button = /** @type {HTMLElement} */ (event.target).closest("button");
@@ -55,7 +57,10 @@ export class Share {
       byId(id, HTMLAnchorElement).href = urlOf(`r/${room}/${file}.jsonl?until=${this.at_us}`);
     }
     field("embed-to").value = String(Math.ceil(this.at_us / 100) / 10);
-    field("embed-lasts").value = String(Number((0.001 / playhead.speed).toPrecision(3)));
+    this.isRunning = this.app.timeline.at("traffic", "traffic", this.at_us) !== null;
+    // Traffic sets its own pace, so its speed would be wrong for what came before it.
+    const speed = this.isRunning ? this.app.boot.speed.default : playhead.speed;
+    field("embed-lasts").value = String(Number((0.001 / speed).toPrecision(3)));
     this.show();
   }
 
@@ -70,7 +75,7 @@ export class Share {
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? recordingUrl(shared) : "";
-    field("share-embed").value = shared ? embedCode(shared) : "";
+    field("share-embed").value = shared ? embedCode(shared, this.isRunning) : "";
   }
 
   /** Open a copy of the run up to this moment. */
@@ -99,17 +104,20 @@ function recordingUrl({ packed, run }) {
   return sharedUrlOf(packed ? `run?replay#${packed}` : `run/${run}?replay`);
 }
 
-/** @param {Shared} shared */
-function embedCode(shared) {
-  const source = playerUrl(shared).replaceAll("&", "&amp;");
+/** @param {Shared} shared @param {boolean} isRunning */
+function embedCode(shared, isRunning) {
+  const source = playerUrl(shared, isRunning).replaceAll("&", "&amp;");
   return `<iframe src="${source}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`;
 }
 
-/** Return the player's address, with the options from the dialog. @param {Shared} shared */
-function playerUrl({ packed, run }) {
+/** Return the player's address, with the options from the dialog. @param {Shared} shared @param {boolean} isRunning */
+function playerUrl({ packed, run, at_us }, isRunning) {
   const lasts_s = Math.min(10, Math.max(0.001, Number(field("embed-lasts").value) || 1));
   const options = playerOptions({ speed: String(Number((0.001 / lasts_s).toPrecision(3))) });
-  if (field("embed-loop").checked) options.set("loop", "1");
+  const reachesEnd = !options.has("to") || 1000 * Number(options.get("to")) >= at_us;
+  // A run that's stored on the server can't be continued.
+  if (isRunning && reachesEnd && packed) options.set("running", "1");
+  else if (field("embed-loop").checked) options.set("loop", "1");
   return sharedUrlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
 }
 

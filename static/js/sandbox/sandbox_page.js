@@ -16,10 +16,14 @@ const query = new URLSearchParams(location.search);
 // A new room can start with another protocol. The server prints such an address for each one that it loads.
 const strategy = boot.room || boot.run ? null : query.get("strategy");
 
-const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy;
+// A room that exists is someone's work, so a link doesn't change it.
+const startsRunning = !boot.room && query.has("running");
+
+const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy && !startsRunning;
 
 const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => {
   if (joined === null && strategy) void app.actions.configure({ strategy });
+  if (joined === null && startsRunning) void letItRun();
   // A room from a link is paused, unless the link is to a cluster in which nothing has happened yet.
   if (joined === null && query.has("start")) void app.connection.command({ type: "run" });
   addRecentRoom({ id: room, title, opened_ms: date_ms() });
@@ -28,6 +32,11 @@ const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => 
   // After back or forward, the address is already right.
   else if (currentPath() !== path) history.pushState(null, "", urlOf(path));
 });
+
+async function letItRun() {
+  await app.connection.command({ type: "traffic", pace: "steady" });
+  if (!app.playhead.pace.running) await app.connection.command({ type: "run" });
+}
 
 // Back and forward switch between branches.
 addEventListener("popstate", () => {

@@ -1,6 +1,7 @@
 /** How fast a finished run plays. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { framesOf } from "../../../static/js/model/idle.js";
 import { durationOf, faster, pacingOf } from "../../../static/js/model/pacing.js";
 import { Playhead } from "../../../static/js/model/playhead.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
@@ -49,4 +50,28 @@ test("the quickest message of either run sets the speed, and a faster pacing tak
   assert.deepEqual(pacing(100), { until_us: 350, speed: 0.0005 });
   assert.deepEqual(pacing(1500), { until_us: 2000, speed: 0.002 });
   assert.deepEqual(faster(pacing, 4)(100), { until_us: 350, speed: 0.002 });
+});
+
+/** Two beats without a message, and then a fast-forward of 120. */
+const FAST_US = 15_000;
+const FAST_ENDS_US = FAST_US + 120 * 7500;
+const running = Timeline.of([
+  { at_us: 0, kind: "traffic", id: "traffic", fields: { pace: "steady", beat_us: 7500 } },
+  { at_us: FAST_US, kind: "traffic", id: "traffic", fields: { pace: "fast", beat_us: 7500 } },
+  { at_us: FAST_US, kind: "strip", id: "strip", fields: { scales: [{ from_us: FAST_US, has_bars: true }] } },
+]);
+
+test("traffic takes five seconds for a beat at any speed, and a fast-forward is 60 times as fast", () => {
+  for (const speed of [null, 0.05]) {
+    const pacing = pacingOf([running], FAST_ENDS_US, speed);
+    assert.equal(Math.round(durationOf(pacing, 0, FAST_US)), 10_000);
+    assert.equal(Math.round(durationOf(pacing, FAST_US, FAST_ENDS_US)), 10_000);
+  }
+});
+
+test("an animation has the same pace, and one frame for each second of a fast-forward", () => {
+  const frames = framesOf(running, FAST_ENDS_US - 1);
+  const steady = frames.filter(({ at_us }) => at_us < FAST_US);
+  assert.equal(Math.round(steady.reduce((sum, { lasts_ms }) => sum + lasts_ms, 0) / 1000), 10);
+  assert.equal(frames.length - steady.length, 10);
 });

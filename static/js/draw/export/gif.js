@@ -26,6 +26,7 @@ const HOLD_MS = 2000;
  */
 export async function gif(timeline, key, frames, onProgress, shouldContinue) {
   const offscreen = new OffscreenStage(timeline, key, SIZE, new Selection());
+  offscreen.keepRoomForStrip(frames);
   try {
     return await animation(frames, ({ at_us, isStill }) => offscreen.at(at_us, !isStill), onProgress, shouldContinue);
   } finally {
@@ -48,7 +49,8 @@ export async function animation(frames, draw, onProgress = () => {}, shouldConti
     const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
     const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
     const palette = quantize(data, COLORS);
-    const delay = frame.isStill || frameIndex === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
+    const isHeld = frame.isStill || frameIndex === frames.length - 1;
+    const delay = isHeld ? HOLD_MS : (frame.lasts_ms ?? 1000 / FRAMES_PER_S);
     // Pixels that haven't changed are transparent, which makes the file many times smaller.
     const pixels = new Uint32Array(data.buffer);
     const transparentIndex = palette.length;

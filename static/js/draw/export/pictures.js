@@ -10,12 +10,15 @@ import { download } from "../../lib/dom.js";
 import { loadStyles } from "../../lib/styles.js";
 import { captionOf, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
-import { sceneAt } from "../../model/scene.js";
+import { hasBars, sceneAt, stillBefore } from "../../model/scene.js";
+import { captionOfSide } from "../../model/situation.js";
+import { stripAt } from "../../model/strip.js";
 import { fitted, shortened, wrap } from "../labels.js";
 import { violationCaption } from "../spacetime/violation.js";
 import { loadMarks, Stage } from "../stage.js";
 import { mark, set } from "../svg.js";
 import { portableCopy, serialized } from "./portable.js";
+import { drawStripIn, STRIP_HEIGHT } from "./strip.js";
 
 /** The height of a caption: a headline and two lines. It's fixed, because all frames of a GIF have the same size. */
 const CAPTION = 84;
@@ -25,7 +28,7 @@ const MARGIN = 12;
 const MESSAGES_MAX = 150;
 
 // An export draws each picture only once.
-await Promise.all([loadMarks(), document.fonts?.load("1em Inter").catch(() => {})]);
+await Promise.all([loadMarks(), loadStyles("strip"), document.fonts?.load("1em Inter").catch(() => {})]);
 
 /** @typedef {{ text: string, width: number, height: number }} SvgImage */
 
@@ -33,19 +36,29 @@ await Promise.all([loadMarks(), document.fonts?.load("1em Inter").catch(() => {}
  * Return the drawing as it looks now, with its background.
  * @param {SVGSVGElement} svg a drawing in the page
  * @param {Caption} caption
+ * @param {SVGSVGElement | null} [strip] goes below it
  * @returns {SvgImage}
  */
-function standalone(svg, caption) {
-  const [width, height] = [svg.viewBox.baseVal.width, svg.viewBox.baseVal.height + CAPTION].map(Math.round);
+function standalone(svg, caption, strip = null) {
+  const drawing = svg.viewBox.baseVal;
+  const [width, height] = [drawing.width, CAPTION + drawing.height + (strip ? STRIP_HEIGHT : 0)].map(Math.round);
   const backdrop = mark("g");
   backdrop.append(filled(mark("rect", { y: -CAPTION, width, height }), "--surface"), ...captionLines(caption, width));
   // Only what's in the page has colors and positions to copy.
   svg.prepend(backdrop);
   const copy = portableCopy(svg);
   backdrop.remove();
+  if (strip) copy.append(placed(portableCopy(strip), drawing.height));
   copy.prepend(mark("title", {}, headlineText(caption)), mark("desc", {}, caption.detail));
   set(copy, { width, height, viewBox: `0 ${-CAPTION} ${width} ${height}` });
   return { text: serialized(copy), width, height };
+}
+
+/** Return the contents of a copy as a group. @param {Element} copy @param {number} y */
+function placed(copy, y) {
+  const group = mark("g", { transform: `translate(0 ${y})` });
+  group.append(...copy.children);
+  return group;
 }
 
 /** Return a caption as lines of text above the drawing. @param {Caption} caption @param {number} width */
@@ -124,6 +137,13 @@ export class OffscreenStage {
     this.selection = selection;
     this.box = offscreenBox("stage", size);
     this.stage = new Stage(this.box, null);
+    this.stripBox = offscreenBox("strip");
+    this.keepsRoomForStrip = false;
+  }
+
+  /** If some frames of an animation have a strip, give all of them its height. @param {{ at_us: number }[]} frames */
+  keepRoomForStrip(frames) {
+    this.keepsRoomForStrip = frames.some(({ at_us }) => this.timeline.at("strip", "strip", at_us));
   }
 
   /** @param {number} at_us @param {boolean} isMoving @returns {Shown} */
@@ -136,14 +156,21 @@ export class OffscreenStage {
 
   /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
   at(at_us, isMoving) {
-    const shown = this.shownAt(at_us, isMoving);
+    const { timeline } = this;
+    const isRushing = isMoving && hasBars(timeline, at_us);
+    const shown = this.shownAt(isRushing ? stillBefore(timeline, at_us) : at_us, isMoving);
     this.stage.draw(shown);
     this.stage.move(shown);
-    return standalone(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), captionOf(pictureOf(shown)));
+    const svg = /** @type {SVGSVGElement} */ (this.box.querySelector("svg"));
+    const strip = stripAt(timeline, at_us);
+    const hasStrip = strip !== null || this.keepsRoomForStrip;
+    const stripSvg = hasStrip ? drawStripIn(this.stripBox, strip, timeline, svg.viewBox.baseVal.width) : null;
+    return standalone(svg, captionOfSide(shown), stripSvg);
   }
 
   close() {
     this.box.remove();
+    this.stripBox.remove();
   }
 }
 

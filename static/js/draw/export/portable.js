@@ -136,15 +136,36 @@ function stripes(shape, fill) {
  * @param {SVGTextElement} text @param {CSSStyleDeclaration} style @param {Definitions} definitions
  */
 function copyText(text, style, definitions) {
-  // Positions count the characters that are left once white space has collapsed.
-  const words = (text.textContent ?? "").replace(/[ \t\r\n]+/g, " ").replace(/^ | $/g, "");
-  const count = text.getNumberOfChars();
-  if (!count) return [];
+  const words = collapsed(text);
+  if (!text.getNumberOfChars()) return [];
+  if (!text.firstElementChild) return copySpan(text, { words, first: 0, style }, definitions);
+  let end = 0;
+  return [...text.childNodes].flatMap((node) => {
+    const spanWords = node.nodeType === Node.COMMENT_NODE ? "" : collapsed(node);
+    if (!spanWords) return [];
+    const first = words.indexOf(spanWords, end);
+    end = first + spanWords.length;
+    const spanStyle = node instanceof Element ? getComputedStyle(node) : style;
+    return copySpan(text, { words: spanWords, first, style: spanStyle }, definitions);
+  });
+}
+
+/** Positions count the characters that are left once white space has collapsed. @param {Node} node */
+const collapsed = (node) => (node.textContent ?? "").replace(/[ \t\r\n]+/g, " ").replace(/^ | $/g, "");
+
+/**
+ * Copy a part of a text that has one style and one baseline.
+ * @param {SVGTextElement} text
+ * @param {{ words: string, first: number, style: CSSStyleDeclaration }} span first: the position of its first character
+ * @param {Definitions} definitions
+ */
+function copySpan(text, { words, first, style }, definitions) {
+  const last = text.getNumberOfChars() - 1;
   const scale = Number.parseFloat(style.fontSize) / EM;
-  const start = text.getStartPositionOfChar(0);
+  const start = text.getStartPositionOfChar(Math.min(first, last));
   const matches = [...words.matchAll(GLYPH)];
   const glyphs = matches.map(({ 0: letters, index }) => {
-    const ends = [index, index + letters.length - 1].map((end) => text.getExtentOfChar(Math.min(end, count - 1)));
+    const ends = [index, index + letters.length - 1].map((end) => text.getExtentOfChar(Math.min(first + end, last)));
     const left = Math.min(...ends.map(({ x }) => x));
     const glyph = EMOJI.test(letters) ? emoji(letters, style) : mark("path", { d: outlineOf(letters, style) });
     return linked(mark("use", { x: Math.round((left - start.x) / scale) }), `#${definitions.add(glyph)}`);

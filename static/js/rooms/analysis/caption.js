@@ -10,11 +10,10 @@ import { valueChip } from "../../draw/values.js";
 import { announce } from "../../lib/announcer.js";
 import { createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { t, withPeriod } from "../../lib/words.js";
+import { withPeriod } from "../../lib/words.js";
 import { captionOf, captionOfBoth, captionText, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
-import { isRushing } from "../../model/scene.js";
-import { situationOf } from "../../model/situation.js";
+import { captionOfSide } from "../../model/situation.js";
 import { sideNames } from "./comparison_titles.js";
 
 /**
@@ -48,21 +47,6 @@ export function captionIn(view, setting) {
 function harmIn({ phase }) {
   if (!phase?.effect) return 0;
   return phase.effect.failures === "none" ? Number(phase.effect.has_stale_reads) : 2;
-}
-
-/**
- * While a cluster runs by itself, its caption sums that up, unless someone has selected an operation or begun one.
- * @param {View} shown @param {CaptionOptions} [setting] @returns {Caption}
- */
-function captionOfSide(shown, setting) {
-  const { scene, selection } = shown;
-  const isAboutOperation = selection.thing?.kind === "operation" || scene.traffic?.by_hand;
-  if (!scene.phase || isAboutOperation) return captionOf(pictureOf(shown), setting);
-  const phase = shown.hidesEffect ? { ...scene.phase, effect: null } : scene.phase;
-  const situation = { ...situationOf(scene, phase, setting?.suggests), isSituation: true };
-  if (!shown.hasText) return situation;
-  // The detail says why, which is what a lesson has its learners find out.
-  return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };
 }
 
 /** Tell screen readers what a caption says. If it changes faster than they speak, they skip to the latest. */

@@ -55,11 +55,17 @@ export class Strips {
     this.hasOpened = false;
     /** Where the pointer went down; null: it's up. @type {{ x: number, isDragging: boolean } | null} */
     this.press = null;
+    /** A page with little room sets `--lanes: none`. */
+    this.hasLanes = true;
     new ResizeObserver(([{ contentRect }]) => {
       this.zoom = parseFloat(getComputedStyle(this.row).fontSize) / 16 || 1;
       this.width = contentRect.width / this.zoom;
       app.redraw();
     }).observe(this.row);
+    new ResizeObserver(() => {
+      this.hasLanes = getComputedStyle(this.row).getPropertyValue("--lanes").trim() !== "none";
+      app.redraw();
+    }).observe(this.world);
   }
 
   /** @param {View} view */
@@ -140,7 +146,8 @@ export class Strips {
    */
   omissions({ hasText }, areStacked) {
     if (hasText) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
-    return areStacked && this.world.matches(".frame > *") ? { rows: "requests" } : {};
+    const isCrowded = !this.hasLanes || (areStacked && this.world.matches(".frame > *"));
+    return isCrowded ? { rows: "requests" } : {};
   }
 
   /** @param {DrawnStrip} drawn @param {View} view @param {{ width: number, units: number, cursor_us: number }} size */

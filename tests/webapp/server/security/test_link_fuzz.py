@@ -26,7 +26,7 @@ from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.own_chapters.checking import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
-from webapp.player.embed import EmbedRequest, embed_log, parse_options
+from webapp.player.embed import EmbedReplay, EmbedRequest, parse_options
 from webapp.rooms.requests import Unpack
 from webapp.runs.replay import numbering_refusals, pack, replay, unpack
 from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
@@ -107,7 +107,7 @@ def read_link(*lines: str) -> None:
 
 def read_embed(text: str) -> None:
     request = parse_json(text.encode(), EmbedRequest)
-    embed_log(parse_options(request.options), request.moves)
+    EmbedReplay(parse_options(request.options), request, lambda _part: None)
 
 
 def read_challenge(text: str) -> None:
