@@ -23,7 +23,7 @@ from engine.model.operations import OPERATION_TYPES, OperationType
 from engine.model.scenario import Scenario
 from tests.real_databases import report
 from tools import ROOT, reference
-from tools.essay import figures
+from tools.essay import figures, running
 from tools.http_answers import HttpAnswer, http_answers
 from tools.reference import table
 from tools.socket_events import REQUESTS
@@ -314,6 +314,7 @@ FILES = {
     "static/js/model/operation_types.js": operations,
     "static/essay/opening.json": figures.first_file,
     "static/essay/figures.json": figures.second_file,
+    "static/essay/running.json": running.running_file,
     "docs/ideas/real-databases.md": report.page,
     "docs/reference/guarantees.md": guarantees,
     "docs/reference/python.md": reference.python,

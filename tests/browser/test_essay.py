@@ -135,6 +135,25 @@ def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server
     expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
 
 
+def test_one_crash_only_stops_the_cluster_with_a_leader(server: Server, open_page: Open) -> None:
+    page = open_page(server.address, PHONE, ready=is_loaded)
+    page.emulate_media(reduced_motion="reduce")
+    figure = page.locator("[data-figure=running]")
+    figure.scroll_into_view_if_needed()
+    leaderless, with_leader = (figure.locator(".strip-side").nth(side) for side in (0, 1))
+    expect(with_leader).to_contain_text("8 OK")
+    figure.get_by_role("button", name="Crash n1").press("Enter")
+    expect(page.locator(":focus")).to_have_text("Start over")
+    expect(leaderless).to_contain_text("1 of 5 down: 12 OK")
+    expect(with_leader).to_contain_text("Leader down: 6 failed")
+    with_leader.get_by_role("slider").press("ArrowLeft")
+    expect(figure.locator(".caption")).to_contain_text("Ben")
+    check_accessible(page)
+    figure.get_by_role("link", name="Continue in the sandbox").click()
+    expect(page.locator("#let-it-run")).to_be_checked()
+    expect(page.locator("[data-switch=n1][aria-checked=false]")).to_have_count(2)
+
+
 def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_loaded)
     figure = page.locator("[data-figure=real]")
@@ -157,5 +176,5 @@ def test_paper_and_browsers_without_scripts_get_stills(server: Server, browser: 
         stills = [name for name in names if (STATIC / "pictures" / "essay" / f"{name}.png").exists()]
         page.emulate_media(media="print" if has_scripts else "screen")
         expect(page.locator(".still:visible")).to_have_count(len(stills))
-        expect(page.locator("figcaption:visible")).to_have_count(13)
+        expect(page.locator("figcaption:visible")).to_have_count(14)
         expect(page.locator("main :is(button, input, .stage):visible")).to_have_count(0)

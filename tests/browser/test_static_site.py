@@ -812,3 +812,27 @@ def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
 @each_way
 def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
     finish(browser, host, slug, device)
+
+
+@pytest.mark.release("static-site")
+def test_a_link_an_embed_and_the_essay_run_without_a_server(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}scenario/five-nodes/?running")
+    expect(page.locator(".strip .request.ok").first).to_be_visible(timeout=30_000)
+    page.evaluate("quorumscope.actions.send({ type: 'compare', settings: { type: 'configure', w: 1, r: 1 } })")
+    page.click("#fast-forward")
+    expect(page.locator(".strip-side").last.locator(".segment.stale").first).to_be_visible(timeout=30_000)
+    expect(page.locator(".strip-side").first.locator(".request.stale")).to_have_count(0)
+    expect(page.locator("#fast-forward")).to_have_attribute("aria-pressed", "false", timeout=60_000)
+    page.click("#let-it-run")
+    expect(page.locator(".strip")).to_be_hidden()
+
+    element = '<quorum-scope scenario="five-nodes" running settings="w=1 r=1" controls="fast"></quorum-scope>'
+    with course_page(host.address, element) as address:
+        player = scroll_to(open_page(address, ready=lambda _: None), 0)
+    player.locator("#fast-forward").click()
+    expect(player.locator(".caption")).to_contain_text("of 100 reads were stale", timeout=60_000)
+
+    figure = open_page(host.address, ready=lambda _: None).locator("[data-figure=running]")
+    figure.page.wait_for_selector("#promise.loaded")
+    figure.scroll_into_view_if_needed()
+    expect(figure.locator(".strip-side")).to_have_count(2)

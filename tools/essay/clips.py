@@ -306,7 +306,7 @@ class Figure(Struct, frozen=True):
                 "buttons": clip.buttons,
                 "next": {move: [clips.index(target) for target in targets] for move, targets in clip.next.items()},
                 "log": clip.log,
-                "changes": list(_differences(clip.changes, before)),
+                "changes": list(differences(clip.changes, before)),
             }
             lines.append(msgspec.json.encode(fields).decode())
         options = {name: getattr(self, name) for name in self.__struct_fields__[2:]}
@@ -326,7 +326,7 @@ def drawn(changes: Iterable[Change]) -> list[Change]:
     return list(latest.values())
 
 
-def _differences(changes: Iterable[Change], before: dict[str, Any]) -> Iterator[list[Any]]:
+def differences(changes: Iterable[Change], before: dict[str, Any]) -> Iterator[list[Any]]:
     """Yield each change with only the fields that differ from that entity's last, or else the last of its kind."""
     for change in drawn(changes):
         name = f"{change.kind} {change.id}"

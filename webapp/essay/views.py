@@ -6,7 +6,7 @@ from werkzeug.wrappers import Response
 
 from webapp.paths import STATIC
 from webapp.server.feature import Feature
-from webapp.server.http.responses import page
+from webapp.server.http.responses import page, texts_url_of
 from webapp.server.site import Site
 
 feature = Feature("essay")
@@ -24,4 +24,5 @@ def home() -> str | Response:
     query = request.args
     if name := query.get("scenario"):
         return redirect(url_for("rooms.scenario", name=name, seed=query.get("seed")))
-    return page("essay/essay", {"opening": msgspec.json.decode((STATIC / "essay" / "opening.json").read_bytes())})
+    opening = msgspec.json.decode((STATIC / "essay" / "opening.json").read_bytes())
+    return page("essay/essay", {"opening": opening}, running_texts_url=texts_url_of("essay/running"))

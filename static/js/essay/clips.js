@@ -26,20 +26,7 @@ export class Clips {
   /** @param {ClipRecording} recording */
   constructor({ clips }) {
     this.all = clips;
-    /** The last fields of each entity, and of each kind. @type {Record<string, object>} */
-    const lastFields = {};
-    /** A stored change only has the fields that differ from those. @param {Clip["changes"][number]} change */
-    const completed = ([at_us, kind, id, differing, removed = []]) => {
-      const entity = `${kind} ${id}`;
-      /** @type {Record<string, unknown> | null} */
-      const fields = differing && { ...(lastFields[entity] ?? lastFields[kind]), ...differing };
-      if (fields) {
-        for (const name of removed) delete fields[name];
-        lastFields[entity] = fields;
-        lastFields[kind] = fields;
-      }
-      return /** @type {Change} */ (/** @type {unknown} */ ({ at_us, kind, id, fields }));
-    };
+    const completed = changeCompleter();
     this.changes = new Map(clips.map((clip) => [clip, clip.changes.map(completed)]));
   }
 
@@ -58,17 +45,41 @@ export class Clips {
     return timeline;
   }
 
-  /** Return the log up to a clip's end, packed for a link like in webapp/runs/replay.py. @param {Clip} clip */
-  async packed(clip) {
+  /** Return the log up to a clip's end, packed for a link. @param {Clip} clip */
+  packed(clip) {
     const line = this.lineOf(clip);
-    const header = { quorumscope_log: 1, ...line[0].header, clock_us: endOf(clip).until_us };
-    const entries = line
-      .flatMap(({ log }) => log)
-      .map(([at_us, command], i) => ({ seq: i + 1, at_us, actor: "essay", command }));
-    const file = new Blob([header, ...entries].map((entry) => `${JSON.stringify(entry)}\n`));
-    const bytes = await new Response(file.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
-    return toBase64(new Uint8Array(bytes)).replace(/\+/g, "-").replace(/\//g, "_");
+    return packedLog(
+      line[0].header ?? {},
+      line.flatMap(({ log }) => log),
+      endOf(clip).until_us,
+    );
   }
+}
+
+/** Return a function that completes stored changes, in their order. They only have the fields that differ from the last. */
+export function changeCompleter() {
+  /** The last fields of each entity, and of each kind. @type {Record<string, object>} */
+  const lastFields = {};
+  return (/** @type {Clip["changes"][number]} */ [at_us, kind, id, differing, removed = []]) => {
+    const entity = `${kind} ${id}`;
+    /** @type {Record<string, unknown> | null} */
+    const fields = differing && { ...(lastFields[entity] ?? lastFields[kind]), ...differing };
+    if (fields) {
+      for (const name of removed) delete fields[name];
+      lastFields[entity] = fields;
+      lastFields[kind] = fields;
+    }
+    return /** @type {Change} */ (/** @type {unknown} */ ({ at_us, kind, id, fields }));
+  };
+}
+
+/** Pack a log like webapp/runs/replay.py. @param {object} header @param {Clip["log"]} log @param {number} clock_us */
+export async function packedLog(header, log, clock_us) {
+  const entries = log.map(([at_us, command], i) => ({ seq: i + 1, at_us, actor: "essay", command }));
+  const lines = [{ quorumscope_log: 1, ...header, clock_us }, ...entries];
+  const file = new Blob(lines.map((line) => `${JSON.stringify(line)}\n`));
+  const bytes = await new Response(file.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
+  return toBase64(new Uint8Array(bytes)).replace(/\+/g, "-").replace(/\//g, "_");
 }
 
 /** Return a clip's last step. @param {Clip} clip */

@@ -1,4 +1,4 @@
-/** The essay. Its first figure comes with the page, and the others follow in one file. */
+/** The essay. Its first figure comes with the page, and the others follow in one file. The largest waits for its reader. */
 import { byId, createElement, setText } from "../lib/dom.js";
 import { classesAs, loadSignIns, signIns } from "../lib/sign_ins.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -25,6 +25,7 @@ function start() {
       startContents();
       startRealHistory(rootOf("real"));
       void startFigures();
+      startWhenNear(rootOf("running"));
     }),
   );
 }
@@ -52,12 +53,40 @@ async function startFigures() {
       await new Promise(requestAnimationFrame);
     }
   } catch (error) {
-    for (const root of document.querySelectorAll("[data-figure]:not(.live)"))
+    for (const root of document.querySelectorAll("[data-figure]:not(.live, [data-recording])"))
       root.prepend(createElement("p", "caption", t("essay.offline")));
     throw error;
   } finally {
     for (const section of document.querySelectorAll("section")) section.classList.add("loaded");
   }
+}
+
+/**
+ * Load the figure with two running clusters once the reader gets close. It has its own script and texts, which would
+ * delay the first click if they came with the page's.
+ * @param {HTMLElement} root
+ */
+function startWhenNear(root) {
+  const load = async () => {
+    const [{ startRunningFigure }, recording] = await Promise.all([
+      import(new URL("running_page.js", import.meta.url).href),
+      fetch(String(root.dataset.recording)).then((response) => response.json()),
+      import(new URL(String(root.dataset.texts), location.href).href),
+    ]);
+    startRunningFigure(root, recording);
+  };
+  const observer = new IntersectionObserver(
+    (entries) => {
+      if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
+      observer.disconnect();
+      load().catch((error) => {
+        root.prepend(createElement("p", "caption", t("essay.offline")));
+        throw error;
+      });
+    },
+    { rootMargin: "200%" },
+  );
+  observer.observe(root);
 }
 
 /** The contents are a rail in the margin, or else a bar that opens. Both show where the reader is. */

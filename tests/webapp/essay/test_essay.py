@@ -19,7 +19,7 @@ RECORDINGS["opening"] = json.loads((ROOT / "static/essay/opening.json").read_byt
 
 def test_each_figure_has_a_recording_and_each_link_leads_somewhere(server: Server) -> None:
     page = lxml.html.fromstring(fetch(server, "/").text)
-    assert sorted(page.xpath("//@data-figure")) == sorted([*RECORDINGS, "real"])
+    assert sorted(page.xpath("//@data-figure")) == sorted([*RECORDINGS, "real", "running"])
     for link in page.xpath("//main//a/@href | //main//img/@src"):
         if link.startswith("#"):
             assert page.get_element_by_id(link[1:]) is not None
@@ -33,7 +33,8 @@ def test_each_caption_and_button_in_the_catalog_is_in_some_clip() -> None:
     clips = [clip for recording in RECORDINGS.values() for clip in recording["clips"]]
     used = {f"essay.{step['say']}.detail" for clip in clips for step in clip["steps"]}
     used |= {f"essay.button.{button['label']}" for clip in clips for button in clip["buttons"]}
-    codes = {code for code in ENGLISH.words if code.startswith("essay.") and not code.startswith("essay.real.")}
+    without_clips = ("essay.real.", "essay.running.")
+    codes = {code for code in ENGLISH.words if code.startswith("essay.") and not code.startswith(without_clips)}
     assert used == {code for code in codes if code.endswith(".detail") or ".button." in code}
 
 

@@ -118,6 +118,13 @@ def texts_of(script: str, language: Language, *, may_show_console: bool = True) 
     return site().texts[cache_key]
 
 
+def texts_url_of(script: str) -> str:
+    """Return the URL of the texts for a second script, which a page only loads when it needs it."""
+    language = current_language()
+    version = texts_of(script, language).version
+    return url_for("server.texts", version=version, language=language.code, script=script, suffix="js")
+
+
 def _needed_prefixes(spelled: frozenset[str]) -> tuple[str, ...]:
     """Return the starts of codes that a script spells out, and those of the texts that the server picks for it."""
     # Without a server, each page has one more script, for the engine in the browser.
