@@ -206,7 +206,7 @@ def click_to_dot(page: Page, clicks: int) -> None:
 
 
 def frames(page: Page, cdp: CDPSession, address: str, sizes: Sizes) -> None:
-    """Measure script, layout, and paint per frame, with many messages in flight."""
+    """Measure script, layout, and paint per frame, during a workload with many messages in flight."""
     open_room(page, address)
     for _ in range(NODES - 5):
         command(page, type="add_node")

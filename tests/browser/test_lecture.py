@@ -36,6 +36,9 @@ GAPS_AFTER_MARKS = """(tasks) => tasks.map((task) => {
   return parseFloat(getComputedStyle(task).paddingLeft) - parseFloat(left) - parseFloat(width);
 })"""
 
+# The size of a drawing's text on the screen, in pixels.
+LETTER_HEIGHT = "(text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a"
+
 
 def live_at(server: Server, key: str) -> Class:
     """Return a class that's live with this item of chapter 1."""
@@ -284,6 +287,33 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         hall.known.do("replace_link")
         expect(projector.locator("#projector-out")).to_be_visible()
         expect(teacher.locator("#class-problem")).not_to_be_empty()
+
+
+@pytest.mark.release("pages")
+def test_a_running_cluster_fits_every_screen_of_the_class(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    known = new_class(server)
+    known.go_live()
+    hall = LectureHall(open_page, known)
+    teacher, projector, phone = hall.pages
+    teacher.click("#let-it-run")
+    for strips, settings in ((2, {"strategy": "leader"}), (1, None)):
+        teacher.evaluate("settings => quorumscope.connection.command({ type: 'compare', settings })", settings)
+        for page in hall.pages:
+            expect(page.locator(".strip .phase", has_text="OK")).to_have_count(strips)
+        for page in (projector, phone):
+            expect(page.locator(".strip")).to_be_in_viewport(ratio=1)
+            expect(page.locator("#caption .headline")).to_be_in_viewport(ratio=1)
+        assert projector.locator(".strip .phase .name").first.evaluate(LETTER_HEIGHT) >= 18
+        teacher.click("#run")
+        check_pages(subtests, f"{strips} strips", projector, phone)
+        check_frame(subtests, f"{strips} strips", phone)
+        teacher.click("#run")
+
+    known.do("set_mode", mode="solo")
+    for control in ("#let-it-run", "#fast-forward", "#stage [data-client=A] [data-do=write]", ".strip"):
+        expect(phone.locator(control)).to_be_in_viewport(ratio=1)
 
 
 def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(

@@ -378,7 +378,7 @@ test("time stops only once both clusters have had all their reads (long)", async
   await page.command({ type: "set_speed", speed: 0.001 });
   await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
   await page.shows("[data-step=count] [data-side=comparison] [data-result=ok]", "100 OK");
-  assert.ok(page.one(".strip").hidden, "the text has the bars");
+  assert.equal(page.all(".strip").length, 0, "the text has the bars");
 });
 
 test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {

@@ -254,9 +254,9 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   // Nothing flashes during a workload.
   await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
   await until(() => page.scene.workload && page.all("#operations.rushing").length);
-  await page.command({ type: "read", client: "A", key: "x" });
-  await page.shows("#stage [data-why]", "Stale earlier. Why?");
-  await page.gone("#stage g.client:not(.rushing)");
+  page.app.selection.clear();
+  await page.shows("#caption", "Some reads are stale");
+  await page.gone("#stage [data-message]");
 });
 
 test("the explanation fits what happened (long)", async () => {
@@ -395,13 +395,13 @@ test("a read that went back isn't called stale (long)", async () => {
   ]);
   const { timeline } = busy.app;
   await until(() => timeline.from_us === 0);
-  const isTagged = (at_us) => sceneAt(timeline, at_us, "x").clients.some(({ staleRead }) => staleRead);
+  const countsStale = (at_us) => sceneAt(timeline, at_us, "x").phase.reads.stale > 0;
   assert.ok(
     timeline
       .all("stale_read", 500_000)
       .some(([, { reason, known_us }]) => reason === "inversion" && known_us > 200_000),
   );
-  assert.deepEqual([199_000, 500_000].map(isTagged), [true, false]);
+  assert.deepEqual([199_000, 500_000].map(countsStale), [true, false]);
 });
 
 const DELETE = { type: "delete", client: "A", key: "x" };
