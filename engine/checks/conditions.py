@@ -37,6 +37,12 @@ class Snapshot(Struct, frozen=True):
     skews_us: dict[str, Us]
 
     @property
+    def quorums(self) -> tuple[object, ...]:
+        conditions = self.conditions
+        copies = [datacenter.n for datacenter in self.settings.datacenters]
+        return conditions.n, conditions.w, conditions.r, conditions.levels, copies
+
+    @property
     def faults(self) -> set[object]:
         conditions = self.conditions
         out = {*conditions.down, *conditions.frozen}
@@ -79,7 +85,7 @@ def difference(before: Snapshot, after: Snapshot) -> Difference:
     settings = tuple(name for name in changed if name not in _NOT_AMONG_SETTINGS)
     has_changed: dict[Subject, bool] = {
         "strategy": old.strategy != new.strategy,
-        "quorums": (old.n, old.w, old.r, old.levels) != (new.n, new.w, new.r, new.levels),
+        "quorums": before.quorums != after.quorums,
         "leader": old.leader != new.leader,
         "nodes": (old.down, old.frozen) != (new.down, new.frozen),
         "members": old.nodes != new.nodes,
@@ -142,7 +148,7 @@ class LiveConditions:
         slowdowns = {name: node.slow for name, node in self.nodes.items() if node.slow > 1}
         conditions = Conditions(
             strategy=settings.strategy,
-            nodes=settings.nodes,
+            nodes=len(self.nodes),
             n=settings.n,
             w=settings.w,
             r=self._read_quorum,

@@ -5,12 +5,12 @@ was already on its way, and “All up” doesn't get the failure that began befo
 """
 
 from collections.abc import Sequence
-from typing import Literal
+from typing import Literal, get_args
 
 from msgspec import Struct, structs
 
 from engine.checks.conditions import Difference
-from engine.model.traffic import Conditions, Counts, Effect, Obstacle, PhaseState, Result
+from engine.model.traffic import Conditions, Counts, Effect, Obstacle, PhaseState, Result, Subject
 from engine.model.units import Us
 
 # Without an obstacle, it takes this many failures and no OK to say that all such requests fail.
@@ -19,6 +19,8 @@ FAILURES_MIN = 3
 RESULTS_MIN = 4
 # A fast-forward needs this many reads in a phase to be its sample.
 SAMPLE_MIN = 10
+
+_SUBJECTS = get_args(Subject)
 
 
 class TimedRequest(Struct, eq=False):
@@ -32,25 +34,34 @@ class TimedRequest(Struct, eq=False):
 
 
 class Phase(Struct, eq=False):
-    """A phase, and the change that began it."""
+    """A phase, and the change that began it. ``obstacles`` are those to its writes and to its reads."""
 
     number: int
     from_us: Us
     changed_us: Us
     conditions: Conditions
+    obstacles: tuple[Obstacle | None, Obstacle | None]
     difference: Difference = Difference()
+    # When each subject has last changed.
+    subjects_us: dict[Subject, Us] = {}
     writes: Counts = Counts()
     reads: Counts = Counts()
     effect: Effect | None = None
     # Whether each of its stale reads got a reply from a node that the write hadn't reached yet.
     were_early: bool = True
-    sample_bar: str | None = None
+    # The reads of its last fast-forward.
+    sample: Counts | None = None
 
     def state(self) -> PhaseState:
         change = self.difference
         times_us = self.from_us, self.changed_us
-        changes = change.subjects, change.settings, change.wiped
+        # Within a moment, the order of arrival depends on how the run is sliced.
+        subjects = sorted(change.subjects, key=lambda subject: (self.subjects_us[subject], _SUBJECTS.index(subject)))
+        changes = tuple(subjects), change.settings, change.wiped
         return PhaseState(self.number, *times_us, self.conditions, *changes, self.writes, self.reads, self.effect)
+
+    def is_hopeless_for(self, request: TimedRequest) -> bool:
+        return self.obstacles[request.is_read] is not None
 
 
 def added(counts: Counts, result: Result, amount: int) -> Counts:
@@ -70,17 +81,28 @@ def _is_explained_by(phase: Phase, request: TimedRequest, before: Phase) -> bool
     """Return True if a request counts for a phase that began before its end, and not for an earlier one."""
     change = phase.difference
     only_helps = change.helps and not change.harms
-    if request.from_us <= phase.changed_us:
-        return only_helps if request.result == "ok" else change.harms
-    missed_earlier_write = request.missed_us is not None and request.missed_us <= phase.changed_us
-    has_higher_w = phase.conditions.w > before.conditions.w
-    return not (missed_earlier_write and (only_helps or has_higher_w))
+    overlap_before, overlap = _overlap(before.conditions), _overlap(phase.conditions)
+    if request.from_us > phase.changed_us:
+        missed_earlier_write = request.missed_us is not None and request.missed_us <= phase.changed_us
+        has_mended = only_helps or phase.conditions.w > before.conditions.w
+        return not (missed_earlier_write and has_mended and overlap >= overlap_before)
+
+    was_hopeless, is_hopeless = before.is_hopeless_for(request), phase.is_hopeless_for(request)
+    if request.result == "stale" and overlap != overlap_before:
+        return overlap < overlap_before
+    if is_hopeless != was_hopeless:
+        return is_hopeless == (request.result in ("fail", "unknown"))
+    return only_helps if request.result == "ok" else change.harms
 
 
-def effect_of(
-    phase: Phase, of_writes: Obstacle | None, of_reads: Obstacle | None, sample: Counts | None
-) -> Effect | None:
-    """Return what a phase has cost so far, given the obstacles to its writes and its reads. None: it's too early."""
+def _overlap(conditions: Conditions) -> int:
+    """Return how many nodes are in both quorums at least. The further that's below 1, the more reads are stale."""
+    return conditions.w + (conditions.r or conditions.n) - conditions.n
+
+
+def effect_of(phase: Phase) -> Effect | None:
+    """Return what a phase has cost so far. None: it's too early to tell."""
+    of_writes, of_reads = phase.obstacles
     writes = phase.writes
     reads = phase.reads
     has_both = writes.total > 0 and reads.total > 0
@@ -97,7 +119,7 @@ def effect_of(
         others_succeed=failures in ("writes", "reads") and writes.succeeded + reads.succeeded > 0,
         has_stale_reads=reads.stale > 0,
         was_early=reads.stale > 0 and phase.were_early,
-        sample=sample if sample and sample.total >= SAMPLE_MIN else None,
+        sample=phase.sample if phase.sample and phase.sample.total >= SAMPLE_MIN else None,
     )
 
 
@@ -124,11 +146,15 @@ def _outcome(described: list[Counts]) -> Literal["fail", "unknown", "mixed"] | N
     return "unknown" if has_unknown else None
 
 
+def is_outage(effect: Effect | None) -> bool:
+    return effect is not None and effect.failures in ("writes", "reads", "all")
+
+
 def is_refuted(effect: Effect, by: Effect | None) -> bool:
     """Return True if an effect speaks of every request, and a later one shows an exception."""
     if by is None:
         return True
-    if effect.failures in ("writes", "reads", "all"):
+    if is_outage(effect):
         return (effect.failures, effect.outcome) != (by.failures, by.outcome)
     is_flawless = effect.failures == "none" and not effect.has_stale_reads
     return is_flawless and (by.failures != "none" or by.has_stale_reads)

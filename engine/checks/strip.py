@@ -7,9 +7,8 @@ from msgspec import Struct, structs
 
 from engine.checks import conditions
 from engine.checks.conditions import Difference, LiveConditions
-from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_refuted, phase_of
+from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_outage, is_refuted, phase_of
 from engine.checks.stale_copies import StaleCopies
-from engine.cluster import has_siblings
 from engine.model.changes import (
     Change,
     NoteState,
@@ -41,6 +40,7 @@ UNITS = 18
 REQUESTS_PER_UNIT = 50
 
 # In beats, which are shown in five seconds each: a headline stays for three, and changes within three are one change.
+# A fast-forward doesn't stretch the latter, or dozens of requests would count for conditions that they never met.
 HEADLINE_BEATS = 0.6
 ONE_CHANGE_BEATS = 0.6
 ONE_CHANGE_BEATS_MAX = 1.5
@@ -61,16 +61,12 @@ class _Cluster:
         self.copies = StaleCopies()
         self.records: dict[str, RecordState] = {}
 
-    @property
-    def has_vectors(self) -> bool:
-        return has_siblings(self.conditions.settings)
-
     def copy_at(self, node: str, key: str) -> Copy:
         if node not in self.conditions.nodes or not self.conditions.is_replica(node, key):
             return "none"
         record = self.records.get(f"{node}/{key}")
         is_register = self.conditions.settings.datatype == "register"
-        if is_register and self.copies.is_stale(key, record, has_vectors=self.has_vectors):
+        if is_register and self.copies.is_stale(key, record, self.conditions.settings):
             return "stale"
         return "fresh" if record else "none"
 
@@ -123,7 +119,7 @@ class LiveStrip:
 
         has_new_ok_write = False
         if type(state) is OperationState:
-            has_new_ok_write = cluster.copies.observe(change, state, has_vectors=cluster.has_vectors)
+            has_new_ok_write = cluster.copies.observe(change, state, cluster.conditions.settings)
         elif type(state) is RecordState:
             cluster.records[change.id] = state
         elif change.kind == "record":
@@ -186,8 +182,7 @@ class _Strip:
         self._ended: deque[tuple[Us, str, str]] = deque()
         self._scales: list[Scale] = []
         self._snapshot = cluster.conditions.snapshot()
-        self._phases = [Phase(1, now_us, now_us, self._snapshot.conditions)]
-        self._obstacles = self._find_obstacles()
+        self._phases = [Phase(1, now_us, now_us, self._snapshot.conditions, self._find_obstacles())]
         # Until then, the effect of the latest phase only changes if it's no longer true.
         self._headline_until_us = now_us
         self._has_new_counts = False
@@ -300,7 +295,7 @@ class _Strip:
         unit_us = self._beat_us * REQUESTS_PER_UNIT // 2 if has_bars else self._beat_us
         if self._scales and (self._scales[-1].unit_us, self._has_bars) == (unit_us, has_bars):
             return
-        ends_fast_forward = bool(self._scales) and self._has_bars and not has_bars
+        fast_forward = self._scales[-1] if self._scales and self._has_bars and not has_bars else None
         self._scales.append(Scale(self.now_us, unit_us, has_bars))
         self._forget_old_parts()
         self._show_strip()
@@ -308,11 +303,26 @@ class _Strip:
             self._bars = {}
         self._begin_bar()
         self._follow_lanes()
-        if ends_fast_forward:
-            self._phases[-1].sample_bar = self._bars.get(self._phases[-1].number)
-            self._headline_until_us = self.now_us
-            self._follow_effect()
-        self._hold_headline()
+        if fast_forward:
+            self._end_fast_forward(fast_forward.from_us)
+        else:
+            self._hold_headline()
+
+    def _end_fast_forward(self, began_us: Us) -> None:
+        """Sum it up right away, unless a change or an outage has taken its headline, and needs the rest of its time."""
+        # Otherwise, the numbers would change again.
+        for operation, counted in self._in_progress.items():
+            counted.first_bar = None
+            self._show(operation, MarkState(counted.request.is_read, counted.request.from_us))
+        phase = self._phases[-1]
+        phase.sample = self._get("bar", self._bars[phase.number]).reads
+        has_other_headline = phase.changed_us > began_us or is_outage(phase.effect)
+        left_us = max(0, self._headline_until_us - self.now_us) if has_other_headline else 0
+        self._headline_until_us = self.now_us + left_us // FAST_SPEEDUP
+        self._has_new_counts = True
+        self._follow_effect()
+        if not has_other_headline:
+            self._hold_headline()
 
     def _show_strip(self) -> None:
         finds_stale = self._snapshot.settings.datatype == "register"
@@ -323,10 +333,11 @@ class _Strip:
     def follow_conditions(self) -> None:
         before = self._snapshot
         self._snapshot = self._cluster.conditions.snapshot()
-        self._obstacles = self._find_obstacles()
         difference = conditions.difference(before, self._snapshot)
         if difference.subjects:
             self._change(difference)
+        else:
+            self._phases[-1].obstacles = self._find_obstacles()  # The key may have other replicas.
         self._show_strip()
         self._follow_partition()
         self._follow_lanes()
@@ -335,24 +346,25 @@ class _Strip:
         """Return those of the writer and the reader. In a workload, any client does both."""
         if not isinstance(self.source, TrafficState):
             return None, None
-        obstacle = self._cluster.conditions.obstacle
-        return obstacle(self.source.writer, self.key, is_read=False), obstacle(
-            self.source.reader, self.key, is_read=True
-        )
+        of_writes = self._cluster.conditions.obstacle(self.source.writer, self.key, is_read=False)
+        of_reads = self._cluster.conditions.obstacle(self.source.reader, self.key, is_read=True)
+        return of_writes, of_reads
 
     def _change(self, difference: Difference) -> None:
         """Begin a phase, or add to the change that began the latest one."""
         phase = self._phases[-1]
         if not self._is_same_change(phase):
-            phase = Phase(phase.number + 1, self.now_us, self.now_us, phase.conditions)
+            phase = Phase(phase.number + 1, self.now_us, self.now_us, phase.conditions, phase.obstacles)
             self._phases.append(phase)
             self._begin_bar()
         phase.changed_us = self.now_us
         phase.conditions = self._snapshot.conditions
-        phase.effect = None
+        phase.obstacles = self._find_obstacles()
+        phase.effect = phase.sample = None
         self._has_new_counts = True
         if phase.number > 1:
             phase.difference = phase.difference.then(difference)
+            phase.subjects_us |= dict.fromkeys(difference.subjects, self.now_us)
         self._hold_headline()
         self._show_phase(phase)
         for counted in self._finished.values():
@@ -376,11 +388,7 @@ class _Strip:
         is_held = self.now_us < self._headline_until_us
         if is_held and phase.effect is None:
             return
-        if ("bar", phase.sample_bar) in self.parts:
-            sample = self._get("bar", str(phase.sample_bar)).reads
-        else:
-            sample = phase.effect.sample if phase.effect else None
-        effect = effect_of(phase, *self._obstacles, sample)
+        effect = effect_of(phase)
         if is_held and phase.effect and not is_refuted(phase.effect, effect):
             return
         self._has_new_counts = False

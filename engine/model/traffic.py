@@ -94,7 +94,10 @@ class StripState(Struct, frozen=True, tag_field="kind", tag="strip"):
 
 
 class MarkState(Struct, frozen=True, gc=False, tag_field="kind", tag="mark"):
-    """A request, with the id of its operation. A stale read's ``replied_us`` is as in its ``read_report``."""
+    """A request, with the id of its operation. A stale read's ``replied_us`` is as in its ``read_report``.
+
+    A request that outlasts a fast-forward gets a mark then, and doesn't count for the bar.
+    """
 
     kind: ClassVar[str] = "mark"
     is_read: bool
@@ -167,6 +170,7 @@ class Conditions(Struct, frozen=True):
     """What requests meet. ``w`` and ``r`` are how many nodes they need, and ``r`` is null if reads have no quorum.
 
     ``levels`` has the consistency levels of writes and reads, if the protocol has levels. ``leader`` may be down.
+    A node that is leaving is among the ``nodes`` until it's gone.
     """
 
     strategy: str

@@ -844,6 +844,7 @@ export interface ComparedWrite {
  * What requests meet. `w` and `r` are how many nodes they need, and `r` is null if reads have no quorum.
  *
  * `levels` has the consistency levels of writes and reads, if the protocol has levels. `leader` may be down.
+ * A node that is leaving is among the `nodes` until it's gone.
  */
 export interface Conditions {
   readonly strategy: string;
@@ -2021,6 +2022,8 @@ export interface MapCells {
 
 /**
  * A request, with the id of its operation. A stale read's `replied_us` is as in its `read_report`.
+ *
+ * A request that outlasts a fast-forward gets a mark then, and doesn't count for the bar.
  */
 export interface MarkState {
   readonly kind: "mark";

@@ -44,6 +44,10 @@ def gossip(seed: int) -> list[str]:
     return rerun(f"{PAGE}::test_the_picture_of_gossip_agrees_with_the_run", seed)
 
 
+def strip(seed: int) -> list[str]:
+    return rerun(f"{PAGE}::test_the_strip_and_its_caption_agree_with_the_second_judge", seed)
+
+
 def jobs(seed: int) -> list[str]:
     return rerun(str(JOBS), seed)
 

@@ -34,6 +34,7 @@ PROTOCOLS = HERE / "rooms" / "protocols.test.js"
 CAPTIONS = HERE / "rooms" / "caption_property.test.js"
 READS = HERE / "model" / "reads_property.test.js"
 GOSSIP = HERE / "draw" / "gossip_property.test.js"
+STRIP = HERE / "draw" / "strip_property.test.js"
 WITH_A_SERVER = {script for script in HERE.rglob("*.test.js") if script.parent.name not in QUICK_FOLDERS}
 
 
@@ -125,6 +126,13 @@ def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
 @pytest.mark.parametrize("runs", ["7396779541 1,7396779561 1", "880052 1"])
 def test_gossip_that_was_once_wrong(runs: str) -> None:
     run_node([GOSSIP], {"GOSSIP_SEEDS": runs})
+
+
+@pytest.mark.slow
+@with_seeds(6, fuzz=20)
+def test_the_strip_and_its_caption_agree_with_the_second_judge(seeds: range) -> None:
+    # The quick tests have the first few.
+    run_node([STRIP], {"STRIP_SEEDS": f"{seeds.start + 3} {len(seeds)}"})
 
 
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:

@@ -28,7 +28,7 @@ import { t } from "../lib/words.js";
 import { changeName } from "../model/changes.js";
 import { copiesOf, placeOf, RESULTS, timeAt, totalOf } from "../model/strip.js";
 import { sum } from "./geometry.js";
-import { ICONS, widthOf } from "./labels.js";
+import { ICONS, shortened, widthOf } from "./labels.js";
 import { classes, px } from "./svg.js";
 
 /** The height of the rows of requests, and the least width of a mark. */
@@ -37,6 +37,8 @@ const GAP = 3;
 const LETTER = { head: 12, row: 12, lane: 11, bar: 11 };
 /** Below this width, a phase's counts go below its name. */
 const NARROW = 600;
+/** The least width of a phase's name next to its counts. */
+const NAME_MIN = 60;
 const HEAD = { line: 13, padding: 6 };
 /** How far a title may move away from its line, to make room for an earlier one. */
 const SHIFT_MAX = 60;
@@ -273,15 +275,24 @@ export function countTexts(counts) {
 }
 
 /** Return the ways to title a phase, from the longest to the shortest. @param {PhaseState} phase @param {StripLayout} layout */
-function titlesOf(phase, { isNarrow, namesOnlyCosts }, side = "") {
+function titlesOf(phase, { width, isNarrow, namesOnlyCosts }, side = "") {
   const counts = countTexts(totalOf(phase)).filter(({ result }) => result !== "ok" || !namesOnlyCosts);
-  const countsWidth = widthOf(counts.map(({ words }) => words).join(" · "), 700) * LETTER.head;
-  const names = [changeName(phase), changeName(phase, true)];
-  return [...(side ? names.map((name) => `${side} · ${name}`) : []), ...names].map((name) => {
+  const titleOf = (/** @type {string} */ name, shown = counts) => {
     const nameWidth = widthOf(name, 700) * LETTER.head;
-    const width = isNarrow ? Math.max(nameWidth, countsWidth) : nameWidth + countsWidth + 2 * GAP;
-    return { name, counts, width: width + 4 * GAP };
-  });
+    const countsWidth = widthOf(shown.map(({ words }) => words).join(" · "), 700) * LETTER.head;
+    const textWidth = isNarrow ? Math.max(nameWidth, countsWidth) : nameWidth + countsWidth + 2 * GAP;
+    return { name, counts: shown, width: textWidth + 4 * GAP };
+  };
+  const names = [changeName(phase), changeName(phase, true)];
+  const titles = [...(side ? names.map((name) => `${side} · ${name}`) : []), ...names].map((name) => titleOf(name));
+  const half = width / 2;
+  if (titleOf(names[1]).width <= half) return titles;
+
+  // The last two titles must fit next to each other. If necessary, only their colors say what the numbers count.
+  const numbers = counts.map(({ result }) => ({ result, words: String(totalOf(phase)[result]) }));
+  const fitting = titleOf("").width <= (isNarrow ? half : half - NAME_MIN) ? counts : numbers;
+  const room = half - (isNarrow ? 4 * GAP : titleOf("", fitting).width);
+  return [...titles, titleOf(shortened(names[1], room / LETTER.head, 700), fitting)];
 }
 
 /**

@@ -52,11 +52,11 @@ export function situationOf(scene, phase, suggests = false) {
 }
 
 /** @param {Scene} scene @param {PhaseState} phase @param {boolean} suggests */
-function start({ traffic, cluster }, { conditions }, suggests) {
+function start({ traffic, clients }, { conditions }, suggests) {
   if (!traffic) return caption(t("situation.start.workload"), [t("situation.start.workload.detail")]);
   const names = { writer: clientName(traffic.writer), reader: clientName(traffic.reader) };
   return caption(t(traffic.writer === traffic.reader ? "situation.start.alone" : "situation.start", names), [
-    cluster.distance_us > 0 && t("situation.distance"),
+    clients.some(({ state }) => state.far_nodes) && t("situation.distance"),
     suggests && t(conditions.r === null ? "situation.try.leader" : "situation.try"),
   ]);
 }
@@ -191,5 +191,6 @@ function arithmetic(conditions, cluster) {
 /** Explain why no read was stale. @param {Conditions} conditions @param {ClusterState} cluster */
 function aboutQuorums(conditions, cluster) {
   const sizes = arithmetic(conditions, cluster);
-  return [sizes, sizes && !overlaps(conditions) && !cluster.distance_us && t("situation.no_distance")];
+  const lacksDistance = !cluster.distance_us && !cluster.datacenters.length;
+  return [sizes, sizes && !overlaps(conditions) && lacksDistance && t("situation.no_distance")];
 }
