@@ -42,6 +42,7 @@ from engine.model.commands import (
     SkipTime,
     Slow,
     Thaw,
+    Traffic,
     Wipe,
     Workload,
     Write,
@@ -90,6 +91,9 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Workload(10, 0.5, 0), "invalid", "keys"),
     (Workload(10, 0.5, 101), "invalid", "keys"),
     (Workload(0), "no_workload", "rate"),
+    (Traffic("slow"), "invalid", "pace"),
+    (Traffic("steady", shared_beat_us=1), "invalid", "shared_beat_us"),
+    (Traffic("off"), "no_traffic", "pace"),
     (Wipe("n9"), "unknown_node", "node"),
     (Wipe("n4"), "frozen", "node"),
     (Wipe(""), "invalid", "node"),
@@ -180,6 +184,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
     # These have no fields that could be wrong.
     assert {type(command) for command, _, _ in BAD} >= set(COMMANDS) - {AddClient, AddNode, Heal, RestartAll}
     elsewhere = {
+        "ran_too_long",
         "too_many_messages",
         "too_many_pending",
         "already_leader",
@@ -343,5 +348,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 36
+    assert len(set(COMMANDS)) == len(COMMANDS) == 37
     assert isinstance(Gossip(), Command)

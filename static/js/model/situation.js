@@ -10,23 +10,18 @@
  */
 import { settingOf, uses } from "../lib/protocols.js";
 import { capitalized, clientName, t, withPeriod } from "../lib/words.js";
-import { captionOf } from "./caption.js";
 import { aboutNodes, caption } from "./caption_parts.js";
 import { subjectName, subjectsOf } from "./changes.js";
-import { pictureOf } from "./picture.js";
 import { isRushing } from "./scene.js";
 import { labelOf, valueText } from "./setting_names.js";
 
 /**
- * While a cluster runs by itself, its caption sums that up, unless someone has selected an operation or begun one.
- * @param {Shown & { hidesEffect?: boolean, hasText?: boolean }} shown @param {CaptionOptions} [setting] @returns {Caption}
+ * @param {Shown & { hidesEffect?: boolean, hasText?: boolean }} shown @param {PhaseState} latest its latest phase
+ * @param {CaptionOptions} [setting] @returns {Caption}
  */
-export function captionOfSide(shown, setting) {
-  const { scene, selection } = shown;
-  const isAboutOperation = selection.thing?.kind === "operation" || scene.traffic?.by_hand;
-  if (!scene.phase || isAboutOperation) return captionOf(pictureOf(shown), setting);
-  const phase = shown.hidesEffect ? { ...scene.phase, effect: null } : scene.phase;
-  const situation = { ...situationOf(scene, phase, setting?.suggests), isSituation: true };
+export function situationCaption(shown, latest, setting) {
+  const phase = shown.hidesEffect ? { ...latest, effect: null } : latest;
+  const situation = { ...situationOf(shown.scene, phase, setting?.suggests), isSituation: true };
   if (!shown.hasText) return situation;
   // The detail says why, which is what a lesson has its learners find out.
   return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };

@@ -9,6 +9,7 @@
  * @property {string} [styles] the name of its style sheet
  */
 import { loadStyles } from "../lib/styles.js";
+import { loadSituations } from "../model/side_caption.js";
 
 /** @type {OnDemand} */
 export const CONSOLE = {
@@ -19,8 +20,11 @@ export const CONSOLE = {
 
 /** @type {OnDemand} */
 export const STRIPS = {
-  isNeeded: ({ scene }, { root }) => scene.strip !== null && root.querySelector(".strip") !== null,
-  load: async () => (await import("./time/strips.js")).Strips,
+  isNeeded: ({ scene, other }) => Boolean(scene.strip ?? other?.scene.strip),
+  load: async () => {
+    const [{ Strips }] = await Promise.all([import("./time/strips.js"), loadSituations()]);
+    return Strips;
+  },
   styles: "strip",
 };
 

@@ -16,7 +16,8 @@ import { useDocument } from "../../support/page/runs.js";
 // Scripts that draw need a document, and their libraries, before they load.
 const document = useDocument();
 const { loadMarks, Stage } = await import("../../../static/js/draw/stage.js");
-await loadMarks();
+const { loadSituations } = await import("../../../static/js/model/side_caption.js");
+await Promise.all([loadMarks(), loadSituations()]);
 const { captionIn, drawCaption } = await import("../../../static/js/rooms/analysis/caption.js");
 
 /** Drawing takes long. So a run only gets this many pictures, besides those of each round's start, trouble, and end. */

@@ -14,7 +14,8 @@ import { changesOfBoth, forgetStyles, useDocument } from "./runs.js";
 const document = useDocument();
 const { loadMarks, Stage } = await import("../../../static/js/draw/stage.js");
 const { captionIn, drawCaption } = await import("../../../static/js/rooms/analysis/caption.js");
-await loadMarks();
+const { loadSituations } = await import("../../../static/js/model/side_caption.js");
+await Promise.all([loadMarks(), loadSituations()]);
 
 /** How long a lost message is marked, as at a room's usual speed. */
 const FADE_US = 1500;

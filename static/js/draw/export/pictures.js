@@ -11,7 +11,7 @@ import { loadStyles } from "../../lib/styles.js";
 import { captionOf, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
 import { hasBars, sceneAt, stillBefore } from "../../model/scene.js";
-import { captionOfSide } from "../../model/situation.js";
+import { captionOfSide, loadSituations } from "../../model/side_caption.js";
 import { stripAt } from "../../model/strip.js";
 import { fitted, shortened, wrap } from "../labels.js";
 import { violationCaption } from "../spacetime/violation.js";
@@ -28,7 +28,12 @@ const MARGIN = 12;
 const MESSAGES_MAX = 150;
 
 // An export draws each picture only once.
-await Promise.all([loadMarks(), loadStyles("strip"), document.fonts?.load("1em Inter").catch(() => {})]);
+await Promise.all([
+  loadMarks(),
+  loadSituations(),
+  loadStyles("strip"),
+  document.fonts?.load("1em Inter").catch(() => {}),
+]);
 
 /** @typedef {{ text: string, width: number, height: number }} SvgImage */
 

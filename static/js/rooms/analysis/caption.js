@@ -13,7 +13,7 @@ import { show } from "../../lib/templates.js";
 import { withPeriod } from "../../lib/words.js";
 import { captionOf, captionOfBoth, captionText, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
-import { captionOfSide } from "../../model/situation.js";
+import { captionOfSide } from "../../model/side_caption.js";
 import { sideNames } from "./comparison_titles.js";
 
 /**

@@ -42,6 +42,7 @@ ROOM_ASKS: dict[str, dict[str, Any]] = {
     "skip_time": {"duration_us": 1},
     "promote": {"node": "n1"},
     "workload": {"rate": 0},
+    "traffic": {"pace": "off"},
     "add_client": {},
     "add_node": {},
     "remove_node": {"node": "n99"},
