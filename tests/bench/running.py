@@ -138,6 +138,8 @@ async def run_sandboxes(server: Server, args: argparse.Namespace) -> list[str]:
     speed = min(0.1, BEATS_PER_S / args.rooms * BEAT_US / SECOND)
     async with spending(server.pid) as hurried:
         await asyncio.gather(*(sandbox.hurry(args.beats, speed) for sandbox in sandboxes))
+    if stopped := sum(line.awaited != {"time"} for line in lines):
+        return [f"{stopped} of {args.rooms} rooms have stopped or stalled"]
     beats = [await sandbox.beats() for sandbox in sandboxes]
     print(f"{args.rooms} sandboxes, {sum(beats)} beats, at least {min(beats)} each, in {hurried.seconds:.0f} s")
     print(f"  {hurried.server_ms / sum(beats):.2f} ms of CPU per beat, and {hurried.server_mb:.0f} MB in the end")
