@@ -40,8 +40,10 @@ ELEMENT = "js/player/element.js"
 # Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
 _SPLIT = ("js/sandbox/sandbox_page.js", "js/lessons/lesson_page.js")
 # A notebook saves one of these with each output. So they leave out the parts that only a room can load.
-_STANDALONE = ("js/player/standalone_page.js", "js/player/standalone_full_page.js")
+_STANDALONE = _SMALL, _FULL = ("js/player/standalone_page.js", "js/player/standalone_full_page.js")
 _ROOMS_ONLY = ("--external:*/ring.js", "--external:*/thing_actions.js")
+# The small one is only for runs without a strip.
+_STRIP = ("--external:*/strips.js", "--external:*/situation.js")
 
 _LIBRARIES = ("codemirror", "gifenc", "lit", "minisearch", "polyfills", "socket.io-client", "stemmer")
 _OPTIONS = (
@@ -109,7 +111,8 @@ def _bundle(static: Path, work: Path) -> None:
     for sheet in sheets:
         _add_plain_content(work / sheet)
     _run(work, ESBUILD, *_OPTIONS, *sorted(pages - {*_SPLIT, *_STANDALONE}), *_OTHERS, _POLYFILLS, *sheets)
-    _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, *_STANDALONE)
+    _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, *_STRIP, _SMALL)
+    _run(work, ESBUILD, *_OPTIONS, *_ROOMS_ONLY, _FULL)
     _run(work, ESBUILD, "--minify", "--target=es5", f"--outfile=bundles/{_DETECTION}", _DETECTION)
     _run(work, ESBUILD, "--bundle", "--format=iife", f"--outfile=bundles/{ELEMENT}", ELEMENT)
     for page in _SPLIT:

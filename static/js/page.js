@@ -15,7 +15,6 @@ import { isStalled, showLink, startHeader } from "./lib/theme.js";
 import { noteText, t } from "./lib/words.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
-import { showRunNotes } from "./rooms/run_notes.js";
 
 /** If a frame is this much later than its event, the page says that it's waiting. */
 const LATE_MS = 3000;
@@ -56,7 +55,7 @@ export function openPage(boot, where, onRoom) {
     onJoined(joined) {
       onRoom(app, joined);
       app.joined = joined;
-      showRunNotes(joined.notes);
+      void showNotesOf(joined);
       app.redraw();
     },
     onBranches() {
@@ -173,4 +172,10 @@ function updateControls() {
   for (const control of document.querySelectorAll(".needs-connection, .needs-connection :is(button, input, select)")) {
     /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = isBlocked();
   }
+}
+
+/** Only a run from another version has notes, so their texts come later. @param {import("./wire.js").Joined} joined */
+async function showNotesOf({ notes }) {
+  if (notes?.length) (await import("./rooms/run_notes.js")).showRunNotes(notes);
+  else document.getElementById("run-notes")?.replaceChildren();
 }

@@ -41,8 +41,8 @@ def standalone_page(
         table: The rows to show until the player has started.
         is_small: Leave out what the run can do without, since a notebook repeats the page in every output.
     """
-    has_console = any(change.kind == "console" for change in part.keyframe or part.changes)
-    return _blank_player(ENGLISH, is_full=has_console or not is_small).page_of(part, until_us, verdict, table, options)
+    needs_more = any(change.kind in ("console", "strip") for change in (*part.keyframe, *part.changes))
+    return _blank_player(ENGLISH, is_full=needs_more or not is_small).page_of(part, until_us, verdict, table, options)
 
 
 def blank_player_json(language: Language) -> bytes:

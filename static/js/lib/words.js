@@ -43,7 +43,7 @@ export function t(code, facts = {}, count) {
   /** @type {Facts} */
   let values = count === undefined ? facts : { count, ...facts };
   const sentence = pluralForm(variantOf(code, facts), count ?? facts.count);
-  const isKeyNextToValues = "key" in facts && (code.startsWith("check.") || sentence.includes("{key} ="));
+  const isKeyNextToValues = "key" in facts && (/^check\./.test(code) || sentence.includes("{key} ="));
   if (isKeyNextToValues) values = { ...values, key: keyName(facts.key) };
   if (!sentence.includes("{")) return sentence;
   return sentence.replace(/\{(\w+)\}/g, (_, name) => factText(name, values[name])).replace(NEEDLESS_SPACE, "");

@@ -1,4 +1,4 @@
-/** A standalone page with the console and downloads. It's a separate bundle, so that notebooks stay small. */
+/** A standalone page with the console, the strip, and downloads. It's a separate bundle, so that notebooks stay small. */
 import { RoomConsole } from "../console/room_console.js";
 import { byId } from "../lib/dom.js";
 import { ImageDownloads } from "../rooms/image_downloads.js";

@@ -14,7 +14,7 @@ import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions
 import { messageName } from "../../model/message_descriptions.js";
 import { pictureOf } from "../../model/picture.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
-import { coverageOf } from "./verdict.js";
+import { coverageOf } from "./verdict_reason.js";
 
 const OPERATIONS = 30;
 

@@ -1,17 +1,14 @@
 /**
- * The verdict at the moment on screen. It opens to show the reason, the operations that prove it, and a link to the
- * moment.
+ * The verdict at the moment on screen. It opens to show the reason (verdict_reason.js).
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { VerdictState } from "../../wire.js"
+ * @import { VerdictReason } from "./verdict_reason.js"
  */
-import { html, nothing, render } from "lit";
+import { html, render } from "lit";
 import { announce } from "../../lib/announcer.js";
 import { byId } from "../../lib/dom.js";
-import { showRow } from "../../lib/rows.js";
-import { joinSentences, milliseconds, t, withClientNames, withPeriod } from "../../lib/words.js";
-import { what } from "../../model/descriptions.js";
-import { talliesOf } from "../../model/statistics.js";
+import { joinSentences, t, withPeriod } from "../../lib/words.js";
 
 export const SIGNS = { ok: "✓", violated: "⚠", unknown: "?" };
 
@@ -22,21 +19,6 @@ export const SIGNS = { ok: "✓", violated: "⚠", unknown: "?" };
  */
 export function titleOf(word, view) {
   return t(isDespiteStale(word, view) ? "verdict.still" : `verdict.${word}`);
-}
-
-/** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
-export function coverageOf({ timeline, at_us }) {
-  const tallies = talliesOf(timeline);
-  const { ok, fail, unknown } = tallies.by(at_us);
-  const hasAll = tallies.originOf(at_us).at_us === 0;
-  return t("verdict.covered", {}, hasAll ? ok + fail + unknown : endedBy(timeline, at_us));
-}
-
-/** Count the operations that have ended, even if the page never got them. Their IDs are numbered. @param {View["timeline"]} timeline @param {number} at_us */
-function endedBy(timeline, at_us) {
-  const operations = timeline.operationsBy(at_us, Infinity);
-  const begun = Math.max(0, ...operations.map(([id]) => Number(id.slice("op".length))));
-  return begun - operations.filter(([, { outcome }]) => outcome === "pending").length;
 }
 
 /** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
@@ -50,75 +32,51 @@ export class VerdictChip {
   constructor(app) {
     this.app = app;
     this.chip = byId("verdict", HTMLButtonElement);
-    this.box = byId("verdict-why", HTMLElement);
     /** The live verdict, and its room. */
     this.live = { room: "", word: "" };
-    this.box.addEventListener("toggle", () => this.chip.classList.remove("new"));
+    /** @type {VerdictReason | null} */
+    this.reason = null;
+    for (const type of ["pointerenter", "focus", "click"])
+      this.chip.addEventListener(type, () => void this.loadReason());
+    byId("verdict-why", HTMLElement).addEventListener("toggle", () => this.chip.classList.remove("new"));
+  }
+
+  /** The reasons have many texts, and most runs need none of them. */
+  async loadReason() {
+    if (this.reason) return this.reason;
+    const { VerdictReason } = await import("./verdict_reason.js");
+    this.reason ??= new VerdictReason(this.app);
+    this.app.redraw();
+    return this.reason;
   }
 
   /** @param {View} view */
-  draw({ scene: { verdict }, timeline, at_us, isLive }) {
+  draw(view) {
+    const { verdict } = view.scene;
     this.chip.hidden = !verdict;
     if (!verdict) return;
-    const { word, code, facts, witness } = verdict;
-    const title = titleOf(word, { timeline, at_us });
+    const { word } = verdict;
+    const title = titleOf(word, view);
     this.chip.dataset.word = word;
     render(
       html`<span class="sign" aria-hidden="true">${SIGNS[word]}</span> <span class="text">${title}</span>`,
       this.chip,
     );
-    const sentence = isDespiteStale(word, { timeline, at_us })
-      ? t("verdict.either_order")
-      : t(`check.${code}`, withClientNames(facts));
-    const witnessButton = (/** @type {string} */ id) => {
-      const state = timeline.at("operation", id, at_us);
-      const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
-      return html`<li><button class="button item" type="button" data-witness=${id}
-        @click=${() => this.select(id)}>${text}</button></li>`;
-    };
-    render(
-      html`
-      <h2 id="verdict-title">${title}</h2>
-      ${word === "violated" ? html`<p id="verdict-means">${t("verdict.means")}</p>` : nothing}
-      <p>${sentence}</p>
-      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : t("verdict.then")}</p>
-      ${
-        witness.length
-          ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(witnessButton)}</ul>
-        <button class="button primary" id="verdict-go" type="button"
-          @click=${() => this.goTo(witness[0] ?? "")}>${t("verdict.go")}</button>`
-          : nothing
-      }`,
-      this.box,
-    );
-    if (isLive) this.noteVerdict(word, joinSentences([withPeriod(title), sentence]));
+    this.reason?.draw(verdict, view, title, isDespiteStale(word, view));
+    if (word === "violated") void this.loadReason();
+    if (view.isLive) void this.noteVerdict(verdict, title);
   }
 
-  /** Announce a new violation once. @param {VerdictState["word"]} word @param {string} text */
-  noteVerdict(word, text) {
+  /** Announce a new violation once. @param {VerdictState} verdict @param {string} title */
+  async noteVerdict(verdict, title) {
+    const { word } = verdict;
     const { room } = this.app.run;
     const isNew = word === "violated" && this.live.room === room && this.live.word !== "violated";
     this.live = { room, word };
     if (word === "violated" && !isNew) return;
     this.chip.classList.toggle("new", isNew);
-    if (isNew) announce(text);
-  }
-
-  /** Go to the moment at which the violating operation ended. @param {string} id */
-  goTo(id) {
-    const { app } = this;
-    const state = app.view && app.timeline.at("operation", id, app.view.at_us);
-    if (!state) return;
-    if (state.responded_us !== null) app.playhead.seek(state.responded_us);
-    this.select(id);
-    showRow("history")?.focus();
-  }
-
-  /** @param {string} id */
-  select(id) {
-    this.box.togglePopover(false);
-    showRow("history");
-    this.app.selection.select("operation", id);
-    this.app.redraw();
+    if (!isNew) return;
+    const reason = await this.loadReason();
+    announce(joinSentences([withPeriod(title), reason.sentenceOf(verdict, false)]));
   }
 }
