@@ -95,6 +95,11 @@ def _is_explained_by(phase: Phase, request: TimedRequest, before: Phase) -> bool
     return only_helps if request.result == "ok" else change.harms
 
 
+def is_detour(before: Conditions, during: Conditions, after: Conditions) -> bool:
+    """Return True if quorums only fail to overlap between two changes. Neither side may get those stale reads."""
+    return _overlap(during) < 1 <= min(_overlap(before), _overlap(after))
+
+
 def _overlap(conditions: Conditions) -> int:
     """Return how many nodes are in both quorums at least. The further that's below 1, the more reads are stale."""
     return conditions.w + (conditions.r or conditions.n) - conditions.n
@@ -110,11 +115,10 @@ def effect_of(phase: Phase) -> Effect | None:
         return None
 
     failures = _failures(writes, reads, _all_fail(writes, of_writes), _all_fail(reads, of_reads))
-    described = {"writes": [writes], "reads": [reads]}.get(failures, [writes, reads])
     obstacle = {"writes": of_writes, "reads": of_reads, "all": of_writes}.get(failures)
     return Effect(
         failures=failures,
-        outcome=_outcome(described),
+        outcome=_outcome(_described(phase, failures)),
         obstacle=obstacle,
         others_succeed=failures in ("writes", "reads") and writes.succeeded + reads.succeeded > 0,
         has_stale_reads=reads.stale > 0,
@@ -138,6 +142,10 @@ def _failures(
     return "none" if not unsuccessful else "one" if unsuccessful == 1 else "some"
 
 
+def _described(phase: Phase, failures: str) -> list[Counts]:
+    return {"writes": [phase.writes], "reads": [phase.reads]}.get(failures, [phase.writes, phase.reads])
+
+
 def _outcome(described: list[Counts]) -> Literal["fail", "unknown", "mixed"] | None:
     has_fail = any(counts.fail for counts in described)
     has_unknown = any(counts.unknown for counts in described)
@@ -150,11 +158,10 @@ def is_outage(effect: Effect | None) -> bool:
     return effect is not None and effect.failures in ("writes", "reads", "all")
 
 
-def is_refuted(effect: Effect, by: Effect | None) -> bool:
-    """Return True if an effect speaks of every request, and a later one shows an exception."""
-    if by is None:
-        return True
+def is_refuted(effect: Effect, phase: Phase) -> bool:
+    """Return True if an effect speaks of every request, and its phase has an exception by now."""
+    described = _described(phase, effect.failures)
     if is_outage(effect):
-        return (effect.failures, effect.outcome) != (by.failures, by.outcome)
+        return any(counts.succeeded for counts in described) or _outcome(described) != effect.outcome
     is_flawless = effect.failures == "none" and not effect.has_stale_reads
-    return is_flawless and (by.failures != "none" or by.has_stale_reads)
+    return is_flawless and any(counts.ok < counts.total for counts in described)

@@ -4,7 +4,7 @@ A copy is *fresh* if it has that write, or a newer one, even one that has failed
 write is newer if it began after that OK. If no client knew it when the OK one began, the higher version is newer.
 """
 
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.checks.copies import records_in
 from engine.cluster import has_siblings, protocol_of
@@ -13,18 +13,24 @@ from engine.model.operations import TOMBSTONE, writes
 from engine.model.values import Version
 
 
+class _Before(Struct, frozen=True):
+    """What there was when a write began: other writes in progress, and the highest version that a client knew."""
+
+    in_progress: frozenset[str]
+    highest_known: Version | None
+
+
 class _OkWrite(Struct, frozen=True):
     """A write that got OK.
 
     Attributes:
-        highest_known: The highest version that a client knew when it began. With a wrong clock, that's above its own.
         last_begun: The number of the latest write that had begun by its OK.
         may_vanish: Whether a node can be right to have no record, after a delete or a TTL.
     """
 
     id: str
     version: Version | None
-    highest_known: Version | None
+    before: _Before
     last_begun: int
     may_vanish: bool
 
@@ -36,29 +42,27 @@ class StaleCopies:
         self._last_ok: dict[str, _OkWrite] = {}
         # By key: the highest version that has been acknowledged or read.
         self._highest_known: dict[str, Version] = {}
-        # For each write in progress, what that was when it began.
-        self._in_progress: dict[str, Version | None] = {}
+        self._in_progress: dict[str, _Before] = {}
         self._last_begun = 0
 
     def observe(self, change: Change, state: OperationState, settings: ClusterState) -> bool:
         """Add a state of an operation. Return True if its key has a new last OK write."""
         if writes(state.type) and _number(change.id) > self._last_begun:
             self._last_begun = _number(change.id)
-            self._in_progress[change.id] = self._highest_known.get(state.key)
+            self._in_progress[change.id] = _Before(frozenset(self._in_progress), self._highest_known.get(state.key))
         if state.outcome == "ok" and state.version:
             self._highest_known[state.key] = max(state.version, self._highest_known.get(state.key, state.version))
         if state.outcome == "pending" or change.id not in self._in_progress:
             return False
 
-        highest_known = self._in_progress.pop(change.id)
+        before = self._in_progress.pop(change.id)
         if state.outcome != "ok" or not writes(state.effect.type):
             return False
         last = self._last_ok.get(state.key)
-        # This write ends after the last one, so no client knew it when that one began.
-        if last and not _is_as_new(change.id, state.version, structs.replace(last, highest_known=None), settings):
+        if last and not _is_as_new(change.id, state.version, last, settings):
             return False
         may_vanish = state.value == TOMBSTONE or bool(state.ttl_us)
-        self._last_ok[state.key] = _OkWrite(change.id, state.version, highest_known, self._last_begun, may_vanish)
+        self._last_ok[state.key] = _OkWrite(change.id, state.version, before, self._last_begun, may_vanish)
         return True
 
     def is_stale(self, key: str, record: RecordState | None, settings: ClusterState) -> bool:
@@ -80,7 +84,10 @@ def _is_as_new(write: str, version: Version | None, last: _OkWrite, settings: Cl
     # Neither version vectors nor the counters of two leaders have an order.
     if has_siblings(settings) or (protocol_of(settings).has_leader and version.writer != last.version.writer):
         return _number(write) > _number(last.id)
-    return version > max(last.version, last.highest_known or last.version)
+    was_in_progress = write in last.before.in_progress or _number(write) > _number(last.id)
+    # A write that has failed can arrive at any later time.
+    was_unknown = last.before.highest_known is None or version > last.before.highest_known
+    return (was_in_progress or was_unknown) and version > last.version
 
 
 def _number(operation: str) -> int:

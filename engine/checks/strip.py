@@ -7,7 +7,7 @@ from msgspec import Struct, structs
 
 from engine.checks import conditions
 from engine.checks.conditions import Difference, LiveConditions
-from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_outage, is_refuted, phase_of
+from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_detour, is_outage, is_refuted, phase_of
 from engine.checks.stale_copies import StaleCopies
 from engine.model.changes import (
     Change,
@@ -374,9 +374,13 @@ class _Strip:
     def _is_same_change(self, phase: Phase) -> bool:
         if phase.number == 1 and self._finished:
             return False  # No earlier phase could take over its requests.
+        if self.now_us == phase.changed_us:
+            return True
+        if phase.number > 1 and is_detour(self._phases[-2].conditions, phase.conditions, self._snapshot.conditions):
+            return False
         follows_quickly = self.now_us - phase.changed_us < ONE_CHANGE_BEATS * self._beat_us
         is_short = self.now_us - phase.from_us < ONE_CHANGE_BEATS_MAX * self._beat_us
-        return self.now_us == phase.changed_us or (follows_quickly and is_short)
+        return follows_quickly and is_short
 
     def _hold_headline(self) -> None:
         is_fast = isinstance(self.source, TrafficState) and self.source.pace == "fast"
@@ -386,11 +390,9 @@ class _Strip:
     def _follow_effect(self) -> None:
         phase = self._phases[-1]
         is_held = self.now_us < self._headline_until_us
-        if is_held and phase.effect is None:
+        if is_held and not (phase.effect and is_refuted(phase.effect, phase)):
             return
         effect = effect_of(phase)
-        if is_held and phase.effect and not is_refuted(phase.effect, effect):
-            return
         self._has_new_counts = False
         if effect == phase.effect:
             return

@@ -55,7 +55,12 @@ def _differences(before: dict[str, Any], after: dict[str, Any]) -> set[str]:
     return {name for name, value in after.items() if value != before.get(name)}
 
 
-def _overlapping(tallies: list[Tally], request: Request) -> list[Tally]:
+def _has_overlap(phase: Any) -> bool:
+    conditions = phase.conditions
+    return conditions.r is None or conditions.w + conditions.r > conditions.n
+
+
+def _during(tallies: list[Tally], request: Request) -> list[Tally]:
     """Return the phases or bars in which a request ran. A stale read begins with the write before it."""
     start_us = request.op.invoked_us
     if "stale" in request.results:
@@ -203,7 +208,9 @@ class StripJudge:
         previous = [*self._phases.values()][-1] if self._phases else None
         if name not in self._phases:
             self._phases[name] = Tally(phase, before=None if is_first else before)
-            if previous and self._beats_since(previous.state.from_us) < TOGETHER_BEATS and previous.before:
+            is_soon = previous and previous.before and self._beats_since(previous.state.from_us) < TOGETHER_BEATS
+            # Quorums that overlap mustn't get the stale reads of those in between.
+            if is_soon and not (_has_overlap(phase) and not _has_overlap(previous.state)):
                 yield "Two changes within 3 s have two phases"
             if phase.from_us != self.now_us:
                 yield "A phase doesn't begin with its change"
@@ -301,11 +308,11 @@ class StripJudge:
             tally.settled_us = max(from_us, *changes_us)
         yield from _miscounts("phase", phases, [(request, self._sides(request)) for request in self._ended])
         unmarked = [request for request in self._ended if request not in self._marked]
-        yield from _miscounts("bar", bars, [(request, _overlapping(bars, request)) for request in unmarked])
+        yield from _miscounts("bar", bars, [(request, _during(bars, request)) for request in unmarked])
 
     def _sides(self, request: Request) -> list[Tally]:
         """Return the phases that a request may count for: of those in which it ran, the ones that explain it."""
-        sides = _overlapping([*self._phases.values()], request)
+        sides = _during([*self._phases.values()], request)
         if len(sides) == 1 or any(side.touched - {"nodes", "network", "slow", "quorums"} for side in sides[1:]):
             return sides
         row = "reads" if request.is_read else "writes"

@@ -35,8 +35,11 @@ export const RESULTS = ["ok", "stale", "fail", "unknown"];
 export function stripAt(timeline, at_us) {
   const strip = timeline.at("strip", "strip", at_us);
   if (!strip) return null;
+  // A snapshot has another order than the run. That would decide between parts that begin together.
+  /** @template {"phase" | "mark" | "bar" | "cut" | "lane"} K @param {K} kind */
+  const byId = (kind) => timeline.all(kind, at_us).sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1));
   /** @template {"phase" | "bar" | "cut" | "lane"} K @param {K} kind */
-  const inTimeOrder = (kind) => byStart(timeline.all(kind, at_us).map(([, part]) => part));
+  const inTimeOrder = (kind) => byStart(byId(kind).map(([, part]) => part));
 
   const pieces = inTimeOrder("lane");
   const nodes = [...new Set(pieces.map(({ node }) => node))].sort(inOrder);
@@ -48,7 +51,7 @@ export function stripAt(timeline, at_us) {
     scales: strip.scales,
     findsStale: strip.finds_stale,
     phases: inTimeOrder("phase"),
-    marks: byStart(timeline.all("mark", at_us).map(([id, mark]) => ({ ...mark, id }))),
+    marks: byStart(byId("mark").map(([id, mark]) => ({ ...mark, id }))),
     bars: inTimeOrder("bar"),
     cuts: inTimeOrder("cut"),
     lanes,

@@ -155,6 +155,11 @@ def test_a_stale_read_between_two_moves_of_a_slider_does_not_count_for_quorums_t
     assert [phase.reads.stale for phase in run.phases] == [0, 1]
 
 
+def test_small_quorums_between_two_that_overlap_keep_their_stale_read() -> None:
+    run = Running(w=1, r=5, write_to="exact", read_from="exact").do(7_000, Configure(r=1), 10_000, Configure(w=5))
+    assert [phase.reads.stale for phase in run.do(15_000).phases] == [0, 1, 0]
+
+
 def test_a_read_that_misses_a_write_with_a_smaller_w_counts_for_that_w() -> None:
     run = Running(w=1, r=1).do(APART, 9_600, Configure(w=5), 15_000)
     assert [phase.reads.stale for phase in run.phases] == [2, 0]
@@ -206,6 +211,12 @@ def test_an_earlier_ok_write_with_a_higher_version_is_stale() -> None:
     assert run.lanes == ["stale"] * 5
 
 
+def test_a_wrong_timestamp_long_ago_does_not_decide_between_two_later_writes() -> None:
+    run = Running(versions="clock", w=1).do(Slow("n5", 50), Write("B", "x", "fig", timestamp_us=SECOND), 5_000)
+    run.do(Wipe("n1"), Write("A", "x", "kiwi"), 5_500, Write("B", "x", "peach"), 7_200)
+    assert (run.sim.get("record", "n1/x").value, run.lanes[0]) == ("peach", "fresh")
+
+
 def test_a_bar_says_for_how_long_each_node_was_stale() -> None:
     run = Running(w=1, r=1).do(APART, Traffic("fast"), 20_010, Traffic("steady"))
     (bar,) = run.all("bar")
@@ -223,6 +234,13 @@ def test_an_effect_waits_for_three_seconds() -> None:
     run = Running().do(7_400, *THREE_DOWN, 11_850)
     assert (run.phases[-1].reads, run.phases[-1].effect) == (Counts(fail=1), None)
     assert run.wait(1).phases[-1].effect.failures == "all"
+
+
+def test_an_outage_that_is_still_true_keeps_its_three_seconds() -> None:
+    run = Running(timeout_us=1_500).wait(6)
+    states = [(change.at_us, change.fields.effect) for change in run.changes if change.kind == "phase"]
+    first_us = {effect.failures: at_us for at_us, effect in reversed(states) if effect}
+    assert first_us["all"] - first_us["writes"] >= 4_500
 
 
 def test_a_read_that_outlasts_a_fast_forward_gets_a_mark_and_leaves_its_numbers_alone() -> None:

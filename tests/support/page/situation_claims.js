@@ -93,7 +93,7 @@ const CLAIMS = [
   ["(.*), and (some reads are stale|no read is stale)", both],
   ["((?:Every|No) \\w+ (?:fails|succeeds|gets an answer)): (.*)", both],
   ["Every request succeeds", (f) => f.all.ok && !f.all.stale && !unsuccessful(f.all)],
-  ["no read is stale|No stale read so far", (f) => f.cluster.datatype === "register" && f.reads.ok && !f.all.stale],
+  ["no read is stale|No stale read so far", (f) => f.cluster.datatype === "register" && !f.all.stale],
   ["Stale reads are only counted for plain values", (f) => f.cluster.datatype !== "register"],
   ["[Ss]ome reads are stale|They didn’t return the last OK write", (f) => f.reads.stale],
   ["A node answered before the last OK write had reached it", (f) => f.reads.stale && wasEarly(f)],
