@@ -188,7 +188,8 @@ class _Strip:
         self._has_new_counts = False
         self._in_progress: dict[str, _Counted] = {}
         self._finished: dict[str, _Counted] = {}
-        self._latest_write = "", now_us
+        # By key: the ID of the latest write, and when it began.
+        self._latest_writes: dict[str, tuple[str, Us]] = {}
         # The IDs of the parts that haven't ended.
         self._bar: str | None = None
         self._cut: str | None = None
@@ -439,7 +440,7 @@ class _Strip:
         if self._bar is None:
             self._show(operation, MarkState(counted.request.is_read, self.now_us))
         if not counted.request.is_read:
-            self._latest_write = operation, self.now_us
+            self._latest_writes[state.key] = operation, self.now_us
 
     def _follow_report(self, counted: _Counted, report: ReadReportState) -> None:
         if report.replied_us:
@@ -453,8 +454,7 @@ class _Strip:
         counted = self._finished[operation]
         self._uncount(counted)
         counted.request.result = "stale"
-        latest_write, began_us = self._latest_write
-        counted.request.missed_us = began_us if stale.write == latest_write else None
+        counted.request.missed_us = dict(self._latest_writes.values()).get(stale.write)
         self._count(counted)
         self._show_mark(operation, counted)
 

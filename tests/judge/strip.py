@@ -26,7 +26,7 @@ class Tally:
     Attributes:
         state: The last one that was shown.
         settled_us: When the last of the changes was that began it.
-        before: The circumstances before a phase, unless it's the first.
+        before: The circumstances before a phase, if they're known.
         touched: The subjects of a phase's changes.
         allows: The results that were possible at any time in a phase. ``finally_allows`` has those after its changes.
         least_us, most_us: How long each node was up with a stale copy during a bar.
@@ -206,15 +206,23 @@ class StripJudge:
         subjects = _differences(before, now)
         is_first = self.now_us == self._began_us
         previous = [*self._phases.values()][-1] if self._phases else None
+        # Commands in the same moment can also change the length of a beat, or go to the phase before.
+        has_same_beat = self.strip.scales[-1].from_us < self.now_us
+        is_only_change = sum(state.changed_us == self.now_us for state in self.shown["phase"].values()) == 1
         if name not in self._phases:
-            self._phases[name] = Tally(phase, before=None if is_first else before)
-            is_soon = previous and previous.before and self._beats_since(previous.state.from_us) < TOGETHER_BEATS
+            self._phases[name] = Tally(phase, before=before if is_only_change and not is_first else None)
+            is_soon = (
+                has_same_beat
+                and previous
+                and previous.before
+                and self._beats_since(previous.state.from_us) < TOGETHER_BEATS
+            )
             # Quorums that overlap mustn't get the stale reads of those in between.
             if is_soon and not (_has_overlap(phase) and not _has_overlap(previous.state)):
                 yield "Two changes within 3 s have two phases"
             if phase.from_us != self.now_us:
                 yield "A phase doesn't begin with its change"
-        elif subjects and previous and self._beats_since(previous.state.changed_us) > TOGETHER_BEATS:
+        elif subjects and has_same_beat and previous and self._beats_since(previous.state.changed_us) > TOGETHER_BEATS:
             yield f"A change of {sorted(subjects)} has no phase"
         if is_first:
             return

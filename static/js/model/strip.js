@@ -37,7 +37,7 @@ export function stripAt(timeline, at_us) {
   if (!strip) return null;
   // A snapshot has another order than the run. That would decide between parts that begin together.
   /** @template {"phase" | "mark" | "bar" | "cut" | "lane"} K @param {K} kind */
-  const byId = (kind) => timeline.all(kind, at_us).sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1));
+  const byId = (kind) => timeline.all(kind, at_us).sort(([a], [b]) => inOrder(a, b));
   /** @template {"phase" | "bar" | "cut" | "lane"} K @param {K} kind */
   const inTimeOrder = (kind) => byStart(byId(kind).map(([, part]) => part));
 

@@ -16,6 +16,7 @@ from engine.model.commands import (
     Hold,
     Link,
     Partition,
+    Read,
     Release,
     RemoveNode,
     RestartAll,
@@ -165,6 +166,11 @@ def test_a_read_that_misses_a_write_with_a_smaller_w_counts_for_that_w() -> None
     assert [phase.reads.stale for phase in run.phases] == [2, 0]
 
 
+def test_a_write_of_another_key_does_not_hide_which_w_a_read_has_missed() -> None:
+    run = Running(w=1, r=1).do(APART, 9_600, Configure(w=5), Write("A", "y", "fig"), Read("B", "x"), 12_000)
+    assert [phase.reads.stale for phase in run.phases] == [2, 0]
+
+
 def test_a_stale_read_counts_for_a_smaller_r_even_if_a_fault_has_ended_with_it() -> None:
     run = Running(w=1, r=4).do(APART, Slow("n5", 2), 9_600, Slow("n5", 1), Configure(r=1), 15_000)
     assert [phase.reads.stale for phase in run.phases] == [1, 1]
@@ -223,6 +229,11 @@ def test_a_bar_says_for_how_long_each_node_was_stale() -> None:
     assert bar.stale_percent == dict.fromkeys(("n2", "n3", "n4", "n5"), 90)
 
 
+def test_a_bar_adds_up_the_times_for_which_a_node_was_stale() -> None:
+    run = Running(w=1, r=1).do(Slow("n5", 5), Traffic("fast"), 30_000, Traffic("steady"))
+    assert run.all("bar")[0].stale_percent == {"n5": 40}
+
+
 def test_a_workload_with_several_keys_shows_the_first() -> None:
     assert Running(first=Workload(1_000, keys=3)).all("strip")[0].key == "k1"
 
@@ -234,6 +245,22 @@ def test_an_effect_waits_for_three_seconds() -> None:
     run = Running().do(7_400, *THREE_DOWN, 11_850)
     assert (run.phases[-1].reads, run.phases[-1].effect) == (Counts(fail=1), None)
     assert run.wait(1).phases[-1].effect.failures == "all"
+
+
+def test_the_start_has_its_three_seconds() -> None:
+    run = Running(w=1, r=1).do(APART, 4_499)
+    assert (run.phases[0].reads.stale, run.phases[0].effect) == (1, None)
+
+
+def test_an_effect_that_stays_the_same_does_not_hold_up_the_next() -> None:
+    run = Running(w=1, r=1, timeout_us=3_000).do(APART, 15_100)
+    run.do(*map(Drop, in_flight(run, "put_request")), 18_001)
+    assert run.phases[0].effect.failures == "one"
+
+
+def test_a_few_reads_are_no_sample() -> None:
+    run = Running().do(Traffic("fast")).wait(9).do(Traffic("steady"))
+    assert run.phases[0].effect.sample is None
 
 
 def test_an_outage_that_is_still_true_keeps_its_three_seconds() -> None:

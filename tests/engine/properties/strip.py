@@ -1,9 +1,11 @@
 """Compare the strips of random runs with the second judge, and with the same runs in other slices."""
 
 import random
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import groupby
+from operator import itemgetter
 
 from engine import ENGINE_VERSION, Refused
 from engine.checks.read_reports import LiveReadReports
@@ -64,16 +66,20 @@ def _parts(changes: list[Change]) -> list[Change]:
     return [change for change in changes if change.kind in PARTS]
 
 
-def _results(parts: list[Change]) -> dict[object, object]:
+def _results(parts: list[Change]) -> tuple[object, ...]:
     """Return the states that each moment leaves. Within a moment, a slice can end between two commands."""
-    results: dict[object, object] = {}
+    states: dict[object, object] = {}
+    lanes: dict[str, dict[int, object]] = defaultdict(dict)
     for change in parts:
         state = change.fields
-        if isinstance(state, LaneState | CutState):
-            results[change.at_us, change.kind, state.from_us, getattr(state, "node", "")] = state
+        if isinstance(state, LaneState):
+            lanes[state.node][state.from_us] = state.status, state.copy
         elif state:
-            results[change.at_us, change.kind, state.from_us if isinstance(state, BarState) else change.id] = state
-    return results
+            name = state.from_us if isinstance(state, BarState | CutState) else change.id
+            states[change.at_us, change.kind, name] = state
+    # A node that restarts and crashes in the same moment may have two pieces that look the same.
+    looks = {node: [next(same) for _, same in groupby(lane.items(), itemgetter(1))] for node, lane in lanes.items()}
+    return states, looks
 
 
 def _differences(run: TrafficRun, replay: RoomReplay) -> Iterator[str]:

@@ -48,7 +48,7 @@ function names(text, ids) {
 }
 
 /** Return true if the writes or the reads that fail need this many nodes. A write may first have to ask for versions. */
-const needs = ({ cluster, r }, count) => [cluster.w, r].includes(Number(count));
+const needs = ({ cluster, r }, count) => [cluster.w, cluster.r, r].includes(Number(count));
 
 /** Return how many of the nodes that can answer a client reaches: by itself, or through the best coordinator. */
 function reachOf({ cluster, helpers, nodes, leader, reached }, client) {
