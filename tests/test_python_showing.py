@@ -245,3 +245,12 @@ def test_a_wrong_option_is_named(tmp_path: Path, options: dict, message: str) ->
     with pytest.raises(qs.Refused, match=message):
         stale_read().save_html(tmp_path / "run.html", **options)
     assert not list(tmp_path.iterdir())
+
+
+def test_only_a_notebooks_run_with_a_strip_has_its_code_and_words() -> None:
+    sim = qs.Simulation()
+    sim.apply(qs.Traffic("steady"))
+    sim.run_until(20 * qs.MS)
+    running, plain = content_of(sim), content_of(stale_read())
+    assert "strip-side" in running["script"] and "strip-side" not in plain["script"]
+    assert "situation.stale" in running["boot"]["words"].keys() - plain["boot"]["words"].keys()

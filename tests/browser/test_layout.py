@@ -420,6 +420,25 @@ def test_an_embed(visitor: Visitor, name: str) -> None:
     visitor.check(has_messages=name != "spacetime")
 
 
+@each(["essay", "embed"], sample=None)
+def test_a_cluster_that_runs_without_a_room(visitor: Visitor, name: str) -> None:
+    if name == "embed":
+        page = visitor.open("embed#scenario=five-nodes&running&controls=crash+w+r+running+fast")
+        selector = "#embed"
+        page.locator(".strip svg").wait_for()
+        page.locator(selector).evaluate("root => root.quorumscope.playhead.seek(100_000)")
+    else:
+        page = visitor.open("")
+        selector = "[data-figure=running]"
+        # In smaller windows, it has no stage.
+        visitor.survey.sizes = WINDOWS[:3]
+        page.locator(selector).scroll_into_view_if_needed()
+        page.locator(f"{selector} .figure-buttons button").click()
+    page.locator(".strip svg").first.wait_for()
+    visitor.survey.measure(page, name, selector)
+    visitor.check(has_messages=False)
+
+
 @pytest.mark.usefixtures("built_lab")
 @each(["write-to-all"], sample=None)
 def test_the_labs_player(visitor: Visitor, name: str) -> None:
