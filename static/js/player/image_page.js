@@ -16,7 +16,8 @@
  */
 import { padded, resized, row, withText } from "../draw/export/figure.js";
 import { animation } from "../draw/export/gif.js";
-import { OffscreenStage, raster, STAGE_SIZE, spacetimePicture } from "../draw/export/pictures.js";
+import { raster, spacetimePicture } from "../draw/export/pictures.js";
+import { OffscreenStage, STAGE_SIZE } from "../draw/export/stage.js";
 import { useProtocols } from "../lib/protocols.js";
 import { t, useWords, withClientNames } from "../lib/words.js";
 import { captionOf } from "../model/caption.js";

@@ -36,7 +36,7 @@ export class ImageDownloads {
 
   /** Return the stage as it looks now, with its caption. */
   async stagePicture() {
-    const { OffscreenStage, STAGE_SIZE } = await import("../draw/export/pictures.js");
+    const { OffscreenStage, STAGE_SIZE } = await import("../draw/export/stage.js");
     const { timeline, key, selection, playhead } = this.app;
     const offscreen = new OffscreenStage(timeline, key, STAGE_SIZE, selection);
     const picture = offscreen.at(playhead.now(), false);

@@ -9,9 +9,8 @@ import { viewOf } from "../../support/page/screen.js";
 const { padded, resized, row, withText } = await import("../../../static/js/draw/export/figure.js");
 const { animation, gif } = await import("../../../static/js/draw/export/gif.js");
 const { EM, outlineOf } = await import("../../../static/js/draw/export/glyphs.js");
-const { OffscreenStage, raster, STAGE_SIZE, save, spacetimePicture } = await import(
-  "../../../static/js/draw/export/pictures.js"
-);
+const { OffscreenStage, STAGE_SIZE } = await import("../../../static/js/draw/export/stage.js");
+const { raster, save, spacetimePicture } = await import("../../../static/js/draw/export/pictures.js");
 const { portableCopy, serialized } = await import("../../../static/js/draw/export/portable.js");
 
 /** Return the portable copy of some SVG. */

@@ -8,7 +8,8 @@
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
 import { Selection } from "../../model/selection.js";
-import { OffscreenStage, raster } from "./pictures.js";
+import { raster } from "./pictures.js";
+import { OffscreenStage } from "./stage.js";
 
 const FRAMES_PER_S = 15;
 const SIZE = { width: 720, height: 420 };

@@ -3,22 +3,15 @@
  *
  * @import { Caption } from "../../model/caption_parts.js"
  * @import { Shown } from "../../model/picture_types.js"
- * @import { Selection } from "../../model/selection.js"
- * @import { Timeline } from "../../model/timeline.js"
  */
 import { download } from "../../lib/dom.js";
 import { loadStyles } from "../../lib/styles.js";
 import { captionOf, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
-import { hasBars, sceneAt, stillBefore } from "../../model/scene.js";
-import { captionOfSide, loadSituations } from "../../model/side_caption.js";
-import { stripAt } from "../../model/strip.js";
 import { fitted, shortened, wrap } from "../labels.js";
 import { violationCaption } from "../spacetime/violation.js";
-import { loadMarks, Stage } from "../stage.js";
 import { mark, set } from "../svg.js";
 import { portableCopy, serialized } from "./portable.js";
-import { drawStripIn, STRIP_HEIGHT } from "./strip.js";
 
 /** The height of a caption: a headline and two lines. It's fixed, because all frames of a GIF have the same size. */
 const CAPTION = 84;
@@ -28,12 +21,7 @@ const MARGIN = 12;
 const MESSAGES_MAX = 150;
 
 // An export draws each picture only once.
-await Promise.all([
-  loadMarks(),
-  loadSituations(),
-  loadStyles("strip"),
-  document.fonts?.load("1em Inter").catch(() => {}),
-]);
+await document.fonts?.load("1em Inter").catch(() => {});
 
 /** @typedef {{ text: string, width: number, height: number }} SvgImage */
 
@@ -41,19 +29,19 @@ await Promise.all([
  * Return the drawing as it looks now, with its background.
  * @param {SVGSVGElement} svg a drawing in the page
  * @param {Caption} caption
- * @param {SVGSVGElement | null} [strip] goes below it
+ * @param {{ svg: SVGSVGElement, height: number } | null} [below] another drawing
  * @returns {SvgImage}
  */
-function standalone(svg, caption, strip = null) {
+export function standalone(svg, caption, below = null) {
   const drawing = svg.viewBox.baseVal;
-  const [width, height] = [drawing.width, CAPTION + drawing.height + (strip ? STRIP_HEIGHT : 0)].map(Math.round);
+  const [width, height] = [drawing.width, CAPTION + drawing.height + (below?.height ?? 0)].map(Math.round);
   const backdrop = mark("g");
   backdrop.append(filled(mark("rect", { y: -CAPTION, width, height }), "--surface"), ...captionLines(caption, width));
   // Only what's in the page has colors and positions to copy.
   svg.prepend(backdrop);
   const copy = portableCopy(svg);
   backdrop.remove();
-  if (strip) copy.append(placed(portableCopy(strip), drawing.height));
+  if (below) copy.append(placed(portableCopy(below.svg), drawing.height));
   copy.prepend(mark("title", {}, headlineText(caption)), mark("desc", {}, caption.detail));
   set(copy, { width, height, viewBox: `0 ${-CAPTION} ${width} ${height}` });
   return { text: serialized(copy), width, height };
@@ -115,7 +103,7 @@ function png(canvas) {
 }
 
 /** @param {string} className the CSS class of the drawing @param {{ width: number, height: number }} [size] */
-function offscreenBox(className, size) {
+export function offscreenBox(className, size) {
   const box = document.createElement("div");
   box.className = `${className} offscreen`;
   if (size) Object.assign(box.style, { width: `${size.width}px`, height: `${size.height}px` });
@@ -123,60 +111,6 @@ function offscreenBox(className, size) {
   box.inert = true;
   document.body.append(box);
   return box;
-}
-
-/** The size of the stage in a picture, whatever the size of the screen. */
-export const STAGE_SIZE = { width: 940, height: 500 };
-
-/** A stage for pictures of any moment of a run. */
-export class OffscreenStage {
-  /**
-   * @param {Timeline} timeline
-   * @param {string} key
-   * @param {{ width: number, height: number }} size
-   * @param {Selection} selection
-   */
-  constructor(timeline, key, size, selection) {
-    this.timeline = timeline;
-    this.key = key;
-    this.selection = selection;
-    this.box = offscreenBox("stage", size);
-    this.stage = new Stage(this.box, null);
-    this.stripBox = offscreenBox("strip");
-    this.keepsRoomForStrip = false;
-  }
-
-  /** If some frames of an animation have a strip, give all of them its height. @param {{ at_us: number }[]} frames */
-  keepRoomForStrip(frames) {
-    this.keepsRoomForStrip = frames.some(({ at_us }) => this.timeline.at("strip", "strip", at_us));
-  }
-
-  /** @param {number} at_us @param {boolean} isMoving @returns {Shown} */
-  shownAt(at_us, isMoving) {
-    const { timeline, selection } = this;
-    const scene = sceneAt(timeline, at_us, this.key);
-    if (!scene) throw new Error("nothing to draw");
-    return { scene, timeline, at_us, isMoving, selection };
-  }
-
-  /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
-  at(at_us, isMoving) {
-    const { timeline } = this;
-    const isRushing = isMoving && hasBars(timeline, at_us);
-    const shown = this.shownAt(isRushing ? stillBefore(timeline, at_us) : at_us, isMoving);
-    this.stage.draw(shown);
-    this.stage.move(shown);
-    const svg = /** @type {SVGSVGElement} */ (this.box.querySelector("svg"));
-    const strip = stripAt(timeline, at_us);
-    const hasStrip = strip !== null || this.keepsRoomForStrip;
-    const stripSvg = hasStrip ? drawStripIn(this.stripBox, strip, timeline, svg.viewBox.baseVal.width) : null;
-    return standalone(svg, captionOfSide(shown), stripSvg);
-  }
-
-  close() {
-    this.box.remove();
-    this.stripBox.remove();
-  }
 }
 
 /** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<SvgImage>} */
