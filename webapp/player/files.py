@@ -84,7 +84,7 @@ def _files(*, is_full: bool) -> _Files:
     script = _source(bundles / f"js/player/{page}_page.js")
     styles = _source(bundles / "css/standalone.css")
     if is_full:
-        styles += _source(bundles / "css/console.css")
+        styles += _source(bundles / "css/console.css") + _source(bundles / "css/strip.css")
 
     def inlined(font_face: re.Match[str]) -> str:
         url = font_face[1]

@@ -248,9 +248,9 @@ def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(ser
 
 def test_a_page_starts_without_the_words_of_its_lazy_parts(server: Server) -> None:
     words = first_words_in(server, "/sandbox")
-    assert {code for code in ENGLISH.words if code.startswith(("note.", "check."))} <= words.keys()
+    assert {code for code in ENGLISH.words if code.startswith(("note.", "caption."))} <= words.keys()
     assert "staleness.stopped" not in words
-    assert not [code for code in words if code.startswith(("terminal.", "console."))]
+    assert not [code for code in words if code.startswith(("terminal.", "console.", "check.", "situation."))]
     assert first_words_in(server, "/") == words_in(server, "/")
 
 
