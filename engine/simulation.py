@@ -270,6 +270,10 @@ class Simulation:
         """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
         return self._journal.world.get(kind, entity)
 
+    def has_operation(self, operation: str) -> bool:
+        """Return True if an operation is among the latest ones, which a snapshot has."""
+        return self._journal.world.has_operation(operation)
+
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key: its replicas."""
         return self._cluster.topology.placements[0].replicas(key)
@@ -300,6 +304,7 @@ class Simulation:
     def tidy(self) -> None:
         """Free some memory, at the price of slower snapshots. That changes nothing in the run."""
         self._cluster.tidy()
+        self._streams.tidy()
         self._journal.world.pack()
 
     @property

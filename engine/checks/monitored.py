@@ -90,6 +90,7 @@ class MonitoredCluster:
         )
         for check in (self._reads, self._sessions, self._verdict, self._guarantees):
             check.forget(needed)
+        self._reads.keep_findings(simulation.has_operation)
         self.forgot_at = simulation.operation_count
         self._kept_count = len(parts) + OBJECTS_PER_WRITE * self._reads.write_count
 
@@ -122,7 +123,7 @@ class MonitoredCluster:
     def present(self) -> list[Change]:
         """Return the latest version of every existing entity."""
         self._gather()
-        reads = [read for read in self._reads.present() if self.simulation.get("operation", read.id)]
+        reads = [read for read in self._reads.present() if self.simulation.has_operation(read.id)]
         entities = [*self.simulation.snapshot(), *reads, *self._sessions.present(), *self._guarantees.present()]
         if verdict := self._verdict.present():
             entities.append(verdict)

@@ -5,6 +5,7 @@ and why a node replied without one.
 """
 
 from collections import defaultdict, deque
+from collections.abc import Callable
 
 from msgspec import UNSET, Struct, structs
 
@@ -121,7 +122,11 @@ class LiveReadReports:
         for write_id in self._writes.entries.keys() - needed.operations:
             self._forget_write(write_id)
         self._stale_reads.forget(needed)
-        self._latest = deque(packed(self._latest), self._latest.maxlen)
+
+    def keep_findings(self, is_shown: Callable[[str], bool]) -> None:
+        """Compress what ``present`` returns, and drop that of the operations which a late viewer no longer gets."""
+        shown = [finding for finding in self._latest if is_shown(unpacked(finding).id)]
+        self._latest = deque(packed(shown), self._latest.maxlen)
 
     def _observe_operation(self, operation_id: str, state: OperationState) -> None:
         if state.outcome == "pending" and operation_id not in self._in_progress:

@@ -45,9 +45,6 @@ HEADLINE_BEATS = 0.6
 ONE_CHANGE_BEATS = 0.6
 ONE_CHANGE_BEATS_MAX = 1.5
 
-# A finished request is remembered for a while, because a later change or verdict can make it count differently.
-REQUESTS_KEPT = 100
-
 _NOT_YET_REACHED = ("not_stored", "in_flight", "down", "lost", "hint")
 
 Source: TypeAlias = TrafficState | WorkloadState
@@ -373,7 +370,7 @@ class _Strip:
                 self._count(counted)
 
     def _is_same_change(self, phase: Phase) -> bool:
-        if phase.number == 1 and self._finished:
+        if phase.number == 1 and phase.writes.total + phase.reads.total > 0:
             return False  # No earlier phase could take over its requests.
         if self.now_us == phase.changed_us:
             return True
@@ -431,11 +428,21 @@ class _Strip:
         self._show_mark(operation, counted)
         if counted.first_bar is None:
             self._end("mark", operation)
-        if len(self._finished) > REQUESTS_KEPT:
-            del self._finished[next(iter(self._finished))]
+
+    def _forget_old_requests(self) -> None:
+        """Keep those that may still count differently: after a quick change, or if a write that excuses them fails."""
+        in_progress = (counted.request for counted in self._in_progress.values())
+        first_write_us = next((request.from_us for request in in_progress if not request.is_read), self.now_us)
+        since_us = min(first_write_us, self.now_us - ONE_CHANGE_BEATS_MAX * self._beat_us)
+        while self._finished:
+            oldest = next(iter(self._finished))
+            if self._finished[oldest].request.to_us >= since_us:
+                return
+            del self._finished[oldest]
 
     def _begin_request(self, operation: str, state: OperationState) -> None:
         self._forget_old_parts()
+        self._forget_old_requests()
         counted = self._in_progress[operation] = _Counted(TimedRequest(reads(state.type), self.now_us), self._bar)
         if self._bar is None:
             self._show(operation, MarkState(counted.request.is_read, self.now_us))

@@ -24,6 +24,9 @@ from engine.model.units import Us
 
 OPERATIONS_KEPT = 100
 NOTES_KEPT = 200
+# While there's traffic, the strip tells a late viewer what has happened, and a server holds many such runs for hours.
+OPERATIONS_KEPT_WITH_TRAFFIC = 12
+NOTES_KEPT_WITH_TRAFFIC = 24
 
 # Number of bytes to hash at a time.
 BLOCK = 4096
@@ -64,6 +67,7 @@ class World:
         self._operations: dict[str, _Stored] = {}
         # The number of finished operations. If it is 0, there is nothing to forget, even with hundreds of pending ones.
         self._ended = 0
+        self._operations_kept = OPERATIONS_KEPT
         self.notes: deque[_Stored] = deque(maxlen=NOTES_KEPT)
 
     def record(self, change: Change) -> None:
@@ -84,12 +88,25 @@ class World:
             if state.outcome != "pending":
                 self._ended += 1
             self._operations[change.id] = change
-            if self._ended and len(self._operations) > OPERATIONS_KEPT:
+            if self._ended and len(self._operations) > self._operations_kept:
                 self._forget_oldest_operation()
+        elif change.kind == "traffic":
+            self._follow_traffic(change)
         elif state is None:
             self._entities.pop((change.kind, change.id), None)
         elif type(state) is not CoordinationState or state.operation in self._operations:
             self._entities[change.kind, change.id] = change
+
+    def _follow_traffic(self, change: Change) -> None:
+        is_on = change.fields is not None
+        if is_on:
+            self._entities[change.kind, change.id] = change
+        else:
+            del self._entities[change.kind, change.id]
+        self.notes = deque(self.notes, NOTES_KEPT_WITH_TRAFFIC if is_on else NOTES_KEPT)
+        self._operations_kept = OPERATIONS_KEPT_WITH_TRAFFIC if is_on else OPERATIONS_KEPT
+        while self._ended and len(self._operations) > self._operations_kept:
+            self._forget_oldest_operation()
 
     def add_answer(self, change: Change, answer: AnswerState) -> Change | None:
         """Apply the change of an answer. Return the new version of its entity, or None if that is forgotten."""
@@ -130,11 +147,14 @@ class World:
 
     def pack(self) -> None:
         """Compress the notes, and the operations that have ended, with their coordinators' views."""
-        self.notes = deque(packed(self.notes), NOTES_KEPT)
+        self.notes = deque(packed(self.notes), self.notes.maxlen)
         ended = {name: change for name, change in self._operations.items() if _has_ended(change)}
         self._operations.update(zip(ended, packed(ended.values()), strict=True))
         views = {entity: change for entity, change in self._entities.items() if entity[0] == "coordination"}
         self._entities.update(zip(views, packed(views.values()), strict=True))
+
+    def has_operation(self, operation: str) -> bool:
+        return operation in self._operations
 
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, or None if it doesn't exist."""

@@ -22,14 +22,15 @@ class Streams:
 
     def __init__(self, seed: int) -> None:
         self.seed = seed
-        self._blocks_drawn: dict[tuple[str, ...], int] = {}
+        # How many numbers each stream has given, or has ready.
+        self._drawn: dict[tuple[str, ...], int] = {}
         # Each link has its own streams, and an array takes a third of the memory of a list.
         self._ready: dict[tuple[str, ...], array[float]] = {}
 
     @property
     def count(self) -> int:
         """How many streams were used."""
-        return len(self._ready)
+        return len(self._drawn)
 
     def uniform(self, name: tuple[str, ...]) -> float:
         """Return the stream's next number."""
@@ -68,14 +69,18 @@ class Streams:
 
     def positions(self) -> list[tuple[tuple[str, ...], int]]:
         """Return the name of each stream that was used, and how many numbers it has given."""
-        return [
-            (name, self._blocks_drawn[name] * _NUMBERS_PER_BLOCK - len(ready)) for name, ready in self._ready.items()
-        ]
+        return [(name, drawn - len(self._ready.get(name, ()))) for name, drawn in self._drawn.items()]
+
+    def tidy(self) -> None:
+        """Free the numbers that are ready. They're computed again when they're needed."""
+        self._drawn = dict(self.positions())
+        self._ready = {}
 
     def _draw_block(self, name: tuple[str, ...]) -> "array[float]":
-        block = self._blocks_drawn.get(name, 0)
-        self._blocks_drawn[name] = block + 1
-        return array("d", self._numbers(name, block))
+        """Return the rest of a stream's current block. Its numbers are taken from the end."""
+        block, taken = divmod(self._drawn.get(name, 0), _NUMBERS_PER_BLOCK)
+        self._drawn[name] = (block + 1) * _NUMBERS_PER_BLOCK
+        return array("d", self._numbers(name, block)[: _NUMBERS_PER_BLOCK - taken])
 
     def _numbers(self, name: tuple[str, ...], block: int) -> list[float]:
         text = "\x1f".join((str(self.seed), *name, str(block)))

@@ -53,3 +53,13 @@ def test_streams_are_uniform_and_independent() -> None:
         mixed.append(alone.uniform(("one",)))
         alone.uniform(("two",))
     assert mixed == numbers[:100]
+
+
+def test_streams_give_the_same_numbers_whenever_they_are_tidied() -> None:
+    untouched, tidied = Streams(7), Streams(7)
+    for count in range(150):
+        for _ in range(count % 7):
+            assert tidied.uniform(("one",)) == untouched.uniform(("one",))
+            assert tidied.pair(("two",)) == untouched.pair(("two",))
+        tidied.tidy()
+        assert tidied.positions() == untouched.positions()

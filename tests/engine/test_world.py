@@ -7,11 +7,12 @@ import pytest
 from msgspec import UNSET, json
 
 from engine import SCENARIOS, Simulation
-from engine.kernel.journal import OPERATIONS_KEPT, Journal
-from engine.model.changes import ClusterState, OperationState
-from engine.model.commands import AddClient, Read, Write
+from engine.kernel.journal import OPERATIONS_KEPT, OPERATIONS_KEPT_WITH_TRAFFIC, Journal
+from engine.model.changes import ClusterState, OperationState, operations_in
+from engine.model.commands import AddClient, Read, Traffic, Write
 from engine.model.outcomes import Refused
 from tests.support.engine import story_of
+from tests.support.running import Running
 
 
 def retained(sim: Simulation) -> dict[str, str]:
@@ -72,3 +73,12 @@ def test_the_changes_of_a_write_grow_in_step_with_the_nodes(strategy: str) -> No
         return len(json.encode(story.sim.take_changes()))
 
     assert size(50) < 2.1 * size(25)
+
+
+def test_a_snapshot_has_fewer_operations_only_while_there_is_traffic() -> None:
+    run = Running().wait(OPERATIONS_KEPT)
+    assert [*retained(run.sim)] == [*operations_in(run.changes)][-OPERATIONS_KEPT_WITH_TRAFFIC:]
+    run.do(Traffic(pace="off"))
+    for _ in range(OPERATIONS_KEPT):
+        run.do(Read("A", "x")).wait(1)
+    assert len(retained(run.sim)) == OPERATIONS_KEPT
