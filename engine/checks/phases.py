@@ -49,7 +49,7 @@ class Phase(Struct, eq=False):
     effect: Effect | None = None
     # Whether each of its stale reads got a reply from a node that the write hadn't reached yet.
     were_early: bool = True
-    # The reads of its last fast-forward.
+    # The reads of its last fast-forward, if there were enough.
     sample: Counts | None = None
 
     def state(self) -> PhaseState:
@@ -72,7 +72,7 @@ def phase_of(request: TimedRequest, phases: Sequence[Phase]) -> Phase:
     """Return the phase that a finished request counts for. The phases are in order."""
     chosen = phases[0]
     for phase in phases[1:]:
-        if phase.from_us < request.to_us and _is_explained_by(phase, request, before=chosen):
+        if phase.from_us <= request.to_us and _is_explained_by(phase, request, before=chosen):
             chosen = phase
     return chosen
 
@@ -123,7 +123,7 @@ def effect_of(phase: Phase) -> Effect | None:
         others_succeed=failures in ("writes", "reads") and writes.succeeded + reads.succeeded > 0,
         has_stale_reads=reads.stale > 0,
         was_early=reads.stale > 0 and phase.were_early,
-        sample=phase.sample if phase.sample and phase.sample.total >= SAMPLE_MIN else None,
+        sample=phase.sample,
     )
 
 

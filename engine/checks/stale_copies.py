@@ -14,9 +14,9 @@ from engine.model.values import Version
 
 
 class _Before(Struct, frozen=True):
-    """What there was when a write began: other writes in progress, and the highest version that a client knew."""
+    """What there was when a write began: unread writes in progress, and the highest known version."""
 
-    in_progress: frozenset[str]
+    unread: frozenset[str]
     highest_known: Version | None
 
 
@@ -43,23 +43,29 @@ class StaleCopies:
         # By key: the highest version that has been acknowledged or read.
         self._highest_known: dict[str, Version] = {}
         self._in_progress: dict[str, _Before] = {}
+        # Those of them that no read has returned.
+        self._unread: set[str] = set()
         self._last_begun = 0
 
     def observe(self, change: Change, state: OperationState, settings: ClusterState) -> bool:
         """Add a state of an operation. Return True if its key has a new last OK write."""
         if writes(state.type) and _number(change.id) > self._last_begun:
             self._last_begun = _number(change.id)
-            self._in_progress[change.id] = _Before(frozenset(self._in_progress), self._highest_known.get(state.key))
+            self._in_progress[change.id] = _Before(frozenset(self._unread), self._highest_known.get(state.key))
+            self._unread.add(change.id)
         if state.outcome == "ok" and state.version:
+            self._unread.discard(state.write or "")
             self._highest_known[state.key] = max(state.version, self._highest_known.get(state.key, state.version))
         if state.outcome == "pending" or change.id not in self._in_progress:
             return False
 
         before = self._in_progress.pop(change.id)
+        self._unread.discard(change.id)
         if state.outcome != "ok" or not writes(state.effect.type):
             return False
         last = self._last_ok.get(state.key)
-        if last and not _is_as_new(change.id, state.version, last, settings):
+        follows_last = last and _number(change.id) > _number(last.id) and last.id not in before.unread
+        if last and not follows_last and not _is_as_new(change.id, state.version, last, settings):
             return False
         may_vanish = state.value == TOMBSTONE or bool(state.ttl_us)
         self._last_ok[state.key] = _OkWrite(change.id, state.version, before, self._last_begun, may_vanish)
@@ -84,10 +90,10 @@ def _is_as_new(write: str, version: Version | None, last: _OkWrite, settings: Cl
     # Neither version vectors nor the counters of two leaders have an order.
     if has_siblings(settings) or (protocol_of(settings).has_leader and version.writer != last.version.writer):
         return _number(write) > _number(last.id)
-    was_in_progress = write in last.before.in_progress or _number(write) > _number(last.id)
+    was_concurrent = write in last.before.unread or _number(write) > _number(last.id)
     # A write that has failed can arrive at any later time.
     was_unknown = last.before.highest_known is None or version > last.before.highest_known
-    return (was_in_progress or was_unknown) and version > last.version
+    return (was_concurrent or was_unknown) and version > last.version
 
 
 def _number(operation: str) -> int:

@@ -7,7 +7,17 @@ from msgspec import Struct, structs
 
 from engine.checks import conditions
 from engine.checks.conditions import Difference, LiveConditions
-from engine.checks.phases import Phase, TimedRequest, added, effect_of, is_detour, is_outage, is_refuted, phase_of
+from engine.checks.phases import (
+    SAMPLE_MIN,
+    Phase,
+    TimedRequest,
+    added,
+    effect_of,
+    is_detour,
+    is_outage,
+    is_refuted,
+    phase_of,
+)
 from engine.checks.stale_copies import StaleCopies
 from engine.model.changes import (
     Change,
@@ -313,14 +323,15 @@ class _Strip:
             counted.first_bar = None
             self._show(operation, MarkState(counted.request.is_read, counted.request.from_us))
         phase = self._phases[-1]
-        phase.sample = self._get("bar", self._bars[phase.number]).reads
-        has_other_headline = phase.changed_us > began_us or is_outage(phase.effect)
-        left_us = max(0, self._headline_until_us - self.now_us) if has_other_headline else 0
-        self._headline_until_us = self.now_us + left_us // FAST_SPEEDUP
+        reads = self._get("bar", self._bars[phase.number]).reads
+        phase.sample = reads if reads.total >= SAMPLE_MIN else None
         self._has_new_counts = True
-        self._follow_effect()
-        if not has_other_headline:
-            self._hold_headline()
+        if phase.changed_us > began_us or is_outage(phase.effect):
+            self._headline_until_us = self.now_us + max(0, self._headline_until_us - self.now_us) // FAST_SPEEDUP
+            return
+        phase.effect = effect_of(phase) if phase.sample else None
+        self._show_phase(phase)
+        self._hold_headline()
 
     def _show_strip(self) -> None:
         finds_stale = self._snapshot.settings.datatype == "register"
@@ -366,7 +377,7 @@ class _Strip:
         self._hold_headline()
         self._show_phase(phase)
         for counted in self._finished.values():
-            if counted.request.to_us >= phase.from_us:
+            if counted.request.to_us > phase.from_us:
                 self._count(counted)
 
     def _is_same_change(self, phase: Phase) -> bool:

@@ -130,7 +130,9 @@ class Onlooker:
         """Return what can happen to requests. It only rules something out if that takes no more than counting."""
         cluster, (n, w, r, _) = self.cluster, self.quorums
         possible = {"ok writes", "ok reads", "failed writes", "failed reads", "stale"}
-        if r is None or cluster.strategy == "cassandra" or cluster.sloppy or n != len(self.nodes):
+        # While data moves, the old quorums still apply.
+        is_everywhere = n == len(self.nodes) and not any(listed.pending for listed in self.facts["replicas"].values())
+        if r is None or cluster.strategy == "cassandra" or cluster.sloppy or not is_everywhere:
             return possible
         if w + r > n:
             possible.remove("stale")

@@ -41,7 +41,7 @@ class TrafficRun(Run):
         self.compared = rng.choice(others) if rng.random() < 0.2 else None
 
         moves = [move for _, move in dict.fromkeys(MOVES.values()) if rng.random() < 0.4]
-        usual = (_small_quorums, _move_sliders, _crash_some, _restart_all, _switch_strategy, _change_pace, *_BY_HAND)
+        usual = (_small_quorums, _move_sliders, _crash_some, _end_faults, _switch_strategy, _change_pace, _by_hand)
         self.do(*_small_quorums(self) if rng.random() < 0.3 else ())
         self.do(*_turn_on(self), self.beats(rng.choice(PAUSES)))
         for _ in range(rng.randint(1, min(MOVES_MAX, 100 // len(self.nodes)))):
@@ -100,8 +100,14 @@ def _crash_some(run: Run) -> Iterator[Step]:
         yield from (run.rng.choice((0, 3_000, 20_000)), commands.Restart(run.node("down")))
 
 
-def _restart_all(run: Run) -> Iterator[Step]:
-    yield from (commands.RestartAll(), commands.Heal())
+def _end_faults(run: Run) -> Iterator[Step]:
+    yield from (
+        commands.RestartAll(),
+        commands.Heal(),
+        *map(commands.Thaw, run.nodes),
+        *map(commands.Release, run.held),
+    )
+    yield from [commands.Slow(node, 1) for node, state in run.nodes.items() if state.slow > 1]
 
 
 def _switch_strategy(run: Run) -> Iterator[Step]:
@@ -111,4 +117,6 @@ def _switch_strategy(run: Run) -> Iterator[Step]:
         run.rule = structs.replace(run.rule, strategies=(run.settings.strategy,))
 
 
-_BY_HAND = (lambda run: MOVES[run.rng.choice((commands.Write, commands.Read))][1](run),)
+def _by_hand(run: Run) -> Iterator[Step]:
+    _, move = MOVES[run.rng.choice((commands.Write, commands.Read, *[commands.Promote] * 2 * len(run.leaders)))]
+    yield from move(run)

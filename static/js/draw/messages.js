@@ -592,7 +592,7 @@ function uncoverBeads(placements, layout) {
 /** Return everything besides the layout that decides a message's path and words. @param {Drawing} drawing */
 function routingOf({ cut, picture }) {
   const coordinators = (picture.coordinators ?? []).map(({ node }) => node);
-  return JSON.stringify([[...cut], coordinators, picture.key, simultaneousWrites(picture)]);
+  return JSON.stringify([[...cut], coordinators, picture.key, picture.hasKeys, simultaneousWrites(picture)]);
 }
 
 /**

@@ -10,6 +10,7 @@ from engine.model.commands import (
     Configure,
     Crash,
     Delete,
+    Deliver,
     Drop,
     Freeze,
     Heal,
@@ -135,6 +136,18 @@ def test_a_write_across_a_restart_counts_for_the_side_that_explains_it(
     assert [phase.writes for phase in run.phases] == [before, after]
 
 
+def test_a_change_gets_no_request_that_has_ended_just_before_it() -> None:
+    run = Running().do(*THREE_DOWN, 9_501, Crash("n4"))
+    assert [phase.writes for phase in run.phases] == [Counts(fail=2), Counts()]
+
+
+def test_a_change_gets_the_ok_that_it_makes_possible_right_away() -> None:
+    run = Running(w=5).do(9_000)
+    ack, *_ = in_flight(run, "put_ack")
+    run.do(Hold(ack), Crash("n5"), 14_000, RestartAll(), Deliver(ack))
+    assert [phase.writes for phase in run.phases] == [Counts(ok=1), Counts(), Counts(ok=1)]
+
+
 def test_an_ok_between_quick_crashes_moves_to_the_phase_before() -> None:
     run = Running().do(7_000, Crash("n1"), 10_000)
     assert run.phases[-1].writes == Counts(ok=1)
@@ -217,6 +230,12 @@ def test_an_earlier_ok_write_with_a_higher_version_is_stale() -> None:
     assert run.lanes == ["stale"] * 5
 
 
+def test_a_write_in_progress_that_was_read_is_older_than_the_next_one() -> None:
+    run = Running(versions="clock", w=1, r=5).do(Skew("B", SECOND), Write("B", "x", "fig", w=5), 1_000)
+    run.do(Hold(in_flight(run, "put_ack")[0]), Read("A", "x"), 3_500, Write("A", "x", "kiwi"), 5_600)
+    assert run.lanes == ["stale"] * 5
+
+
 def test_a_wrong_timestamp_long_ago_does_not_decide_between_two_later_writes() -> None:
     run = Running(versions="clock", w=1).do(Slow("n5", 50), Write("B", "x", "fig", timestamp_us=SECOND), 5_000)
     run.do(Wipe("n1"), Write("A", "x", "kiwi"), 5_500, Write("B", "x", "peach"), 7_200)
@@ -260,7 +279,8 @@ def test_an_effect_that_stays_the_same_does_not_hold_up_the_next() -> None:
 
 def test_a_few_reads_are_no_sample() -> None:
     run = Running().do(Traffic("fast")).wait(9).do(Traffic("steady"))
-    assert run.phases[0].effect.sample is None
+    assert run.phases[0].effect is None
+    assert run.wait(1).phases[0].effect.sample is None
 
 
 def test_an_outage_that_is_still_true_keeps_its_three_seconds() -> None:

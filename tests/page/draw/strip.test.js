@@ -44,3 +44,20 @@ test("with a data center, the caption doesn't speak of a distance that has no ef
   const near = await showRun(20, [RUN, levels], start);
   near.shows("#caption", /No stale read so far.*needn’t overlap\.\s*$/);
 });
+
+test("a message that's on its way when a second key is written says the same as after scrubbing", async () => {
+  const slow = [0, { type: "slow", node: "n1", factor: 50 }];
+  const commands = [
+    slow,
+    [0, { type: "gossip", node: "n1" }],
+    [0, { type: "read", client: "A", key: "x" }],
+    [1, { type: "write", client: "B", key: "y", value: "fig" }],
+  ];
+  const screen = await showRun(10, commands);
+  const label = () => screen.all("#stage [data-message=m1]")[0].getAttribute("aria-label");
+  const scrubbed = label();
+  screen.seek(0.5);
+  assert.notEqual(label(), scrubbed);
+  screen.seek(10);
+  assert.equal(label(), scrubbed);
+});

@@ -7,6 +7,8 @@ const RESULTS = Object.keys(WORDS);
 /** The widest that a mark gets for its sign. */
 const SIGN = 14;
 
+const serialOf = ({ id }) => Number(id.replace(/\D/g, ""));
+const inTimeOrder = (parts) => parts.toSorted((a, b) => a.from_us - b.from_us || serialOf(a) - serialOf(b));
 const numberOf = (element, name) => Number(element.getAttribute(name));
 
 /**
@@ -58,8 +60,7 @@ function* markProblems(svg, marks, { left, xOf, width }) {
 
 function* barProblems(svg, bars, { left, xOf }) {
   const visible = bars.filter(({ from_us, to_us }) => xOf(to_us) - Math.max(left, xOf(from_us)) > 2);
-  const counted = visible
-    .toSorted((a, b) => a.from_us - b.from_us)
+  const counted = inTimeOrder(visible)
     .flatMap(({ writes, reads }) => [writes, reads])
     .flatMap((counts) => RESULTS.filter((result) => counts[result]).map((result) => [result, counts[result]]));
   const segments = [...svg.querySelectorAll(".segment")];
@@ -83,7 +84,7 @@ function* laneProblems(svg, pieces, bars, { left, xOf }) {
   const shown = new Set(lanes.flatMap(nodesOf));
   if (pieces.some(({ node, copy }) => copy !== "none" && !shown.has(node))) yield "A replica has no lane";
 
-  const inOrder = pieces.toSorted((a, b) => a.from_us - b.from_us);
+  const [inOrder, barsInOrder] = [pieces, bars].map(inTimeOrder);
   for (const lane of lanes) {
     const nodes = nodesOf(lane);
     const own = inOrder.filter(({ node }) => nodes.includes(node));
@@ -94,7 +95,7 @@ function* laneProblems(svg, pieces, bars, { left, xOf }) {
       if (to - from < 3) continue;
       const x = (from + to) / 2;
       const heightOf = (boxes) => boxes.find((box) => box.left <= x && x <= box.right)?.height ?? 0;
-      const percents = bars.findLast((bar) => bar.from_us <= at_us)?.stale_percent ?? {};
+      const percents = barsInOrder.findLast((bar) => bar.from_us <= at_us)?.stale_percent ?? {};
       const counts = { fresh: 0, stale: 0, faint: 0, out: 0 };
       for (const node of nodes) {
         const { status, copy } = own.findLast((piece) => piece.node === node && piece.from_us <= at_us) ?? {};
