@@ -412,7 +412,7 @@ class StripJudge:
         for piece in shown["lane"].values():
             starts[piece.node].append(piece.from_us)
         ends += [end for its_starts in starts.values() for end in its_starts[1:]]
-        ends += [phase.from_us for phase in shown["phase"].values()][1:-1]
+        ends += [phase.from_us for phase in shown["phase"].values() if phase.from_us < self.now_us][1:-1]
         ends += [scale.from_us for scale in self.strip.scales[1:]]
         if min(ends, default=inf) < self._start_us - 1:
             yield "An old part is left"
