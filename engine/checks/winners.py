@@ -3,7 +3,9 @@
 That's the case if the writes alone, with the applied compare-and-sets, aren't linearizable. Reads may be stale.
 """
 
+import pickle
 from collections.abc import Iterable, Iterator
+from typing import cast
 
 from engine.checks.breaches import Breach, BreachUpdate, GuaranteeCheck
 from engine.checks.forgetting import Needed
@@ -32,8 +34,9 @@ class LiveWinners(GuaranteeCheck):
 
     def __init__(self) -> None:
         self._recorder = Recorder()
-        self._monitor = Monitor()
-        # Most runs have no compare-and-set. The writes wait here until the first one, or until ``forget``.
+        # Most runs have no compare-and-set. Then only ``forget`` needs the monitor, and pickles it to save memory.
+        self._stored_monitor: Monitor | bytes = Monitor()
+        # The writes wait here until the first compare-and-set, or until ``forget``.
         self._unchecked: list[Event] = []
         self._verdict = LINEARIZABLE
         # The value of each compare-and-set, by its ID.
@@ -55,6 +58,12 @@ class LiveWinners(GuaranteeCheck):
             self._verdict = verdict
             yield BreachUpdate("one_winner", "writes", self._breach(verdict) if verdict.word == "violated" else None)
 
+    @property
+    def _monitor(self) -> Monitor:
+        if isinstance(self._stored_monitor, bytes):
+            self._stored_monitor = cast("Monitor", pickle.loads(self._stored_monitor))
+        return self._stored_monitor
+
     def _check(self) -> Verdict:
         verdict = self._monitor.add(self._unchecked)
         self._unchecked = []
@@ -70,6 +79,8 @@ class LiveWinners(GuaranteeCheck):
         self._check()
         self._monitor.forget(needed)
         needed.operations.update(self._values)
+        if not self._values:
+            self._stored_monitor = pickle.dumps(self._monitor, pickle.HIGHEST_PROTOCOL)
 
     def verdict_without_breach(self, guarantee: JudgedGuarantee) -> Verdict:
         return _as_one_winner(self._verdict)

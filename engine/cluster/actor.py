@@ -286,7 +286,8 @@ class Actor(Generic[S]):
         self.canceled: dict[object, int] = {}
         self.storage: S
         self.roles: tuple[Role, ...] = ()
-        self._handlers: dict[object, Any] = {}
+        # The role that handles each message, refusal, and timer.
+        self._handlers: dict[object, Role] = {}
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -329,10 +330,10 @@ class Actor(Generic[S]):
         self._handlers = {}
         for role in self.roles:
             role.out = out
-            for event, name in role.handlers.items():
+            for event in role.handlers:
                 if event in self._handlers:
                     raise ProtocolError(f"two roles of {self.id} handle {event}")
-                self._handlers[event] = getattr(role, name)
+                self._handlers[event] = role
 
     @property
     def handler_count(self) -> int:
@@ -351,13 +352,14 @@ class Actor(Generic[S]):
 
     def receive(self, source: str, message: Message) -> None:
         """Handle a message. Raises ProtocolError if no role does. Only refusals may go unhandled."""
-        handler = self._handlers.get(type(message))
-        if handler is not None:
-            handler(source, message)
+        kind = type(message)
+        role = self._handlers.get(kind)
+        if role is not None:
+            getattr(role, role.handlers[kind])(source, message)
         elif not isinstance(message, Refusal):
-            raise ProtocolError(f"no role of {self.id} handles {type(message).__name__}")
-        elif handler := self._handlers.get((Refusal, type(message.request))):
-            handler(source, message.request)
+            raise ProtocolError(f"no role of {self.id} handles {kind.__name__}")
+        elif role := self._handlers.get(refusal := (Refusal, type(message.request))):
+            getattr(role, role.handlers[refusal])(source, message.request)
 
     def expects(self, wake: Wake) -> bool:
         """Return False if a timer is void. Raises ProtocolError if no role handles it."""
@@ -366,11 +368,12 @@ class Actor(Generic[S]):
             return False
         if kind not in self._handlers:
             raise ProtocolError(f"no role of {self.id} handles {kind.__name__}")
-        role = self._handlers[kind].__self__
-        return bool(role.expects(wake.timer))
+        return bool(self._handlers[kind].expects(wake.timer))
 
     def wake(self, wake: Wake) -> None:
-        self._handlers[type(wake.timer)](wake.timer)
+        kind = type(wake.timer)
+        role = self._handlers[kind]
+        getattr(role, role.handlers[kind])(wake.timer)
 
     def cancel_timers(self) -> None:
         self.out.cancel(*(kind for kind in self._handlers if isinstance(kind, type) and issubclass(kind, Timer)))

@@ -39,8 +39,8 @@ class ClientConnections:
     def forget_finished(self, network: Network, nodes: Collection[Node[Any]], clients: Collection[Client]) -> None:
         """Free the memory of operations for which no request can arrive anymore, here and in the nodes.
 
-        Nodes behave as if they remembered every request forever. But Paxos stops showing late answers, so the digest
-        depends on when this is called.
+        Nodes behave as if they remembered every request forever. But a protocol may stop showing late answers, so the
+        digest depends on when this is called.
         """
         messages = [envelope.body for envelope in network.envelopes()]
         for node in nodes:

@@ -23,6 +23,7 @@ from playwright.sync_api import Page, sync_playwright
 
 from engine.model.traffic import BEAT_US, FAST_BEATS
 from engine.model.units import SECOND
+from engine.scenarios.quorums import FIVE_NODES
 from tests.bench.crowd import Crowd, Line, gathered
 from tests.bench.measuring import cores, cpu_s, serving, spending
 from tests.support.classroom import new_class
@@ -127,7 +128,7 @@ class Sandbox:
 
 async def open_sandbox(crowd: Crowd, number: int) -> Sandbox:
     line = await crowd.line()
-    await line.switch_room("open")
+    await line.switch_room("open", scenario=FIVE_NODES.name)
     return Sandbox(line, number)
 
 

@@ -10,7 +10,7 @@ from engine import ENGINE_VERSION
 from engine.kernel import packing
 from engine.model.commands import Configure, Crash, Partition, Skew, Traffic, Write
 from engine.model.units import MS, SECOND
-from engine.scenarios.starts import STARTS
+from engine.scenarios.starts import STARTS, in_sandbox
 from webapp.runs.commands import Compare, RoomCommand
 from webapp.runs.run import Run
 from webapp.runs.scenarios import text_of
@@ -45,7 +45,7 @@ SITUATIONS: dict[str, tuple[str, tuple[RoomCommand, ...]]] = {name: (name, ()) f
 def running(situation: str) -> Run:
     """Return a room in one of SITUATIONS, with its traffic on."""
     name, commands = SITUATIONS[situation]
-    run = Run(RoomRow("room", ENGINE_VERSION, text_of(SCENARIOS[name]), 1))
+    run = Run(RoomRow("room", ENGINE_VERSION, text_of(in_sandbox(SCENARIOS[name])), 1))
     # Some settings can't change once there's data.
     for command in commands:
         if isinstance(command, Configure):

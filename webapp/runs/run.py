@@ -7,6 +7,7 @@ let other tasks run. A *stop* is a list of goals. Once they're all met, the cloc
 
 import logging
 import math
+import sys
 import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -80,7 +81,8 @@ _log = logging.getLogger(__name__)
 # Measured, and rounded up.
 _BYTES_PER_CLUSTER = 20_000
 _BYTES_PER_SCENARIO_CHARACTER = 10
-_BYTES_PER_COMMAND = 500
+# What a command takes besides its own object: its texts, its time, and its place in the list.
+_BYTES_PER_COMMAND = 220
 
 
 def route(simulation: Simulation, command: object) -> Route | None:
@@ -229,6 +231,7 @@ class Run:
         self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
         # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
+        self._past_bytes = 0
         script = (step.command for step in scenario.script)
         self._keys = {command.key for command in script if isinstance(command, OperationCommand)}
         self._postponed: Comparison | None = None
@@ -286,7 +289,7 @@ class Run:
     def memory_bytes(self) -> int:
         """An estimate of its memory."""
         clusters_bytes = sum(self._scenario_bytes + cluster.memory_bytes for cluster in self.clusters)
-        return clusters_bytes + _BYTES_PER_COMMAND * self.seq
+        return clusters_bytes + self._past_bytes
 
     def raise_if_protocol_failed(self) -> None:
         """Raise Refused("protocol_failed") if an error in a protocol has stopped the first cluster."""
@@ -551,6 +554,7 @@ class Run:
             if self.comparison is not None:
                 self.comparison.follow(command, message_route)
         self._past.append((at_us, command, message_route))
+        self._past_bytes += _BYTES_PER_COMMAND + sys.getsizeof(command)
 
 
 def _times(pace: Pace, factor: float) -> Pace:

@@ -20,7 +20,7 @@ from engine.model.commands import (
     Write,
 )
 from engine.model.units import MS
-from engine.protocols.quorum.messages import RepairRequest
+from engine.protocols.quorum.replica import ReplicaStore
 from tests.engine.cassandra.outcomes import Ring, rows
 
 
@@ -123,7 +123,7 @@ def test_read_repair(row: dict[str, Any]) -> None:
         pytest.fail("no read asked the right nodes")
     # Cassandra's test turns off their handlers, so the coordinator also ignores the repair that it sends to itself.
     for node in row["repairs_lost_to"]:
-        ring.sim._cluster.nodes[node]._handlers[RepairRequest] = lambda source, repair: None
+        ring.sim._cluster.nodes[node].role(ReplicaStore).on_repair_request = lambda source, repair: None
     while ring.last_operation().outcome == "pending":
         ring.do(*map(Drop, ring.flying("repair_ack") if row["repair_acks_lost"] else []))
         ring.sim.step()
