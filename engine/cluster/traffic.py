@@ -108,7 +108,7 @@ class TrafficGenerator:
             self._update(by_hand=self._await(command))
 
     def _is_busy_with(self, command: commands.OperationCommand) -> bool:
-        """Return True if the traffic waits for a request by hand. Other clients, such as students, don't hold it up."""
+        """Return True if the traffic waits for a request by hand. Other clients don't hold it up."""
         assert self.state
         return self.state.pace == "steady" and command.client in (self.state.writer, self.state.reader)
 

@@ -191,8 +191,8 @@ class Settings(Struct, frozen=True, kw_only=True):
         setting(
             "network",
             "How much longer a write takes to the other end of the cluster. A read takes half of that longer. The first"
-            " client is at the left nodes, and the second at the right ones. Timeouts allow for it. With data centers,"
-            " it has no effect.",
+            " client is at the left nodes, and the second at the right ones. Timeouts allow for it. With several data"
+            " centers, it has no effect.",
             ge=0,
             le=DISTANCE_MAX_US,
         ),
@@ -207,7 +207,7 @@ class Settings(Struct, frozen=True, kw_only=True):
 
     def crossing_us(self, *, only_reads: bool = False) -> Us:
         """Return how much longer a request takes to the cluster's other end. Add it to any wait for the reply."""
-        return 0 if self.datacenters else crossing_us(self.distance_us, only_reads=only_reads)
+        return 0 if len(self.datacenters) > 1 else crossing_us(self.distance_us, only_reads=only_reads)
 
     @property
     def election_timeout_us(self) -> Us:

@@ -103,7 +103,7 @@
  * @property {boolean} [hidesRule] whether to leave out that quorums overlap
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
  * @property {boolean} [hidesEffect] whether to leave out what a change has done to a workload
- * @property {boolean} [hasText] whether a lesson explains what's on screen, in its own order
+ * @property {boolean} [isLesson] whether a lesson explains what's on screen, in its own order
  * @property {string} [question] what a class is voting on. It takes the headline's place
  * @property {Shown["describe"]} [describe]
  *
@@ -146,7 +146,7 @@ export function everyMsIn(element) {
 }
 
 /** Return the view of the cluster that the selected thing is in. @param {View} view @returns {View} */
-export function selectedSide(view) {
+function selectedSide(view) {
   return view.selection.thing?.isOther ? { ...view, ...view.other } : view;
 }
 
@@ -528,7 +528,7 @@ export class App {
       describe: this.describe,
       hidesRule: this.hidesRule,
       hidesEffect: this.hidesEffect,
-      hasText: this.boot.lesson !== undefined,
+      isLesson: this.boot.lesson !== undefined,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       hasGossip: this.boot.lesson?.has_gossip,
       bystanders: this.bystanders,

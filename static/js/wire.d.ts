@@ -3496,6 +3496,7 @@ export interface TokenIdentity {
  * In each beat of 7.5 ms, the first client writes `key`, the second one reads it 0.3 ms after that outcome, and one
  * node gossips. Slow requests stretch the beat, but none is awaited for more than four. The pace `fast` lasts for
  * 200 requests, which a room shows 60 times as fast. Nothing else differs. After 3,000 beats, the traffic stops.
+ * It keeps its first `key` until it's turned off.
  *
  * A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
  * `shared_beat_us`. If it has to turn the traffic off, it gives a `reason`.

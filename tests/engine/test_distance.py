@@ -108,6 +108,15 @@ def test_data_centers_have_their_own_distance() -> None:
     assert finish(apart, write) == finish(plain, write)
 
 
+def test_distance_makes_reads_stale_within_a_single_data_center() -> None:
+    sim = Simulation(SCENARIOS["cassandra"], 1)
+    sim.apply(Configure(write_level="ONE", read_level="ONE"))
+    assert stale_share(sim, pause_us=300, count=60) == 0
+    sim = Simulation(SCENARIOS["cassandra"], 1)
+    sim.apply(Configure(write_level="ONE", read_level="ONE", distance_us=5_000))
+    assert stale_share(sim, pause_us=300, count=60) > 0.05
+
+
 def test_only_starting_points_without_data_centers_get_a_distance() -> None:
     with_distance = {name for name, scenario in SCENARIOS.items() if in_sandbox(scenario).settings.distance_us}
     assert with_distance == {start.scenario.name for start in STARTS} - {"data-centers", "cassandra"}

@@ -54,7 +54,9 @@ class RoomTicker:
         rooms = self._rooms
         cost_by_tenant: Counter[Tenant] = Counter()
         self._ticks += 1
-        starved = self._starved()
+        without_memory = self._without_memory()
+        self._free_memory_of_traffic(without_memory)
+        starved = self._starved(without_memory)
         for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
@@ -69,19 +71,31 @@ class RoomTicker:
                     rooms.count_memory(room)
                 rooms.yield_now()
 
-    def _starved(self) -> set[Room]:
-        """Return the rooms that have to wait for memory.
-
-        A room only gives up its memory once it rests. Traffic never does, so it's turned off, in as few rooms as
-        necessary. Of the other rooms, a few of each network continue: the largest ones.
-        """
+    def _without_memory(self) -> list[Room]:
+        """Return the running rooms that may not grow, the largest first."""
         due = (room for room in self._rooms.loaded if room.idle_until_s < math.inf)
         without_memory = [room for room in due if not room.has_memory and room.is_running]
-        without_memory.sort(key=lambda room: room.reservation.size, reverse=True)
-        for room in without_memory:
-            if room.run.traffic and not room.has_memory:
-                self._stop_traffic(room)
+        return sorted(without_memory, key=lambda room: room.reservation.size, reverse=True)
 
+    def _free_memory_of_traffic(self, without_memory: list[Room]) -> None:
+        """Shrink the rooms with traffic. If that isn't enough, turn it off in as few as necessary.
+
+        A room only gives up its memory once it rests, and traffic never does.
+        """
+        with_traffic = [room for room in without_memory if room.run.traffic]
+        for free in (self._shrink, self._stop_traffic):
+            for room in with_traffic:
+                if not room.has_memory:
+                    free(room)
+
+    def _shrink(self, room: Room) -> None:
+        with self._rooms.lock:
+            room.run.shrink(is_urgent=True)
+            self._rooms.count_memory(room)
+        self._rooms.yield_now()
+
+    def _starved(self, without_memory: list[Room]) -> set[Room]:
+        """Return the rooms that have to wait for memory. A few of each network continue: the largest ones."""
         starved = set()
         going_on: Counter[str] = Counter()
         for room in without_memory:

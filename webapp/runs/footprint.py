@@ -15,7 +15,8 @@ _BYTES_PER_LATER = _BYTES_PER | {"operations": 5_000}
 _BYTES_PER_NODE_AND_OPERATION = 250
 
 # ``shrink`` waits for this many operations.
-FORGET_EVERY = 8
+SHRINK_EVERY = 8
+URGENT_SHRINK_EVERY = 2
 # Measuring more objects than this would keep others waiting for over 20 ms.
 OBJECTS_MAX = 40_000
 # It only measures again once the estimate has grown by this factor. That keeps the cost per operation constant.
@@ -44,11 +45,11 @@ class MeasuredCluster(MonitoredCluster):
         copies_bytes = _BYTES_PER_NODE_AND_OPERATION * counts["actors"] * added["operations"]
         return self._measured_bytes + added_bytes + copies_bytes
 
-    def shrink(self) -> None:
+    def shrink(self, *, is_urgent: bool = False) -> None:
         """Forget old operations sooner than ``advance`` would, and measure what's left. Too often, it does nothing."""
-        self.forget_after(FORGET_EVERY)
+        self.forget_after(URGENT_SHRINK_EVERY if is_urgent else SHRINK_EVERY)
         has_forgotten = self.forgot_at > self._measured_counts.get("operations", 0)
-        if has_forgotten and self.memory_bytes >= self._next_measurement_bytes:
+        if has_forgotten and (is_urgent or self.memory_bytes >= self._next_measurement_bytes):
             self._measure()
             self._next_measurement_bytes = _GROWTH * self.memory_bytes
 

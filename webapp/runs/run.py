@@ -402,11 +402,12 @@ class Run:
         for cluster in clusters:
             yield from self._advance(cluster, until_us)
         if in_step:
-            self._shrink()
+            self.shrink()
 
-    def _shrink(self) -> None:
+    def shrink(self, *, is_urgent: bool = False) -> None:
+        """Free the memory of old operations. If it's urgent, that's worth more processor time."""
         for cluster in self.clusters:
-            cluster.shrink()
+            cluster.shrink(is_urgent=is_urgent)
 
     def _advance(self, cluster: MonitoredCluster, until_us: Us) -> Iterator[int]:
         for cost in cluster.advance(until_us):
@@ -506,7 +507,7 @@ class Run:
             yield from self.catch_up(self._postponed)
             self.comparison = self._postponed
             self._postponed = None
-        self._shrink()
+        self.shrink()
 
     def catch_up(self, comparison: Comparison) -> Iterator[int]:
         """Advance a comparison cluster to the time of the first one. If that has moved on since, call this again."""

@@ -43,6 +43,7 @@ export function t(code, facts = {}, count) {
   /** @type {Facts} */
   let values = count === undefined ? facts : { count, ...facts };
   const sentence = pluralForm(variantOf(code, facts), count ?? facts.count);
+  // As a string, this prefix would make every page load all texts that have it.
   const isKeyNextToValues = "key" in facts && (/^check\./.test(code) || sentence.includes("{key} ="));
   if (isKeyNextToValues) values = { ...values, key: keyName(facts.key) };
   if (!sentence.includes("{")) return sentence;

@@ -96,7 +96,6 @@ export function sceneAt(timeline, at_us, chosenKey) {
     partition: timeline.at("partition", "partition", at_us)?.groups ?? [],
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
-    workload: timeline.at("workload", "workload", at_us),
     traffic: timeline.at("traffic", "traffic", at_us),
     strip,
     phase: strip && latestPhase(timeline, at_us),

@@ -16,13 +16,13 @@ import { isRushing } from "./scene.js";
 import { labelOf, valueText } from "./setting_names.js";
 
 /**
- * @param {Shown & { hidesEffect?: boolean, hasText?: boolean }} shown @param {PhaseState} latest its latest phase
+ * @param {Shown & { hidesEffect?: boolean, isLesson?: boolean }} shown @param {PhaseState} latest its latest phase
  * @param {CaptionOptions} [setting] @returns {Caption}
  */
 export function situationCaption(shown, latest, setting) {
   const phase = shown.hidesEffect ? { ...latest, effect: null } : latest;
   const situation = { ...situationOf(shown.scene, phase, setting?.suggests), isSituation: true };
-  if (!shown.hasText) return situation;
+  if (!shown.isLesson) return situation;
   // The detail says why, which is what a lesson has its learners find out.
   return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };
 }
@@ -186,6 +186,6 @@ function arithmetic(conditions, cluster) {
 /** Explain why no read was stale. @param {Conditions} conditions @param {ClusterState} cluster */
 function aboutQuorums(conditions, cluster) {
   const sizes = arithmetic(conditions, cluster);
-  const lacksDistance = !cluster.distance_us && !cluster.datacenters.length;
+  const lacksDistance = !cluster.distance_us && cluster.datacenters.length < 2;
   return [sizes, sizes && !overlaps(conditions) && lacksDistance && t("situation.no_distance")];
 }

@@ -77,7 +77,7 @@ export class TrafficControls {
     setText(byId("traffic-stopped-why", HTMLElement), reason ? t("traffic.stopped", { reason }) : "");
     byId("traffic-again", HTMLElement).hidden = !mayControl || !document.getElementById("again");
 
-    // A student's own client isn't the writer or the reader.
+    // A student only has the buttons of their own client.
     const isLow = this.lowWindow.matches || isPresenting();
     const movesButtons = traffic !== null && isLow && app.own === null;
     if (movesButtons !== this.clients.areButtonsMoved) app.redraw();

@@ -34,8 +34,8 @@ const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => 
 });
 
 async function letItRun() {
-  await app.connection.command({ type: "traffic", pace: "steady" });
-  if (!app.playhead.pace.running) await app.connection.command({ type: "run" });
+  const { error } = await app.connection.command({ type: "traffic", pace: "steady" });
+  if (!error && !app.playhead.pace.running) await app.connection.command({ type: "run" });
 }
 
 // Back and forward switch between branches.

@@ -214,7 +214,7 @@ test("the switch stops a workload, such as one that came with a link", async () 
   await until(() => page.one("#let-it-run").getAttribute("aria-checked") === "true");
   await page.press("#let-it-run");
   await until(() => page.one("#let-it-run").getAttribute("aria-checked") === "false");
-  await until(() => page.scene.workload === null);
+  await until(() => page.app.run.timeline.at("workload", "workload", Infinity) === null);
   assert.equal(page.scene.traffic, null);
 });
 

@@ -253,7 +253,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
 
   // Nothing flashes during a workload.
   await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
-  await until(() => page.scene.workload && page.all("#operations.rushing").length);
+  await until(() => page.scene.strip && page.all("#operations.rushing").length);
   page.app.selection.clear();
   await page.shows("#caption", "Some reads are stale");
   await page.gone("#stage [data-message]");

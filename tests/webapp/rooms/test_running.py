@@ -137,6 +137,19 @@ def test_if_memory_is_short_only_as_many_rooms_stop_as_necessary_and_none_freeze
     assert speed_of(site, going_on) == pytest.approx(STEADY, rel=0.01)
 
 
+def test_a_room_frees_what_it_can_before_its_traffic_has_to_stop(site: Site) -> None:
+    room = site.rooms.open("five-nodes", None)
+    site.rooms.join(room, site.frames.append)
+    site.rooms.submit(room, "t", Traffic("steady"))
+    run = site.rooms.current_run(room)
+    while run.first.forgot_at == 0 or run.first.simulation.operation_count < run.first.forgot_at + 7:
+        site.pass_time(0.5, tick_s=0.5)
+    shrink_memory(site, 0.95)
+    site.pass_time(1)
+    assert run.traffic
+    assert site.frames[-1].awaits == "time"
+
+
 def test_a_room_whose_traffic_cannot_be_turned_off_says_that_it_waits(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -56,7 +56,7 @@ export class Comparison {
     this.box.hidden = !other;
     if (!other) return;
     const [latestRead = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
-    const staleNotice = other.scene.workload ? "" : staleText(other.timeline, latestRead, at_us);
+    const staleNotice = other.scene.strip ? "" : staleText(other.timeline, latestRead, at_us);
     const names = sideNames(view);
     if (staleNotice && staleNotice !== this.staleNotice)
       announce(joinSentences([withPeriod(names[1]), staleNotice]), this);

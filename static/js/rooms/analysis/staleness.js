@@ -227,8 +227,8 @@ export class Staleness {
   }
 }
 
-/** Data centers replace the distance, and the model doesn't have them. @param {ClusterState} cluster */
-const distanceOf = ({ distance_us, datacenters }) => (datacenters.length ? 0 : distance_us);
+/** Several data centers replace the distance, and the model doesn't have them. @param {ClusterState} cluster */
+const distanceOf = ({ distance_us, datacenters }) => (datacenters.length > 1 ? 0 : distance_us);
 
 /** Return the settings that the model has. @param {ClusterState} cluster */
 function modelQuery(cluster) {

@@ -23,8 +23,8 @@ export class DistanceSlider {
   /** @param {View} view */
   draw(view) {
     const { distance_us, datacenters } = this.requested.shownIn(view);
-    // Lessons have no distance, and data centers have their own.
-    const isUnused = datacenters.length > 0 || (Boolean(this.app.introduced) && !distance_us);
+    // Lessons have no distance, and several data centers have their own.
+    const isUnused = datacenters.length > 1 || (Boolean(this.app.introduced) && !distance_us);
     byId("distance", HTMLElement).hidden = isUnused;
     if (this.slider.value !== String(distance_us)) this.slider.value = String(distance_us);
     this.slider.setAttribute("aria-valuetext", duration(distance_us));

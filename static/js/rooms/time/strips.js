@@ -144,8 +144,8 @@ export class Strips {
    * A lesson only needs the bars. And a frame doesn't scroll, so it has no height for two whole strips.
    * @param {View} view @param {boolean} areStacked @returns {Partial<StripOptions>}
    */
-  omissions({ hasText }, areStacked) {
-    if (hasText) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
+  omissions({ isLesson }, areStacked) {
+    if (isLesson) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
     const isCrowded = !this.hasLanes || (areStacked && this.world.matches(".frame > *"));
     return isCrowded ? { rows: "requests" } : {};
   }
