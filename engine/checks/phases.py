@@ -44,6 +44,7 @@ class Phase(Struct, eq=False):
     difference: Difference = Difference()
     # When each subject has last changed.
     subjects_us: dict[Subject, Us] = {}
+    setting_value: bool | int | float | str | None = None
     writes: Counts = Counts()
     reads: Counts = Counts()
     effect: Effect | None = None
@@ -58,7 +59,8 @@ class Phase(Struct, eq=False):
         # Within a moment, the order of arrival depends on how the run is sliced.
         subjects = sorted(change.subjects, key=lambda subject: (self.subjects_us[subject], _SUBJECTS.index(subject)))
         changes = tuple(subjects), change.settings, change.wiped
-        return PhaseState(self.number, *times_us, self.conditions, *changes, self.writes, self.reads, self.effect)
+        results = self.writes, self.reads, self.effect
+        return PhaseState(self.number, *times_us, self.conditions, *changes, *results, self.setting_value)
 
     def is_hopeless_for(self, request: TimedRequest) -> bool:
         return self.obstacles[request.is_read] is not None

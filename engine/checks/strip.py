@@ -30,6 +30,7 @@ from engine.model.changes import (
     WorkloadState,
 )
 from engine.model.operations import reads
+from engine.model.settings import named
 from engine.model.traffic import (
     FAST_SPEEDUP,
     BarState,
@@ -374,6 +375,8 @@ class _Strip:
         if phase.number > 1:
             phase.difference = phase.difference.then(difference)
             phase.subjects_us |= dict.fromkeys(difference.subjects, self.now_us)
+        if phase.difference.settings:
+            phase.setting_value = named(self._snapshot.settings).get(phase.difference.settings[0])
         self._hold_headline()
         self._show_phase(phase)
         for counted in self._finished.values():

@@ -223,7 +223,8 @@ class PhaseState(Struct, frozen=True, tag_field="kind", tag="phase"):
 
     Changes in quick succession are one: the first was at ``from_us``, and the last at ``changed_us``. They were about
     these ``subjects``, which the first phase doesn't have. ``settings`` names the other ones that have changed, and
-    ``wiped`` the nodes that have lost their disks. The ``effect`` is null at first, until there is enough to tell.
+    the first of them is now ``setting_value``. ``wiped`` has the nodes that have lost their disks. The ``effect`` is
+    null at first, until there is enough to tell.
     """
 
     kind: ClassVar[str] = "phase"
@@ -237,3 +238,4 @@ class PhaseState(Struct, frozen=True, tag_field="kind", tag="phase"):
     writes: Counts = Counts()
     reads: Counts = Counts()
     effect: Effect | None = None
+    setting_value: bool | int | float | str | None = None

@@ -2439,7 +2439,8 @@ export interface PendingJoin {
  *
  * Changes in quick succession are one: the first was at `from_us`, and the last at `changed_us`. They were about
  * these `subjects`, which the first phase doesn't have. `settings` names the other ones that have changed, and
- * `wiped` the nodes that have lost their disks. The `effect` is null at first, until there is enough to tell.
+ * the first of them is now `setting_value`. `wiped` has the nodes that have lost their disks. The `effect` is
+ * null at first, until there is enough to tell.
  */
 export interface PhaseState {
   readonly kind: "phase";
@@ -2453,6 +2454,7 @@ export interface PhaseState {
   readonly writes: Counts;
   readonly reads: Counts;
   readonly effect: Effect | null;
+  readonly setting_value: boolean | number | number | string | null;
 }
 
 /**

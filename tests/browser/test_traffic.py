@@ -72,6 +72,46 @@ def test_a_stale_mark_shows_its_cause_and_holds_the_strip(server: Server, open_p
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
+def test_the_first_stale_read_is_not_called_linearizable(server: Server, open_page: Open) -> None:
+    page = with_stale_reads(open_page, server)
+    page.locator(".strip .request.stale").first.click()
+    expect(page.locator("#why")).to_contain_text("Stale read")
+    expect(page.locator("#why")).not_to_contain_text("linearizable")
+
+
+def test_a_write_by_hand_never_repeats_the_value_of_the_traffic(server: Server, open_page: Open) -> None:
+    page = running(open_page, server)
+    for _ in range(3):
+        run_for(page, beats=1)
+        stored = page.evaluate("quorumscope.view.scene.records.map(({ value }) => value)")
+        assert stored
+        assert page.locator(".client-row[data-client=A] input").input_value() not in stored
+
+
+def test_a_phone_shows_the_strips_of_a_comparison_when_it_starts(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, PHONE)
+    page.click("#open-compare")
+    page.locator("#compare-presets button", has_text="single leader").click()
+    expect(page.locator(".stages.two")).to_be_visible()
+    page.click("#let-it-run")
+    expect(page.locator(".strip")).to_be_in_viewport(ratio=0.99)
+    expect(page.locator(".headline")).to_have_text("Both clusters · Ada keeps writing, and Ben keeps reading")
+
+
+def test_a_presentation_keeps_the_strip_clear_and_says_when_it_shows_the_past(server: Server, open_page: Open) -> None:
+    page = running(open_page, server)
+    run_for(page, beats=2)
+    page.keyboard.press("p")
+    page.locator(".strip [data-operation=op1]").click()
+    strip, controls = (page.locator(part).bounding_box() for part in (".strip", ".world > .controls"))
+    assert strip
+    assert controls
+    assert strip["y"] + strip["height"] <= controls["y"]
+    page.evaluate("document.body.classList.remove('pointing')")
+    expect(page.locator("#gossip")).to_have_css("opacity", "0")
+    expect(page.locator(".controls .now")).to_have_css("opacity", "1")
+
+
 def test_the_keyboard_goes_through_the_requests_and_back_to_live(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     page.emulate_media(reduced_motion="reduce")

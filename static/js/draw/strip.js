@@ -284,7 +284,11 @@ function titlesOf(phase, { width, isNarrow, namesOnlyCosts }, side = "") {
     return { name, counts: shown, width: textWidth + 4 * GAP };
   };
   const names = [changeName(phase), changeName(phase, true)];
-  const titles = [...(side ? names.map((name) => `${side} · ${name}`) : []), ...names].map((name) => titleOf(name));
+  // In a comparison of quorums, the name may say which cluster it is.
+  const needsSide = side && !names[0].includes(side);
+  const titles = [...(needsSide ? names.map((name) => `${side} · ${name}`) : []), ...names].map((name) =>
+    titleOf(name),
+  );
   const half = width / 2;
   if (titleOf(names[1]).width <= half) return titles;
 

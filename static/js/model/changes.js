@@ -5,7 +5,7 @@
  * @typedef {PhaseState["subjects"][number]} Subject
  */
 import { t, textOr } from "../lib/words.js";
-import { labelOf } from "./setting_names.js";
+import { labelOf, valueText } from "./setting_names.js";
 
 /** What else changes together with a subject, and needs no name of its own. @type {Partial<Record<Subject, Subject[]>>} */
 const IMPLIED = { strategy: ["quorums", "leader", "settings"], members: ["quorums"], quorums: ["settings"] };
@@ -29,7 +29,8 @@ export function changeName(phase, isShort = false) {
 }
 
 /** @param {Subject} subject @param {PhaseState} phase @param {boolean} isShort */
-export function subjectName(subject, { conditions, settings, wiped }, isShort) {
+export function subjectName(subject, phase, isShort) {
+  const { conditions, settings, wiped } = phase;
   const { strategy, leader, nodes, network, slow } = conditions;
   switch (subject) {
     case "strategy":
@@ -49,10 +50,15 @@ export function subjectName(subject, { conditions, settings, wiped }, isShort) {
     case "slow":
       return t("change.slow", { node: slow[0] ?? "" }, slow.length);
     case "settings":
-      return settings.length === 1 && !isShort ? labelOf(settings[0]) : t("change.settings");
+      return settings.length === 1 && !isShort ? settingText(phase) : t("change.settings");
     case "clocks":
       return t("change.clocks");
   }
+}
+
+/** Name the first of the settings that have changed, with its value. @param {PhaseState} phase */
+export function settingText({ settings: [name], setting_value }) {
+  return t("situation.setting", { name: labelOf(name), value: valueText({ name }, setting_value) });
 }
 
 /** @param {Conditions} conditions @param {boolean} isShort */

@@ -3,7 +3,7 @@
  *
  * @import { ClientState, ClusterState, ConsoleState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
  * @import { OperationState, PhaseState, RecordState, StripState, TrafficState, VerdictState } from "../wire.js"
- * @import { Version, WorkloadState } from "../wire.js"
+ * @import { Version } from "../wire.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
@@ -34,7 +34,6 @@
  * @property {readonly (readonly string[])[]} partition groups that can't reach each other; []: there's no partition
  * @property {LinkState[]} links only links with faults. Those that cross the partition are cut
  * @property {VerdictState | null} verdict
- * @property {WorkloadState | null} workload
  * @property {TrafficState | null} traffic
  * @property {StripState | null} strip null: neither of the two runs
  * @property {PhaseState | null} phase the strip's latest one

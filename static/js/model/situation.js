@@ -8,12 +8,11 @@
  * @import { Shown } from "./picture_types.js"
  * @import { Scene } from "./scene.js"
  */
-import { settingOf, uses } from "../lib/protocols.js";
+import { uses } from "../lib/protocols.js";
 import { capitalized, clientName, t, withPeriod } from "../lib/words.js";
 import { aboutNodes, caption } from "./caption_parts.js";
-import { subjectName, subjectsOf } from "./changes.js";
+import { settingText, subjectName, subjectsOf } from "./changes.js";
 import { isRushing } from "./scene.js";
-import { labelOf, valueText } from "./setting_names.js";
 
 /**
  * @param {Shown & { hidesEffect?: boolean, isLesson?: boolean }} shown @param {PhaseState} latest its latest phase
@@ -40,32 +39,35 @@ export function situationOf(scene, phase, suggests = false) {
   if (scene.traffic?.pace === "fast" && phase.changed_us <= paceChanged_us)
     return caption(t("situation.fast"), [t("situation.fast.detail")]);
 
-  if (!effect) return phase.subjects.length ? news(scene, phase) : start(scene, phase, suggests);
+  // A crash before the first request has ended belongs to the first phase.
+  const isNews = phase.subjects.length > 0 || (scene.traffic && faultIn(phase.conditions));
+  if (!effect) return isNews ? news(phase) : start(scene, phase, suggests);
   if (effect.failures !== "none") return someFailures(phase, effect);
   if (effect.has_stale_reads || (effect.sample && scene.strip?.finds_stale)) return staleness(scene, phase, effect);
   return phase.subjects.length || faultIn(phase.conditions) ? success(scene, phase) : start(scene, phase, suggests);
 }
 
 /** @param {Scene} scene @param {PhaseState} phase @param {boolean} suggests */
-function start({ traffic, clients }, { conditions }, suggests) {
+function start({ traffic, clients, strip }, { conditions }, suggests) {
   if (!traffic) return caption(t("situation.start.workload"), [t("situation.start.workload.detail")]);
+  const hasDistance = clients.some(({ state }) => state.far_nodes);
   const names = { writer: clientName(traffic.writer), reader: clientName(traffic.reader) };
   return caption(t(traffic.writer === traffic.reader ? "situation.start.alone" : "situation.start", names), [
-    clients.some(({ state }) => state.far_nodes) && t("situation.distance"),
+    strip?.finds_stale ? hasDistance && t("situation.distance") : t("situation.not_counted"),
     suggests && t(conditions.r === null ? "situation.try.leader" : "situation.try"),
   ]);
 }
 
-/** Say what has changed: the last thing as the headline, and the others after it. @param {Scene} scene @param {PhaseState} phase */
-function news({ cluster }, phase) {
-  const sentences = subjectsOf(phase).map((subject) => aboutSubject(subject, phase, cluster));
+/** Say what has changed: the last thing as the headline, and the others after it. @param {PhaseState} phase */
+function news(phase) {
+  const sentences = subjectsOf(phase).map((subject) => aboutSubject(subject, phase));
   const headline = sentences.pop() ?? "";
   return caption(headline, [...sentences.map(withPeriod), needs(phase.conditions)]);
 }
 
-/** @param {PhaseState["subjects"][number]} subject @param {PhaseState} phase @param {ClusterState} cluster */
-function aboutSubject(subject, phase, cluster) {
-  const { conditions, settings, wiped } = phase;
+/** @param {PhaseState["subjects"][number]} subject @param {PhaseState} phase */
+function aboutSubject(subject, phase) {
+  const { conditions, wiped } = phase;
   const { leader, nodes, slow } = conditions;
   if (subject === "leader") return leader ? t("situation.leads", { node: leader }) : t("situation.no_leader");
   if (subject === "nodes") return whoIsOut(conditions) || t("situation.all_up");
@@ -73,10 +75,7 @@ function aboutSubject(subject, phase, cluster) {
   if (subject === "disks") return aboutNodes("situation.wiped", wiped);
   if (subject === "network") return networkFault(conditions) || t("situation.healed");
   if (subject === "slow") return aboutNodes("situation.slow", slow) || t("situation.slow.zero");
-  if (subject === "settings") {
-    const name = settings[0];
-    return t("situation.setting", { name: labelOf(name), value: valueText({ name }, settingOf(cluster, name)) });
-  }
+  if (subject === "settings") return settingText(phase);
   const change = subjectName(subject, phase, false);
   return subject === "clocks" ? change : t("situation.now", { change });
 }

@@ -256,7 +256,7 @@ export class ClientControls {
   }
 
   /**
-   * Return the value that a client writes next. It only changes when this client has written it.
+   * Return the value that a client writes next. It only changes when this client or the traffic has written it.
    *  @param {string} client
    */
   valueOf(client) {
@@ -271,13 +271,19 @@ export class ClientControls {
     const isUsed = app.suggestions.length > 0 && isNewOperation && latest?.value === values.get(client);
     if (!values.has(client) || isUsed) values.set(client, this.suggest(client));
 
+    // If it repeated the traffic's value, a stale read would get the right one.
+    const scene = app.view?.scene;
+    const value = values.get(client) ?? "";
+    const isSuggested = VALUES.includes(value) && value !== sampleFor(this.typed);
+    if (scene?.traffic && isSuggested && valuesInUse(scene).includes(value)) values.set(client, this.suggest(client));
+
     // A write that no node has taken can be tried again.
     const isRefused = latest?.value && ["no_leader", "all_refused", "unavailable"].includes(latest.code);
-    if (isRefused && !app.introduced && latestId !== this.retried.get(client)) {
+    if (isRefused && !app.introduced && !scene?.traffic && latestId !== this.retried.get(client)) {
       this.retried.set(client, latestId);
       values.set(client, String(latest.value));
     }
-    return values.get(client)?.trim() || unusedValue(client, values, app.view?.scene);
+    return values.get(client)?.trim() || unusedValue(client, values, scene);
   }
 
   /** @param {string} id @param {ClusterState} cluster */
@@ -357,6 +363,12 @@ function itemsIn(scene) {
   });
 }
 
+/** Return the values on the nodes and on the clients' cards. @param {Scene} scene */
+function valuesInUse({ clients, records }) {
+  const latestOperations = clients.flatMap(({ latest }) => latest?.[1] ?? []);
+  return [...records, ...latestOperations].map(({ value }) => value);
+}
+
 /**
  * Return the next value for a client that no node or card shows and no client is about to write, if there is one.
  * @param {string} client @param {Map<string, string>} values the next value of each client @param {Scene} [scene]
@@ -368,9 +380,7 @@ function unusedValue(client, values, scene) {
   const currentIndex = VALUES.indexOf(values.get(client) ?? "");
   const start = currentIndex < 0 ? firstIndex : currentIndex + 1;
 
-  const latestOperations = scene?.clients.flatMap(({ latest }) => latest?.[1] ?? []) ?? [];
-  const inUse = [...(scene?.records ?? []), ...latestOperations];
-  const taken = new Set([...values.values(), ...itemsIn(scene), ...inUse.map(({ value }) => value)]);
+  const taken = new Set([...values.values(), ...itemsIn(scene), ...(scene ? valuesInUse(scene) : [])]);
   const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
   return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
 }

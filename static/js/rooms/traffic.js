@@ -59,7 +59,10 @@ export class TrafficControls {
     playhead.keepsPause &&= pace === "off";
     const answer = await actions.send({ type: "traffic", pace, key });
     const isAccepted = answer && !answer.error;
-    if (isAccepted && pace !== "off" && !playhead.pace.running) await connection.command({ type: "run" });
+    if (!isAccepted || pace === "off") return;
+    // On a phone, the strips of a comparison are at the top, far from the switch.
+    if (this.app.view?.other && this.world.getBoundingClientRect().top < 0) this.world.scrollIntoView();
+    if (!playhead.pace.running) await connection.command({ type: "run" });
   }
 
   /** @param {View} view */
@@ -89,7 +92,7 @@ export class TrafficControls {
   /** @param {string} writer @param {string} reader */
   movedButtons(writer, reader) {
     const isRead = (/** @type {{ name: string }} */ { name }) => name.startsWith("read");
-    const writes = this.clients.actionsOf(writer).filter(({ isPrimary }) => isPrimary);
+    const writes = this.clients.actionsOf(writer).filter((action) => !isRead(action));
     const reads = this.clients.actionsOf(reader).filter(isRead);
     return [writes, reads].map((actions, row) => {
       const client = clientName(row ? reader : writer);

@@ -36,13 +36,14 @@ test("two requests that begin together have the same order after a reload", asyn
   assert.deepEqual(marks.map(({ id }) => id).slice(0, 3), ["op1", "op2", "op3"]);
 });
 
-test("with a data center, the caption doesn't speak of a distance that has no effect", async () => {
+test("the caption only speaks of a distance where it has an effect", async () => {
   const start = { scenario: "cassandra" };
-  const far = await showRun(1, [configure({ distance_us: 2500 }), RUN], start);
-  assert.doesNotMatch(far.text("#caption"), /Far nodes/);
+  const withDistance = [configure({ distance_us: 2500 }), RUN];
+  assert.match((await showRun(1, withDistance, start)).text("#caption"), /Far nodes/);
+  assert.doesNotMatch((await showRun(1, withDistance, { scenario: "data-centers" })).text("#caption"), /Far nodes/);
   const levels = [10, { type: "configure", write_level: "ONE", read_level: "TWO" }];
   const near = await showRun(20, [RUN, levels], start);
-  near.shows("#caption", /No stale read so far.*needn’t overlap\.\s*$/);
+  near.shows("#caption", /No stale read so far.*needn’t overlap\. But no node is far away/);
 });
 
 test("a message that's on its way when a second key is written says the same as after scrubbing", async () => {

@@ -1,6 +1,7 @@
 /** The stage while a cluster runs by itself. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { changeName } from "../../../static/js/model/changes.js";
 import { stillBefore } from "../../../static/js/model/scene.js";
 import { showRun } from "../../support/page/screen.js";
 
@@ -59,4 +60,21 @@ test("a fast-forward shows finished reads, and only shows messages while it's pa
   screen.view = { isMoving: true };
   assert.equal(screen.draw().all("#stage [data-message]").length, 0);
   assert.deepEqual(areas(screen), ["n1 n2 n3", "n3 n4 n5"]);
+});
+
+test("a crash before the first result is named at once", async () => {
+  const screen = await showRun(2, [settings(), RUN, [1, { type: "crash", node: "n3" }]]);
+  screen.seek(1.1).shows(".headline", "n3 is down");
+});
+
+test("a counter's traffic says that it finds no stale reads", async () => {
+  const screen = await showRun(20, [settings({ datatype: "counter", w: 1, r: 1 }), RUN]);
+  screen.seek(19).shows(".detail", /Stale reads are only counted for plain values/);
+});
+
+test("a changed setting keeps its value in its phase's name", async () => {
+  const distance = (ms, distance_us) => [ms, { type: "configure", distance_us }];
+  const { timeline } = await showRun(30, [settings(), RUN, distance(10, 0), distance(25, 5000)]);
+  const names = timeline.all("phase", Infinity).map(([, phase]) => changeName(phase));
+  assert.deepEqual(names, ["w = 3, r = 3", "Distance (ms): 0", "Distance (ms): 5"]);
 });

@@ -30,7 +30,7 @@ export function factsAt(timeline, at_us, phase) {
       cluster.sloppy && ["client", "coordinator"].includes(cluster.strategy) ? nodes.map(([id]) => id) : replicas,
     r: asksOne ? 1 : cluster.r,
     isCut: Boolean(timeline.at("partition", "partition", at_us)),
-    hasDistance: cluster.distance_us > 0 && !cluster.datacenters.length,
+    hasDistance: cluster.distance_us > 0 && cluster.datacenters.length < 2,
     reached: (from, ids) => ids.filter((id) => up.includes(id) && !isCut(from, id) && !isCut(id, from)),
   };
 }

@@ -95,7 +95,10 @@ export class Why {
  * @param {View} view @param {string} id @param {OperationState} state @param {Pair | undefined} pair
  */
 export function explanation(view, id, state, pair) {
-  const isOldButLinearizable = view.timeline.at("stale_read", id, view.at_us) && view.scene.verdict?.word === "ok";
+  const { timeline, at_us } = view;
+  // The scene may be from before the read's end (explainedSide), when its verdict was still open.
+  const isLinearizable = timeline.at("verdict", "verdict", at_us)?.word === "ok";
+  const isOldButLinearizable = timeline.at("stale_read", id, at_us) && isLinearizable;
   return [
     ...ownOutcome(view, id, state, pair),
     ...(pair ? explainPair(view, pair) : [explainMissingPair(view, id, state)]),

@@ -21,6 +21,8 @@ const CLOCK_MS = 80;
 const TRACK_WIDTH = 1000;
 /** Only the latest moves have a dot. More would only be a thicker track. */
 const DOTS_MAX = 40;
+/** More ticks of one kind would merge into a bar. */
+const TICKS_MAX = 16;
 
 /**
  * Pause, and a slider with a dot for each move (templates/rooms/parts/time.html).
@@ -185,8 +187,10 @@ export class TimeControl {
       .versions("verdict", "verdict")
       .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
     violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
-    const ticks = (/** @type {{ at_us: number }[]} */ events, top = 4) =>
-      events.filter(({ at_us }) => at_us <= known_us).map(({ at_us }) => `M${xOf(at_us)} ${top}V13`);
+    const ticks = (/** @type {{ at_us: number }[]} */ events, top = 4) => {
+      const xs = events.filter(({ at_us }) => at_us <= known_us).map(({ at_us }) => Number(xOf(at_us)));
+      return thinned(xs).map((x) => `M${x.toFixed(1)} ${top}V13`);
+    };
     const endedWith = (/** @type {string} */ word) => endings.filter(({ outcome }) => outcome === word);
     this.drawPaths("fail", ticks(endedWith("fail")));
     this.drawPaths("unknown", ticks(endedWith("unknown"), 8));
@@ -197,6 +201,16 @@ export class TimeControl {
     const dots = moves.slice(-DOTS_MAX).map((at_us) => `M${xOf(at_us)} 20h0`);
     this.drawPaths("moves", dots);
   }
+}
+
+/** Return the positions of ticks, or if they're too many, those that keep their distance. @param {number[]} xs */
+function thinned(xs) {
+  if (xs.length <= TICKS_MAX) return xs;
+  /** @type {number[]} */
+  const kept = [];
+  for (const x of xs.toSorted((a, b) => a - b))
+    if (x - (kept.at(-1) ?? -Infinity) >= TRACK_WIDTH / TICKS_MAX) kept.push(x);
+  return kept;
 }
 
 /** The moves through time that the time bar and the keyboard share. A turn is the start or end of an operation. */
