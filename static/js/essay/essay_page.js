@@ -67,11 +67,13 @@ async function startFigures() {
  * @param {HTMLElement} root
  */
 function startWhenNear(root) {
+  const script = new URL("running_page.js", import.meta.url).href;
+  const texts = new URL(String(root.dataset.texts), location.href).href;
   const load = async () => {
     const [{ startRunningFigure }, recording] = await Promise.all([
-      import(new URL("running_page.js", import.meta.url).href),
+      import(script),
       fetch(String(root.dataset.recording)).then((response) => response.json()),
-      import(new URL(String(root.dataset.texts), location.href).href),
+      import(texts),
     ]);
     startRunningFigure(root, recording);
   };

@@ -53,6 +53,8 @@ test("a node shows its version vectors, and doesn't order them by a writer's cou
     [51, write("A", "fig")],
   ]);
   const page = await openPage(run);
+  // Only the history says which writes were replaced.
+  await until(() => !page.app.run.waiting && page.app.view?.timeline === page.app.run.timeline);
   assert.deepEqual(await recordsOf(page, "n5"), ["x", "plum", "A:2", "behind"]);
   assert.deepEqual(await recordsOf(page, "n4"), ["x", "pear", "A:2 B:1", "differs"]);
   assert.deepEqual(await recordsOf(page, "n1"), ["x", "pear / fig", "A:2 B:1 / A:3 B:0", "newest"]);

@@ -133,7 +133,7 @@ function withSigns(card) {
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
 class Evidence {
   constructor(stage, caption) {
-    Object.assign(this, stage);
+    Object.assign(this, stage, { caption });
     const named = caption.match(/Ada|Ben|Cleo|Dev/)?.[0];
     this.card = withSigns(this.cards.find(({ name }) => name === named) ?? this.cardOfSender(caption));
     // A client's only socket names the node that it has asked. That node's foot counts the replies.
@@ -310,6 +310,11 @@ const overlaps = (facts, seen) =>
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
 const counted = ({ nodes }, seen) => seen.counted(nodes) && exist({ nodes }, seen);
 const missed = ({ newer }, seen) => seen.card.reason.includes(tombstone(newer));
+/** The node that gives a read an old value, at that moment. */
+const replier = (seen) => seen.node(seen.caption.match(/n\d+/)[0]);
+const lacks = ({ values }, value) => !values.includes(value);
+const holdsNow = ({ values, hasMore }, text) =>
+  text ? hasMore || text.split(" and ").every((value) => values.some((held) => isValue(value, held))) : !values.length;
 const up = ({ count }, seen) => seen.ids(isRunning).length === Number(count);
 const has =
   (wanted) =>
@@ -543,6 +548,9 @@ const CLAIMS = {
     Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
   "caption.paxos.cost_of_tries": ({ tries, count }, seen) =>
     ["ok", "stale", "inversion"].some((outcome) => seen.is(outcome)) && Number(count) > Number(tries),
+  "caption.stale_reply": (facts, seen) => pending(facts, seen) && holdsNow(seen.node(facts.node), facts.value),
+  "caption.stale_reply.known": ({ newer }, seen) => lacks(replier(seen), newer),
+  "caption.stale_reply.why": ({ node }, seen) => replier(seen).id === node,
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
