@@ -137,9 +137,16 @@ class LiveConditions:
 
     def is_replica(self, node: str, key: str) -> bool:
         """Return True if a node answers reads of a key."""
-        if key in self._replicas and "n" in protocol_of(self.settings).settings:
-            return node in self._replicas[key].nodes
-        return self.nodes[node].status != "joining"
+        listed = self._replicas.get(key)
+        if listed and "n" in protocol_of(self.settings).settings:
+            return node in listed.nodes
+        # A node that crashes while it joins no longer says so.
+        return self.nodes[node].status != "joining" and not (listed and node in listed.pending)
+
+    def _replicas_of(self, key: str) -> list[str]:
+        """Return the nodes that answer reads of a key. One that has left stays among them until its data has moved."""
+        listed = self._replicas.get(key)
+        return list(listed.nodes) if listed else [node for node in self.nodes if self.is_replica(node, key)]
 
     def snapshot(self) -> Snapshot:
         settings = self.settings
@@ -189,7 +196,7 @@ class LiveConditions:
         if needed is None or not has_quorums or (not is_read and settings.write_level == "ANY"):
             return None
         is_sloppy = settings.sloppy and "sloppy" in protocol.settings
-        candidates = [node for node in self.nodes if is_sloppy or self.is_replica(node, key)]
+        candidates = list(self.nodes) if is_sloppy else self._replicas_of(key)
         senders = self._reached(client, list(self.nodes)) if protocol.has_coordinator else [client]
         return self._shortage(client, senders, candidates, needed)
 
@@ -213,7 +220,7 @@ class LiveConditions:
         return structs.replace(obstacle, code="too_few_reached", count=reached) if reached < needed else None
 
     def _is_up(self, node: str) -> bool:
-        return self.nodes[node].status not in ("down", "frozen")
+        return node in self.nodes and self.nodes[node].status not in ("down", "frozen")
 
     def _reached(self, sender: str, nodes: list[str]) -> list[str]:
         """Return those of the nodes that can answer a sender."""

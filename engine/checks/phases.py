@@ -161,8 +161,10 @@ def is_outage(effect: Effect | None) -> bool:
 
 
 def is_refuted(effect: Effect, phase: Phase) -> bool:
-    """Return True if an effect speaks of every request, and its phase has an exception by now."""
+    """Return True if an effect speaks of every request, and its phase has an exception or another cause by now."""
     described = _described(phase, effect.failures)
+    if effect.obstacle and effect.obstacle not in phase.obstacles:
+        return True
     if is_outage(effect):
         return any(counts.succeeded for counts in described) or _outcome(described) != effect.outcome
     is_flawless = effect.failures == "none" and not effect.has_stale_reads

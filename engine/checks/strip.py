@@ -347,7 +347,11 @@ class _Strip:
         if difference.subjects:
             self._change(difference)
         else:
-            self._phases[-1].obstacles = self._find_obstacles()  # The key may have other replicas.
+            # The key may have other replicas, or a write may have to ask another number of them for versions.
+            phase = self._phases[-1]
+            phase.obstacles = self._find_obstacles()
+            if phase.effect and is_refuted(phase.effect, phase):
+                self._follow_effect()
         self._show_strip()
         self._follow_partition()
         self._follow_lanes()

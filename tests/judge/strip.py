@@ -299,7 +299,10 @@ class StripJudge:
             pieces = self._lanes[answer.node]
             first_us = max((at_us for at_us, _, _ in pieces if at_us < read.invoked_us), default=inf)
             copies = {copy for at_us, _, copy in pieces if first_us <= at_us <= answer.at_us}
-            if read.version and answer.version == read.version and copies:
+            # An answer only names one of its siblings, and another one may be the write that the read has missed.
+            record = self.seen.facts["record"].get(f"{answer.node}/{read.key}")
+            is_same = answer.version == read.version and not (record and record.siblings)
+            if read.version and is_same and copies:
                 self.compared["lanes of stale reads"] += 1
                 if copies == {"fresh"}:
                     yield f"A stale read came from a fresh lane: {answer.node}"

@@ -135,6 +135,12 @@ def test_the_strip_and_its_caption_agree_with_the_second_judge(seeds: range) -> 
     run_node([STRIP], {"STRIP_SEEDS": f"{seeds.start + 3} {len(seeds)}"})
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [7559, 7832, 7897])
+def test_strips_that_were_once_wrong(seed: int) -> None:
+    run_node([STRIP], {"STRIP_SEEDS": f"{seed} 1"})
+
+
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
     server: Server = request.getfixturevalue("abroad" if TRANSLATIONS in scripts else "below_path")

@@ -84,7 +84,7 @@ const CLAIMS = [
   ["The stage shows one finished read each second", (f) => f.traffic?.pace !== "steady"],
   ["Far nodes get a request later", (f) => f.hasDistance && f.nodes.length > 1],
   ["But no node is far away", (f) => !f.hasDistance && f.cluster.datacenters.length < 2],
-  ["Add distance, or a fault", (f) => !f.cluster.datacenters.length],
+  ["Add distance, or a fault", (f) => f.cluster.datacenters.length < 2],
   ["Crash a node, cut the network, or change w( and r)?", (f, r) => Boolean(r) !== f.hasLeader],
 
   // Results
