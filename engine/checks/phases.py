@@ -92,8 +92,11 @@ def _is_explained_by(phase: Phase, request: TimedRequest, before: Phase) -> bool
     was_hopeless, is_hopeless = before.is_hopeless_for(request), phase.is_hopeless_for(request)
     if request.result == "stale" and overlap != overlap_before:
         return overlap < overlap_before
+    has_failed = request.result in ("fail", "unknown")
     if is_hopeless != was_hopeless:
-        return is_hopeless == (request.result in ("fail", "unknown"))
+        return is_hopeless == has_failed
+    if has_failed and request.from_us > phase.from_us and not change.helps:
+        return True  # It began between two changes, and has never met the earlier conditions.
     return only_helps if request.result == "ok" else change.harms
 
 

@@ -136,7 +136,7 @@ def test_the_strip_and_its_caption_agree_with_the_second_judge(seeds: range) -> 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [7559, 7832, 7897])
+@pytest.mark.parametrize("seed", [7559, 7832, 7897, 9455])
 def test_strips_that_were_once_wrong(seed: int) -> None:
     run_node([STRIP], {"STRIP_SEEDS": f"{seed} 1"})
 
