@@ -22,6 +22,7 @@ import msgspec
 from flask_socketio import SocketIOTestClient
 
 from engine import SCENARIOS
+from engine.model.commands import Traffic
 from engine.model.outcomes import Refused
 from tests.fuzz.packets import FAULTS, WITHOUT_LIMITS, Wrong
 from tests.fuzz.requests import OWN_CHAPTER, STUDENT_COMMANDS, RequestMaker
@@ -57,6 +58,7 @@ NEWCOMER_CHANCE = 0.015
 ROLES = {"Tess": "teacher", "Anna": "student", "Bob": "student", "Wall": "viewer", "Sam": "", "Sue": ""}
 WEIGHTS = (7, 3, 2, 1, 5, 2)
 
+SET_BY_COMMANDS = {"cluster", "client", "link", "partition", "traffic"}
 ONLY_ASKS = {"resync", "seen", "branches", "peek", "digest"}
 JOINS = {"open", "join", "resync", "fork", "rewind", "start_over", "copy", "unpack", "lesson"}
 ANYONE_IN_CLASS = {"join", "enter", *ONLY_ASKS}
@@ -352,8 +354,9 @@ class EventFuzz:
         moment_us, earlier = before.until(argument.get("at_us"))
         match event:
             case "command":
-                logged = answer["at_us"], msgspec.convert(argument["command"], RoomCommand)
-                _expect(commands[answer["seq"] - 1 : answer["seq"]] == [logged], "the log has an accepted command")
+                at_us, logged = commands[answer["seq"] - 1]
+                is_logged = at_us == answer["at_us"] and _stands_for(logged, argument["command"])
+                _expect(is_logged, "the log has an accepted command")
                 _expect(entries[answer["seq"] - 1].actor == attendee.viewer.actor, "the log names who has sent it")
                 _expect(commands[: len(earlier)] == earlier, "a log only grows")
             case "fork" | "rewind" | "copy":
@@ -365,9 +368,9 @@ class EventFuzz:
                 _expect(len(added) <= bool(argument.get("command")), f"{event} drops the later commands")
                 if event == "fork":
                     _expect((row.parent, row.name) == (before.row.id, argument.get("name")), "a branch has its place")
-                    first = argument.get("command") and msgspec.convert(argument["command"], RoomCommand)
+                    first = argument.get("command")
                     _expect(
-                        not first or first in [command for _, command in commands[len(kept) :]],
+                        not first or any(_stands_for(command, first) for _, command in commands[len(kept) :]),
                         "a branch has its command",
                     )
                 self._check_replay(room)
@@ -431,6 +434,10 @@ class EventFuzz:
         present: dict[Entity, dict[str, Any]] = {}
         for change in keyframe["changes"]:
             apply_change(present, change)
+        is_fast = present.get(("traffic", "traffic"), {}).get("pace") == "fast" and keyframe["pace"]["running"]
+        if is_fast and attendee.frame["is_summary"]:
+            # A class sees requests and copies once per second. They must add up again when the fast-forward ends.
+            present = {entity: fields for entity, fields in present.items() if entity[0] in SET_BY_COMMANDS}
         # A page also keeps what the server has forgotten, such as old operations.
         differing = [entity for entity, fields in lasting(present).items() if attendee.world.get(entity) != fields]
         _expect(not differing, f"frames add up to the room's state: {differing[:3]}")
@@ -442,6 +449,14 @@ class EventFuzz:
         again, live = dict(_leaves(replayed)), dict(_leaves(self._state))
         differing = [path for path in again | live if again.get(path) != live.get(path)]
         _expect(not differing, f"the log of the class gives the same class again: {differing[:3]}")
+
+
+def _stands_for(logged: RoomCommand, requested: object) -> bool:
+    """Return true if a log's command is the one that was sent. A room sets the beat, and no viewer gives a reason."""
+    command = msgspec.convert(requested, RoomCommand)
+    if isinstance(command, Traffic) and isinstance(logged, Traffic):
+        command = msgspec.structs.replace(command, reason=None, shared_beat_us=logged.shared_beat_us)
+    return bool(logged == command)
 
 
 def _leaves(value: object, path: str = "state") -> Iterator[tuple[str, object]]:

@@ -314,7 +314,9 @@ const missed = ({ newer }, seen) => seen.card.reason.includes(tombstone(newer));
 const replier = (seen) => seen.node(seen.caption.match(/n\d+/)[0]);
 const lacks = ({ values }, value) => !values.includes(value);
 const holdsNow = ({ values, hasMore }, text) =>
-  text ? hasMore || text.split(" and ").every((value) => values.some((held) => isValue(value, held))) : !values.length;
+  text
+    ? hasMore || text.split(" and ").every((value) => values.some((held) => isValue(value, held)))
+    : values.every((held) => held.startsWith("tombstone"));
 const up = ({ count }, seen) => seen.ids(isRunning).length === Number(count);
 const has =
   (wanted) =>
@@ -648,7 +650,7 @@ for (const fault of ["cut", "lost", "down", "frozen"])
 for (const cause of ["held", "left_out", "nothing", "early", "known", "skipped"])
   CLAIMS[`caption.round.why.${cause}`] = ({ node }, seen) => isBehind(seen.node(node));
 const NOT_DRAWN = `settings setting gossip_runs copies_set timeout_set timeout_set_with_distance distance_set latency_set
-  skewed time_skipped switched`;
+  skewed time_skipped switched workload_runs workload_stops`;
 for (const code of NOT_DRAWN.split(/\s+/)) CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
 
