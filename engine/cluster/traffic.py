@@ -70,14 +70,15 @@ class TrafficGenerator:
 
     def check(self, command: commands.Traffic) -> None:
         """Raise Refused if the command can't run."""
-        if command.pace == "off" and self.state is None:
+        if command.pace == "off" and self.state is None and command.reason is None:
             raise Refused("no_traffic", "pace")
         if command.pace != "off" and self._beats >= BEATS_MAX:
             raise Refused("ran_too_long", max=BEATS_MAX)
 
     def do(self, command: commands.Traffic) -> None:
         if command.pace == "off":
-            self._stop(command.reason)
+            if self.state:
+                self._stop(command.reason)
             return
         before = self.state
         if before is None:
@@ -130,7 +131,7 @@ class TrafficGenerator:
         self.state = self._turn_due = self._fast_end_due = None
         self.awaited = {}
         self._journal.gone(now_us, "traffic", "traffic")
-        self._journal.show(now_us, "", NoteState("traffic_stops", {}))
+        self._journal.show(now_us, "", NoteState("traffic_stops", {"reason": reason} if reason else {}))
         if reason:
             self._had_to_stop = True
             self._journal.show(now_us, "traffic", TrafficStopState(reason))

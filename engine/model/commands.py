@@ -287,7 +287,8 @@ class Traffic(_Command, frozen=True, tag="traffic"):
     It keeps its first ``key`` until it's turned off.
 
     A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
-    ``shared_beat_us``. If it has to turn the traffic off, it gives a ``reason``.
+    ``shared_beat_us``. If it has to turn the traffic off, it gives a ``reason``. That isn't refused if this cluster
+    has already stopped, because the other one may still run.
 
     Refusals: ``no_traffic``, ``ran_too_long``, ``unsupported``.
     """
@@ -295,7 +296,7 @@ class Traffic(_Command, frozen=True, tag="traffic"):
     pace: Literal["off", "steady", "fast"]
     key: Key = "x"
     shared_beat_us: Annotated[Us, Meta(ge=1_000, le=SECOND)] | None = None
-    reason: Literal["memory"] | None = None
+    reason: Literal["beats", "memory"] | None = None
 
 
 class AddClient(_Command, frozen=True, tag="add_client"):

@@ -3105,7 +3105,9 @@ export interface SetMode {
 }
 
 /**
- * Set the speed of the room's clock. Traffic multiplies it while it's on, and then the earlier speed returns.
+ * Set the speed of the room's clock. Traffic multiplies it while it's on.
+ *
+ * A speed that is set during a fast-forward ends with it.
  *
  * Refusals: only the common ones.
  */
@@ -3501,7 +3503,8 @@ export interface TokenIdentity {
  * It keeps its first `key` until it's turned off.
  *
  * A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
- * `shared_beat_us`. If it has to turn the traffic off, it gives a `reason`.
+ * `shared_beat_us`. If it has to turn the traffic off, it gives a `reason`. That isn't refused if this cluster
+ * has already stopped, because the other one may still run.
  *
  * Refusals: `no_traffic`, `ran_too_long`, `unsupported`.
  */
@@ -3510,7 +3513,7 @@ export interface TrafficCommand {
   readonly pace: "fast" | "off" | "steady";
   readonly key?: string;
   readonly shared_beat_us?: number | null;
-  readonly reason?: "memory" | null;
+  readonly reason?: "beats" | "memory" | null;
 }
 
 /**

@@ -68,7 +68,7 @@ def test_a_stale_mark_shows_its_cause_and_holds_the_strip(server: Server, open_p
     expect(page.locator("#why")).to_contain_text("The write was still in flight")
     assert page.locator(".strip .request.selected rect").bounding_box() == pytest.approx(box, abs=3)
     page.click("#inspector-close")
-    expect(where(page)).to_have_text("Live")
+    expect(where(page)).to_have_text("Paused")
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
@@ -125,7 +125,7 @@ def test_the_keyboard_goes_through_the_requests_and_back_to_live(server: Server,
     strip.press("Enter")
     expect(page.locator("#inspector-title")).to_be_focused()
     page.keyboard.press("Escape")
-    expect(where(page)).to_have_text("Live")
+    expect(where(page)).to_have_text("Paused")
     expect(strip).to_be_focused()
 
 
@@ -143,7 +143,7 @@ def test_dragging_in_the_strip_goes_back_in_time(server: Server, open_page: Open
     assert titles(page) == counts
     page.mouse.move(900, third_write["y"] + 30)
     page.mouse.up()
-    expect(where(page)).to_have_text("Live")
+    expect(where(page)).to_have_text("Paused")
 
 
 def test_a_laptop_keeps_its_controls_and_requests_by_hand(server: Server, open_page: Open) -> None:

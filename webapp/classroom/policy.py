@@ -1,9 +1,11 @@
 """The site's policy: each class is a realm, and the table in ``permissions`` says who may do what in it."""
 
+from contextlib import suppress
+
 from flask import url_for
 from msgspec import Struct
 
-from engine.model.commands import OperationCommand
+from engine.model.commands import OperationCommand, Traffic
 from engine.model.outcomes import Refused
 from webapp.classroom.people.access import Access
 from webapp.classroom.registry import Classes
@@ -25,10 +27,16 @@ class ClassPolicy:
 
     def answer(self, viewer: Viewer, event: str, request: Struct, handle: Handler) -> Struct:
         """Answer a socket event of someone in a class. Raises Refused if it isn't allowed."""
-        if not isinstance(request, Seen | Enter):
-            access = self._site[ClassSockets].access[viewer.sid]
-            self._check(access, viewer.room, event, request)
-        return handle(viewer, request)
+        if isinstance(request, Seen | Enter):
+            return handle(viewer, request)
+        access = self._site[ClassSockets].access[viewer.sid]
+        self._check(access, viewer.room, event, request)
+        answer = handle(viewer, request)
+        if isinstance(request, SendCommand) and isinstance(request.command, Traffic):
+            # The command has run, so its answer stands.
+            with suppress(Refused):
+                self._site[Classes].live_classes.free_busy_clients(access.class_id)
+        return answer
 
     def _check(self, access: Access, room: str | None, event: str, request: Struct) -> None:
         """Raise Refused if a request isn't allowed. It's about the sender's ``room``, unless it names another."""

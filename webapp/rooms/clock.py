@@ -167,7 +167,7 @@ class RoomTicker:
                     is_done = has_arrived or spent >= MOMENT_MAX
                     if is_done and is_late:
                         room.anchor(wall_s)  # It runs in slow motion instead of catching up.
-                    room.stall = _pause_at_stop(room, wall_s) if has_arrived else None
+                    room.stall = _submit_due(room, wall_s) if has_arrived else None
 
                     if is_done or spent - spent_at_last_frame >= CHANGES_PER_FRAME:
                         spent_at_last_frame = spent
@@ -186,10 +186,10 @@ class RoomTicker:
             self._rooms.yield_now()
 
 
-def _pause_at_stop(room: Room, wall_s: float) -> Stall | None:
-    """Pause a room if it has reached a stop. If that couldn't be stored, return why."""
+def _submit_due(room: Room, wall_s: float) -> Stall | None:
+    """Run a room's own commands. If one couldn't be stored, return why."""
     try:
-        room.pause_at_stop(wall_s)
+        room.submit_due(wall_s)
     except Refused as refused:
         return "log" if refused.code == "log_full" else "store"
     except SeqTaken:

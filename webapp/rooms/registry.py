@@ -506,7 +506,7 @@ class Rooms:
                     # The room was reloaded while its comparison cluster was being created.
                     raise Refused("moved")
                 try:
-                    room.pause_at_stop(self.clock())
+                    room.submit_due(self.clock())
                     return room.submit(actor, command, self.clock(), comparison)
                 except SeqTaken:
                     room.is_outdated = True

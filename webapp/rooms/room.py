@@ -173,11 +173,14 @@ class Room(Loaded):
             comparison: The comparison cluster that ``comparison_for`` has created for the command.
         """
         accepted = self._apply(actor, self.run.as_requested(command), wall_s, comparison)
-        if correction := self.run.beat_correction:
-            # The command is accepted, even if this one isn't. Then the next command tries again.
-            with suppress(Refused):
-                self._apply("room", correction, wall_s)
+        # The command is accepted, even if the correction isn't. Then the clock tries again.
+        with suppress(Refused):
+            self._correct_traffic(wall_s)
         return accepted
+
+    def _correct_traffic(self, wall_s: float) -> None:
+        if correction := self.run.traffic_correction:
+            self._apply("room", correction, wall_s)
 
     def _apply(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         was_resting = self.now_us == self._rests_at_us()
@@ -191,8 +194,12 @@ class Room(Loaded):
         self._apply("room", Traffic("off", reason="memory"), wall_s)
         self._apply("room", Pause(), wall_s)
 
-    def pause_at_stop(self, wall_s: float) -> None:
-        """Pause the clock if it has reached a stop. Raises like ``submit``, and then the clock waits there anyway."""
+    def submit_due(self, wall_s: float) -> None:
+        """Run the room's own commands that this moment calls for, such as the pause at a stop.
+
+        Raises like ``submit``. At a stop, the clock waits anyway.
+        """
+        self._correct_traffic(wall_s)
         if self.run.is_at_stop:
             # In this order, a crash in between repeats the stop instead of losing it.
             self.submit("lesson", Pause(), wall_s)

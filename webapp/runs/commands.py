@@ -53,7 +53,9 @@ class Step(_PaceCommand, frozen=True, tag="step"):
 
 
 class SetSpeed(_PaceCommand, frozen=True, tag="set_speed"):
-    """Set the speed of the room's clock. Traffic multiplies it while it's on, and then the earlier speed returns.
+    """Set the speed of the room's clock. Traffic multiplies it while it's on.
+
+    A speed that is set during a fast-forward ends with it.
 
     Refusals: only the common ones.
     """

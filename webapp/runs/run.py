@@ -23,7 +23,7 @@ from engine.model.changes import Change, MessageState, NoteState
 from engine.model.commands import Command, Configure, OperationCommand, Traffic, combined
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
-from engine.model.traffic import FAST_SPEEDUP, SHARED_BEAT_US, TrafficState, beat_for, far_speedup
+from engine.model.traffic import FAST_SPEEDUP, SHARED_BEAT_US, TrafficState, TrafficStopState, beat_for, far_speedup
 from engine.model.units import HOUR, SECOND, Us
 from webapp.i18n.text_validation import mark_hidden
 from webapp.runs.commands import (
@@ -225,6 +225,8 @@ class Run:
         self.comparison: Comparison | None = None
         self._usual_speed = SPEED_DEFAULT * far_speedup(scenario.settings.far_us or 0)
         self._chosen_pace = Pace(speed=self._usual_speed)
+        # A speed that someone has set during the current fast-forward, and that ends with it.
+        self._fast_speed: float | None = None
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self.has_had_traffic = False
@@ -249,6 +251,8 @@ class Run:
     def pace(self) -> Pace:
         if self.traffic is None:
             return self._chosen_pace
+        if self.is_fast_forwarding and self._fast_speed:
+            return structs.replace(self._chosen_pace, speed=self._fast_speed)
         return _times(self._chosen_pace, self._speedup)
 
     @property
@@ -268,11 +272,22 @@ class Run:
         return max(beat_for(cluster.simulation.settings, SHARED_BEAT_US) for cluster in self.clusters)
 
     @property
-    def beat_correction(self) -> Traffic | None:
-        """The command that makes the traffic's beat fit the comparison, or None if it does."""
+    def traffic_correction(self) -> Traffic | None:
+        """The command that makes the traffic fit the comparison, or None if it does."""
+        if self._has_only_one_had_its_beats:
+            return Traffic("off", reason="beats")
         if self.traffic is None or self.traffic.shared_beat_us == self._shared_beat_us:
             return None
+        # This also ends a fast-forward, whose length was planned for the other beat.
         return Traffic("steady", shared_beat_us=self._shared_beat_us)
+
+    @property
+    def _has_only_one_had_its_beats(self) -> bool:
+        """Whether the faster of two clusters has reached the limit of beats, while the other still runs."""
+        stopped = [cluster.simulation for cluster in self.clusters if cluster.simulation.traffic is None]
+        if self.comparison is None or len(stopped) != 1:
+            return False
+        return stopped[0].get("traffic_stop", "traffic") == TrafficStopState("beats")
 
     def as_requested(self, command: RoomCommand) -> RoomCommand:
         """Return the command that a viewer's request stands for. Only the room decides on a reason or a shared beat."""
@@ -539,7 +554,9 @@ class Run:
 
     def _execute(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
         message_route = route(self.first.simulation, command)
-        if isinstance(command, PaceCommand):
+        if isinstance(command, SetSpeed) and self.is_fast_forwarding:
+            self._fast_speed = command.speed
+        elif isinstance(command, PaceCommand):
             self._chosen_pace = self._chosen_pace.after(command)
             if isinstance(command, SetSpeed) and self.traffic:
                 self._chosen_pace = _times(self._chosen_pace, 1 / self._speedup)
@@ -549,7 +566,9 @@ class Run:
             self.comparison = comparison
         else:
             self.first.simulation.apply(command)
-            self.has_had_traffic |= isinstance(command, Traffic)
+            if isinstance(command, Traffic):
+                self.has_had_traffic = True
+                self._fast_speed = None
             if isinstance(command, OperationCommand):
                 self._keys.add(command.key)
             if self.comparison is not None:
@@ -585,7 +604,7 @@ def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], N
     for _ in range(CATCH_UPS):
         for _ in run.catch_up(comparison):
             if comparison.work > WORK_MAX:
-                raise Refused("too_long", max=WORK_MAX)
+                raise Refused("too_long", max=WORK_MAX, purpose="comparison")
             yield_control()
     return comparison
 

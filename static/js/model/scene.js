@@ -35,7 +35,7 @@
  * @property {LinkState[]} links only links with faults. Those that cross the partition are cut
  * @property {VerdictState | null} verdict
  * @property {TrafficState | null} traffic
- * @property {StripState | null} strip null: neither of the two runs
+ * @property {StripState | null} strip null: there's no traffic and no workload
  * @property {PhaseState | null} phase the strip's latest one
  * @property {boolean} hasBars whether requests follow each other too fast to show each one
  * @property {ConsoleState | null} session the console's; null: the run has none

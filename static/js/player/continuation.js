@@ -1,11 +1,12 @@
 /**
  * Keeps an embedded cluster running. The engine plays its traffic some beats ahead, so before the player gets there, this
- * asks for more. When that has become too expensive, the cluster starts over.
+ * asks for more. When that has become too expensive, the cluster starts over. A forgotten one pauses, unless it's on a slide.
  *
  * @import { Part } from "../app.js"
  * @import { Player, Replay } from "./player.js"
  */
 import { toast } from "../lib/dom.js";
+import { LastInput } from "../lib/last_input.js";
 import { t } from "../lib/words.js";
 
 /** Ask for more if fewer beats are left. They last half a minute. */
@@ -20,11 +21,22 @@ export class Continuation {
     /** The run that it has last asked to continue. If that has failed, it's still on screen. @type {unknown} */
     this.continued = null;
     this.isLoading = false;
+    this.wasMoving = false;
+    this.lastInput = new LastInput(() => player.app.playhead.wall_ms());
   }
 
   move() {
-    const { embedded, app } = this.player;
+    const { embedded, app, remote } = this.player;
+    // It starts when a reader scrolls to it, which is no input in this frame.
+    if (!this.wasMoving) this.lastInput.notice();
+    this.wasMoving = app.playhead.isMoving;
     if (!this.player.runsOn || this.isLoading || app.playhead.isPaused) return;
+    if (this.lastInput.isLongAgo && !remote.isOnSlide) {
+      app.playhead.keepsPause = true;
+      app.playhead.pauseHere();
+      toast(t("away.title"));
+      return;
+    }
     const left_us = embedded.to_us - app.playhead.now();
     if (embedded.atEnd === "goes_on" && this.continued !== embedded) {
       const beat_us = embedded.timeline.at("traffic", "traffic", Infinity)?.beat_us ?? 0;

@@ -7,13 +7,11 @@
  * @import { App, Part } from "../app.js"
  */
 import { startDialog } from "../lib/dialogs.js";
+import { LastInput } from "../lib/last_input.js";
 import { ScreenLock } from "../lib/screen_lock.js";
 import { isPresenting } from "./presentation.js";
 
-const HIDDEN_MS = 60_000;
-const UNTOUCHED_MS = 600_000;
 const CHECK_EVERY_MS = 1000;
-const INPUT_EVENTS = ["pointerdown", "pointermove", "keydown", "wheel", "click", "focusin", "visibilitychange"];
 
 /** @implements {Part} */
 export class Away {
@@ -21,12 +19,9 @@ export class Away {
   constructor(app) {
     this.app = app;
     this.screenLock = new ScreenLock();
-    /** When the user last did something, which includes hiding or showing the page. */
-    this.seen_ms = app.playhead.wall_ms();
+    this.lastInput = new LastInput(() => app.playhead.wall_ms());
     this.dialog = startDialog("away");
     this.dialog.addEventListener("close", () => this.resume());
-    for (const type of INPUT_EVENTS)
-      document.addEventListener(type, () => (this.seen_ms = app.playhead.wall_ms()), { capture: true, passive: true });
     // A hidden page draws no frames.
     setInterval(() => this.check(), CHECK_EVERY_MS);
   }
@@ -43,16 +38,15 @@ export class Away {
   }
 
   check() {
-    const { boot, classroom, connection, playhead } = this.app;
+    const { boot, classroom, connection } = this.app;
     const isExempt = isPresenting() || classroom || boot.lesson;
-    if (isExempt || !this.runsByItself || connection.isSuspended) return;
-    if (playhead.wall_ms() - this.seen_ms < (document.hidden ? HIDDEN_MS : UNTOUCHED_MS)) return;
+    if (isExempt || !this.runsByItself || connection.isSuspended || !this.lastInput.isLongAgo) return;
     connection.suspend();
     this.dialog.showModal();
   }
 
   resume() {
-    this.seen_ms = this.app.playhead.wall_ms();
+    this.lastInput.notice();
     this.app.connection.resume();
   }
 }

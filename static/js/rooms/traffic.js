@@ -32,7 +32,7 @@ export class TrafficControls {
     this.lowWindow = matchMedia(LOW_WINDOW);
     this.switch.addEventListener("click", () => void this.toggle());
     this.fast.addEventListener("click", () => void this.setPace(this.traffic?.pace === "fast" ? "steady" : "fast"));
-    byId("traffic-again", HTMLButtonElement).addEventListener("click", () => document.getElementById("again")?.click());
+    byId("traffic-again", HTMLButtonElement).addEventListener("click", () => void this.startOver());
   }
 
   /** The room's traffic, even while the page shows the past. */
@@ -65,6 +65,11 @@ export class TrafficControls {
     if (!playhead.pace.running) await connection.command({ type: "run" });
   }
 
+  async startOver() {
+    this.app.leave();
+    await this.app.connection.join("start_over", { running: true });
+  }
+
   /** @param {View} view */
   draw({ scene }) {
     const { app, traffic } = this;
@@ -78,7 +83,7 @@ export class TrafficControls {
     const reason = app.run.timeline.at("traffic_stop", "traffic", Infinity)?.reason;
     this.stopped.hidden = !reason;
     setText(byId("traffic-stopped-why", HTMLElement), reason ? t("traffic.stopped", { reason }) : "");
-    byId("traffic-again", HTMLElement).hidden = !mayControl || !document.getElementById("again");
+    byId("traffic-again", HTMLElement).hidden = !mayControl;
 
     // A student only has the buttons of their own client.
     const isLow = this.lowWindow.matches || isPresenting();

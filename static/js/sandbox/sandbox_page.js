@@ -17,7 +17,7 @@ const query = new URLSearchParams(location.search);
 const strategy = boot.room || boot.run ? null : query.get("strategy");
 
 // A room that exists is someone's work, so a link doesn't change it.
-const startsRunning = !boot.room && query.has("running");
+const startsRunning = !boot.room && !["0", "false"].includes(query.get("running") ?? "0");
 
 const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy && !startsRunning;
 

@@ -76,6 +76,15 @@ test("in the class cluster, a student writes with a client that the traffic does
   assert.equal((await student.command({ type: "traffic", pace: "off" })).error.code, "clients_only");
 });
 
+test("a student who has one of the traffic's clients gets another when it starts", async () => {
+  await teacher.press("#let-it-run[aria-checked=true]");
+  const early = await week.student("Noah");
+  await until(() => early.app.own === "A");
+  await teacher.press("#let-it-run[aria-checked=false]");
+  await until(() => early.app.own === "D");
+  assert.equal(student.app.own, "C");
+});
+
 test("a student's own copy runs, too, and their switch only stops that", async () => {
   await does(teacher, "set_mode", { mode: "solo" });
   await until(() => student.app.run.room !== teacher.app.run.room && isRunning(student));

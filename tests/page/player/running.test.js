@@ -31,6 +31,22 @@ test("an embed plays a beat in five seconds, and goes on beyond what it has load
   assert.equal(Math.round((playhead.now() - began_us) / 7500), 30);
 });
 
+test("an embed pauses after ten minutes without input, and Play continues", async () => {
+  const { page, app, playhead, wait } = await openPlayer("embed#scenario=five-nodes&running");
+  const { lastInput } = app.parts.find((/** @type {any} */ part) => part.lastInput);
+  page.key("Shift");
+  lastInput.at_ms -= 590_000;
+  wait(5);
+  await page.shows("#caption", "Ada keeps writing");
+  assert.ok(playhead.isMoving);
+  wait(10);
+  await page.announces("Paused while you were away");
+  assert.ok(playhead.isPaused);
+  await page.press("#run");
+  wait(5);
+  await until(() => playhead.isMoving);
+});
+
 test("a reader's crashes stop the requests, but not the cluster, and the switch does", async () => {
   const { page, playhead, wait } = await openPlayer("embed#scenario=five-nodes&running&controls=crash+running");
   for (const node of ["n1", "n2", "n3"]) await page.press(`[data-switch=${node}]`);
@@ -60,6 +76,13 @@ for (const path of ["sandbox?running", "scenario/one-leader?running"])
     await until(() => page.one("#let-it-run[aria-checked=true]"));
     assert.ok(page.app.playhead.pace.running);
   });
+
+test("sandbox?running=0 doesn't run", async () => {
+  const page = await openPage("sandbox?running=0");
+  await page.command({ type: "write", client: "A", key: "x", value: "apple" });
+  await until(() => page.scene.operations.length > 0);
+  assert.equal(page.scene.traffic, null);
+});
 
 test("a running cluster is shared as a recording and an embed that both run on", async () => {
   const page = await openPage((await runAt(1, [[0, TRAFFIC]])).replace("run#", "run?replay#"));

@@ -1,7 +1,7 @@
 /** A cluster that's left running: a forgotten page, a projector, a silent server, and a reload. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newClass } from "../../support/page/classes.js";
+import { does, newClass } from "../../support/page/classes.js";
 import { openPage, runAt, until } from "../../support/page/page.js";
 
 const traffic = { type: "traffic", pace: "steady" };
@@ -70,8 +70,12 @@ test("a presented cluster runs on, and keeps the screen on until it stops", asyn
   await until(() => locks === 0);
 });
 
-test("a page doesn’t say Live while its room is stalled, or the server is silent", async () => {
+test("a page doesn’t say Live while its room is paused or stalled, or the server is silent", async () => {
   const page = await runningPage();
+  await page.command({ type: "pause" });
+  await page.reads("#where", "Paused");
+  await page.command({ type: "run" });
+  await page.reads("#where", "Live");
   const { listeners } = page.app.connection;
   const { onFrame } = listeners;
   listeners.onFrame = (/** @type {object} */ frame) => onFrame({ ...frame, awaits: "memory" });
@@ -82,6 +86,30 @@ test("a page doesn’t say Live while its room is stalled, or the server is sile
   listeners.onFrame = () => {};
   await page.reads("#link", "Waiting for the cluster…");
   await page.reads("#where", "Waiting");
+});
+
+test("the projector says why a cluster had to stop, and a student can start their copy over", async () => {
+  const taught = await newClass();
+  const teacher = await taught.teacher();
+  const projector = await taught.open(`class/${taught.id}/projector#viewer=${await taught.projector()}`);
+  const student = await taught.student("Ann");
+  const stop = { ...traffic, pace: "off", reason: "memory" };
+  const packed = (
+    await runAt(20, [
+      [0, traffic],
+      [15, stop],
+    ])
+  ).split("#")[1];
+  await teacher.app.connection.join("unpack", { packed });
+  await projector.shows("#caption", "The server is short of memory");
+
+  await does(teacher, "set_mode", { mode: "solo" });
+  await until(() => student.app.run.room !== teacher.app.run.room);
+  await student.shows("#traffic-stopped", "short of memory");
+  await student.press("#traffic-again");
+  await student.gone("#traffic-stopped");
+  await until(() => student.app.classroom.ownView.room === student.app.run.room);
+  assert.equal(student.scene.operations.length, 0);
 });
 
 test("a long run loads its recent past first, and older parts when they’re needed", async () => {

@@ -10,10 +10,13 @@ import pytest
 
 from engine.model.changes import Change
 from engine.model.commands import Configure, Crash, Traffic, Workload
+from engine.model.outcomes import Refused
 from tests.support.rooms import Site
+from webapp.i18n.catalog import ENGLISH
 from webapp.runs.commands import Compare, Pause, RunClock, SetSpeed
 from webapp.runs.frames import Frame
 from webapp.runs.jobs import HistoryPart, StreamHistory
+from webapp.server.requests import rejected
 from webapp.store.log_store import ClassRow
 from webapp.store.sql_store import SqlClassStore
 
@@ -71,6 +74,48 @@ def test_the_clock_follows_the_pace_and_then_returns_to_the_chosen_speed(site: S
     assert speed_of(site, room) == pytest.approx(2 * STEADY, rel=0.01)
     site.rooms.submit(room, "t", Traffic("off"))
     assert site.frames[-1].pace.speed == pytest.approx(0.002)
+
+
+def test_a_speed_that_is_set_during_a_fast_forward_ends_with_it(site: Site) -> None:
+    room = running(site)
+    site.rooms.submit(room, "t", Traffic("fast"))
+    site.rooms.submit(room, "t", SetSpeed(0.002))
+    assert speed_of(site, room) == pytest.approx(0.002, rel=0.01)
+    site.rooms.submit(room, "t", Traffic("steady"))
+    assert speed_of(site, room) == pytest.approx(STEADY, rel=0.01)
+    site.rooms.submit(room, "t", Traffic("fast"))
+    assert speed_of(site, room) == pytest.approx(60 * STEADY, rel=0.01)
+
+
+@pytest.mark.parametrize(("first", "compared"), [("client", "coordinator"), ("coordinator", "client")])
+def test_if_one_cluster_has_had_its_beats_both_stop_and_say_so(
+    site: Site, monkeypatch: pytest.MonkeyPatch, first: str, compared: str
+) -> None:
+    monkeypatch.setattr("engine.cluster.traffic.BEATS_MAX", 12)
+    room = site.rooms.open("five-nodes", None)
+    site.rooms.join(room, site.frames.append)
+    site.rooms.submit(room, "t", Configure(strategy=first))
+    site.rooms.submit(room, "t", Traffic("steady"))
+    site.pass_time(45, tick_s=1)
+    site.rooms.submit(room, "t", Compare(Configure(strategy=compared)))
+    site.pass_time(90, tick_s=1)
+    frame = site.keyframe(room)
+    for changes in (frame.changes, frame.comparison or []):
+        assert [state.reason for state in of_kinds(changes, "traffic", "traffic_stop").values()] == ["beats"]
+    # A coordinator's requests take longer, so it has had fewer.
+    counts = sorted(cluster.simulation.operation_count for cluster in site.rooms.current_run(room).clusters)
+    assert counts[0] < counts[1] == 24
+    site.rooms.owned.clear()
+    assert of_kinds(site.keyframe(room).changes, "traffic_stop") == of_kinds(frame.changes, "traffic_stop")
+
+
+def test_a_run_that_is_too_long_for_a_comparison_says_what_to_do(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("webapp.runs.run.WORK_MAX", 100)
+    room = running(site)
+    site.pass_time(20, tick_s=1)
+    with pytest.raises(Refused, match="too_long") as refused:
+        site.rooms.submit(room, "t", LEADER)
+    assert rejected(refused.value, ENGLISH).error.sentence.endswith("Start over, and then compare.")
 
 
 def test_compared_clusters_share_a_beat_whenever_the_comparison_begins(site: Site) -> None:

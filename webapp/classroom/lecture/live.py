@@ -589,9 +589,7 @@ class LiveClasses:
         students_by_client = Counter(state.live.clients.values())
         room = state.lectures.stage
         clients = self._clients(room)
-        # The traffic's clients are busy, and it would wait for each request that a student gave them.
-        traffic = self.rooms.current_run(room).traffic
-        busy = {traffic.writer, traffic.reader} if traffic else set()
+        busy = self._busy_clients(room)
         if all(client in busy or students_by_client[client] for client in clients) and len(clients) < CLIENTS_MAX:
             self.rooms.submit(room, "class", AddClient())
             clients = self._clients(room)
@@ -599,6 +597,29 @@ class LiveClasses:
         # If several are equally free, pick the one that the student had before.
         previous_client = state.people.members[member].client
         return min(clients, key=lambda client: (students_by_client[client], client != previous_client))
+
+    def free_busy_clients(self, class_id: str) -> None:
+        """Give students other clients if the class cluster's traffic has begun to use theirs."""
+        with self._commanding[class_id, "student"]:
+            state = self.state_of(class_id)
+            if state.live.cluster_mode != "together":
+                return
+            before = _what_places_depend_on(state)
+            room = state.lectures.stage
+            busy = self._busy_clients(room)
+            for member in [member for member, client in state.live.clients.items() if client in busy]:
+                placed = events.MemberPlaced(member, room, self._pick_client(state, member))
+                with self.rooms.lock:
+                    state = self.state_of(class_id)
+                    if _what_places_depend_on(state) != before:
+                        return
+                    if member in state.live.clients:
+                        self.record(class_id, member, [placed])
+
+    def _busy_clients(self, room: str) -> set[str]:
+        """Return the traffic's clients. It would wait for each request that a student gave them."""
+        traffic = self.rooms.current_run(room).traffic
+        return {traffic.writer, traffic.reader} if traffic else set()
 
     def _clients(self, room: str) -> list[str]:
         return [change.id for change in self.rooms.peek(room).changes if isinstance(change.fields, ClientState)]

@@ -11,7 +11,7 @@ import { t } from "../../lib/words.js";
 const WHERE_CODES = {
   live: "time.live",
   waiting: "time.waiting",
-  away: "link.away",
+  paused: "link.away",
   offline: "time.offline",
   past: "time.past",
 };
@@ -91,9 +91,18 @@ export class Transport {
   }
 
   get presentState() {
-    if (this.app.connection.isSuspended) return "away";
+    if (this.app.connection.isSuspended) return "paused";
     if (document.documentElement.dataset.connection === "down") return "offline";
+    if (this.isTrafficPaused) return "paused";
     return isStalled() ? "waiting" : "live";
+  }
+
+  /** Whether a cluster that should run by itself stands still. Any other one is expected to. */
+  get isTrafficPaused() {
+    const { playhead, run } = this.app;
+    const traffic = run.timeline.at("traffic", "traffic", Infinity);
+    const forcedStop = run.timeline.at("traffic_stop", "traffic", Infinity);
+    return !playhead.pace.running && Boolean(traffic ?? forcedStop);
   }
 
   move() {
