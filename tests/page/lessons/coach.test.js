@@ -262,7 +262,7 @@ test("the text's bar has as many stale reads as it says", async () => {
   assert.equal(page.one("[data-step=stale] .read-bar").getAttribute("aria-label"), "Reads: 91 OK and 9 stale.");
 });
 
-test("a workload's bars count what the table does, and a prediction has neither bars nor their headline", async () => {
+test("a workload's bars count what the table does", async () => {
   const page = await openAt("below", 2, "tune-w-r-n");
   await page.press("#lesson-do", "Start the workload");
   await widenStrips(page);
@@ -276,11 +276,13 @@ test("a workload's bars count what the table does, and a prediction has neither 
   assert.equal(page.all(".strip .lane").length, 0);
   // Why they are is the next step's to tell.
   await page.reads("#caption", "Some reads are stale");
+});
 
-  await page.press(".frame-opener");
-  await page.press(".frame-steps button", "2");
-  await page.shows(".step h2", "Can it go wrong?");
-  await page.reads("#caption", "The clients keep writing and reading");
+test("a prediction has neither a workload's bars nor their headline", async () => {
+  const page = await openAt("reason", 7, "tune-w-r-n");
+  await until(() => page.scene.phase?.effect);
+  await widenStrips(page);
+  await page.reads("#caption", "n3 is down");
   await page.gone(".strip");
 });
 
