@@ -27,8 +27,8 @@ def running(open_page: Open, server: Server, viewport: dict = DESKTOP) -> Page:
     return page
 
 
-def with_stale_reads(open_page: Open, server: Server) -> Page:
-    page = running(open_page, server)
+def with_stale_reads(open_page: Open, server: Server, viewport: dict = DESKTOP) -> Page:
+    page = running(open_page, server, viewport)
     for slider in ("#set-w", "#set-r"):
         page.locator(slider).fill("1")
     run_for(page, beats=12)
@@ -70,6 +70,25 @@ def test_a_stale_mark_shows_its_cause_and_holds_the_strip(server: Server, open_p
     page.click("#inspector-close")
     expect(where(page)).to_have_text("Paused")
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
+
+
+def test_going_back_to_live_ends_an_explanation_from_the_stage(server: Server, open_page: Open) -> None:
+    page = with_stale_reads(open_page, server)
+    stale = page.locator(".strip .request.stale").first.get_attribute("data-operation")
+    # This is what a card's “Why?” does. That button is only there for a moment.
+    page.evaluate("operation => quorumscope.revisit(operation, false)", stale)
+    expect(page.locator(".headline")).to_contain_text("Ben’s read")
+    where(page).click()
+    expect(page.locator(".headline")).to_have_text("Some reads are stale")
+
+
+def test_closing_an_explanation_on_a_phone_brings_the_stage_back(server: Server, open_page: Open) -> None:
+    page = with_stale_reads(open_page, server, PHONE)
+    page.locator(".strip .request.stale").last.click()
+    expect(page.locator(".headline")).not_to_be_in_viewport()
+    page.click("#inspector-close")
+    for part in (".headline", ".strip svg"):
+        expect(page.locator(part)).to_be_in_viewport(ratio=0.99)
 
 
 def test_the_first_stale_read_is_not_called_linearizable(server: Server, open_page: Open) -> None:

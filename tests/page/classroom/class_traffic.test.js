@@ -78,6 +78,7 @@ test("in the class cluster, a student writes with a client that the traffic does
 
 test("a student who has one of the traffic's clients gets another when it starts", async () => {
   await teacher.press("#let-it-run[aria-checked=true]");
+  await until(() => !isRunning(teacher));
   const early = await week.student("Noah");
   await until(() => early.app.own === "A");
   await teacher.press("#let-it-run[aria-checked=false]");

@@ -71,13 +71,21 @@ export class Strips {
   /** @param {View} view */
   draw(view) {
     const { app } = this;
-    if (this.hasOpened && (view.isLive || view.isMoving)) {
+    // Once time goes on, an old request mustn't keep the caption and its client's card.
+    const explainsPast = this.hasOpened || (app.isRevisiting && this.drawn.length > 0);
+    if (explainsPast && (view.isLive || view.isMoving)) {
       app.isRevisiting = false;
       app.selection.clear();
     }
+    if (explainsPast && !app.selection.thing && view.isLive) this.showStage();
     this.hasOpened &&= app.selection.thing?.kind === "operation";
     // While time runs, a new view comes with almost every frame.
     if (!view.isMoving) this.last.at_us = -1;
+  }
+
+  /** On a phone, an explanation opens below the strip, and scrolls the stage away. */
+  showStage() {
+    if (this.world.getBoundingClientRect().top < 0) this.world.scrollIntoView();
   }
 
   /** @param {View} view */
