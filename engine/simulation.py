@@ -168,7 +168,7 @@ class Simulation:
             self._traffic.wake(event)
         elif self._console and event is self._console:
             self._console.wake()
-        if cluster.is_changing or cluster.network.loopback:
+        if cluster.is_changing or cluster.network.loopback or self._journal.keys_to_compare:
             cluster.settle()
         if self._traffic.awaited:
             self._traffic.follow()

@@ -87,6 +87,7 @@ class Outbox:
         self._schedule = schedule
         self._streams = streams
         self._write = journal.lines.append
+        self._keys_to_compare = journal.keys_to_compare
         self.has_details = journal.has_details
         self.send: Callable[[str, Message], None] = partial(network.send, owner.id)
 
@@ -106,6 +107,11 @@ class Outbox:
         settings = self._owner.settings
         assert isinstance(settings, ClusterState)
         return self.clock_us + settings.skipped_us
+
+    def compare_copies(self, key: str, records: Siblings) -> None:
+        """Note that these records were stored or removed. With version vectors, that can outdate other copies."""
+        if self.has_details and records and records[0].context is not None:
+            self._keys_to_compare[key] = None
 
     def wake_after(self, delay_us: Us, timer: Timer) -> None:
         """Call the timer's handler after this many microseconds. That must be a positive integer.

@@ -25,12 +25,21 @@ from engine.kernel.reachability import reachable
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.model import commands
-from engine.model.changes import ClientState, ClusterState, Fate, LinkState, PartitionState, ReplicasState
+from engine.model.changes import (
+    ClientState,
+    ClusterState,
+    Fate,
+    LinkState,
+    PartitionState,
+    ReplicasState,
+    SupersededState,
+)
 from engine.model.datacenters import Datacenters, with_node, without_node
 from engine.model.distance import are_apart, ends_of
 from engine.model.outcomes import ProtocolError
 from engine.model.scenario import Scenario
 from engine.model.settings import named
+from engine.model.vectors import superseded_writes
 
 
 class Cluster:
@@ -60,6 +69,7 @@ class Cluster:
         self._connections = ClientConnections()
         self._shown_faults: dict[str, LinkState | PartitionState] = {}
         self._shown_replicas: dict[str, ReplicasState | None] = {}
+        self._shown_superseded: dict[str, tuple[str, ...]] = {}
         self.network = Network(self.settings.latency)
         self.attach(schedule, streams, journal)
         self._locate()
@@ -146,6 +156,21 @@ class Cluster:
             if state != shown and (shown or not is_everywhere):
                 self._shown_replicas[key] = state
                 self._journal.show(self._schedule.now_us, key, state)
+
+    def _show_superseded(self) -> None:
+        """Compare the copies of the keys that have changed, and show their superseded writes."""
+        journal = self._journal
+        for key in journal.keys_to_compare:
+            writes = superseded_writes(node.storage.records.get(key, ()) for node in self.nodes.values())
+            if writes == self._shown_superseded.get(key, ()):
+                continue
+            if writes:
+                self._shown_superseded[key] = writes
+                journal.show(self._schedule.now_us, key, SupersededState(writes))
+            else:
+                del self._shown_superseded[key]
+                journal.gone(self._schedule.now_us, "superseded", key)
+        journal.keys_to_compare.clear()
 
     def _note(self, code: str, /, **facts: str | int) -> None:
         # A note has no author, so any actor's outbox will do.
@@ -578,6 +603,7 @@ class Cluster:
         """Finish what an event or a command has begun, and what takes no time."""
         self._deliver_loopback()
         self._finish_changes()
+        self._show_superseded()
         if self.network.loopback:
             self.settle()
 

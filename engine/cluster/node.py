@@ -93,8 +93,9 @@ class Node(Actor[S]):
             KeyError: The key to remove isn't stored.
         """
         entity = f"{self.id}/{key}"
+        before = self.storage.records.get(key, ())
+        self.out.compare_copies(key, records or before)
         if records:
-            before = self.storage.records.get(key, ())
             self.storage.records[key] = records
             self.out.show(entity, record_state(self.id, key, records, before))
         else:
@@ -196,6 +197,8 @@ class Node(Actor[S]):
         """Replace the disk with an empty one."""
         for kind, entity in self.storage.entities(self.id):
             self.out.gone(kind, entity)
+        for key, records in self.storage.records.items():
+            self.out.compare_copies(key, records)
         self.storage.disk += 1
         self.storage.clear()
 

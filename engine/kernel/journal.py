@@ -31,6 +31,9 @@ NOTES_KEPT_WITH_TRAFFIC = 24
 # Number of bytes to hash at a time.
 BLOCK = 4096
 
+# These follow from the settings, the nodes, and their records, so the digest leaves them out.
+_DERIVED = ("replicas", "superseded")
+
 _DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}
 _encoder = msgspec.json.Encoder()
 
@@ -207,6 +210,7 @@ class Journal:
     Attributes:
         has_details: Whether it has the messages, the replicas, and the notes and answers of operations. They are most
             of a run's changes. Without them, there is no digest.
+        keys_to_compare: The keys whose records with version vectors have changed during the current event.
     """
 
     def __init__(self, own_defaults: Mapping[str, object], *, has_details: bool = True) -> None:
@@ -217,6 +221,7 @@ class Journal:
         # Other parts keep a reference to ``lines.append``, so this list is cleared, never replaced.
         self.lines: list[_Line] = []
         self._settled: list[Change] = []
+        self.keys_to_compare: dict[str, None] = {}
         self._notes = 0
         # The digest is a chain: each block is hashed together with the previous hash. Unlike an unfinished hash object,
         # such a state can be saved.
@@ -262,7 +267,7 @@ class Journal:
                     hashed.append(without_defaults(change, self._own_defaults))
                 elif getattr(state, "vectors", None):
                     hashed.append(_without_vectors(change))
-                elif change.kind != "replicas":  # They follow from the settings and the nodes.
+                elif change.kind not in _DERIVED:
                     hashed.append(change)
             changes.append(change)
         self.lines.clear()

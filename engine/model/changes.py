@@ -227,6 +227,16 @@ class ReplicasState(Struct, frozen=True, gc=False, tag_field="kind", tag="replic
     pending: tuple[str, ...]
 
 
+class SupersededState(Struct, frozen=True, gc=False, tag_field="kind", tag="superseded"):
+    """The ``writes`` that some node still stores for the key in its id, although another one has a successor.
+
+    It only exists with version vectors, whose numbers have no order, and only while there are such writes.
+    """
+
+    kind: ClassVar[str] = "superseded"
+    writes: tuple[str, ...]
+
+
 class PartitionState(Struct, frozen=True, tag_field="kind", tag="partition"):
     """A partition of the network into groups that cannot reach each other. The id is always ``partition``."""
 
@@ -698,6 +708,7 @@ State: TypeAlias = (
     | HintState
     | AcceptorState
     | ReplicasState
+    | SupersededState
     | PartitionState
     | LinkState
     | MessageState

@@ -4,7 +4,9 @@ A context lists *runs* of consecutive writes. (A, 5) ends a run with A's fifth w
 unless a negative entry comes before it: (A, -3), (A, 5) are the third to fifth.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 from itertools import chain
 
 from msgspec import UNSET, Struct, UnsetType
@@ -83,6 +85,33 @@ def context_of(records: Siblings) -> Context:
     """Return what a client that has read these records has seen: their dots and contexts together."""
     dots = [(record.version.writer, record.version.counter, record.version.counter) for record in records]
     return _context(chain(dots, *(_runs(record.context or ()) for record in records)))
+
+
+def superseded_writes(disks: Iterable[Siblings]) -> tuple[str, ...]:
+    """Return the writes in these copies of a key that another write in them has seen."""
+    # Most disks share the same objects, and hashing a long context is slow.
+    records = {id(record): record for disk in disks for record in disk}
+    return _superseded_among(frozenset(records.values()))
+
+
+# Copying a record to another node usually leaves the set as it is.
+@lru_cache(maxsize=4)
+def _superseded_among(records: frozenset[Record]) -> tuple[str, ...]:
+    versions_by_writer = defaultdict(list)
+    for record in records:
+        versions_by_writer[record.version.writer].append(record.version)
+
+    superseded = set()
+    for record in records:
+        for writer, first, last in _runs(record.context or ()):
+            for version in versions_by_writer[writer]:
+                # The context of a counter's part includes the part itself.
+                if first <= version.counter <= last and version != record.version:
+                    superseded.add(version)
+
+    # A write that was retried can have two versions.
+    current_writes = {record.write for record in records if record.version not in superseded}
+    return tuple(sorted({record.write for record in records} - current_writes))
 
 
 def joined(context: Context, other: Context) -> Context:

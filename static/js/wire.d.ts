@@ -489,6 +489,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "hint"; readonly id: string; readonly fields: HintState | null } |
   { readonly at_us: number; readonly kind: "acceptor"; readonly id: string; readonly fields: AcceptorState | null } |
   { readonly at_us: number; readonly kind: "replicas"; readonly id: string; readonly fields: ReplicasState | null } |
+  { readonly at_us: number; readonly kind: "superseded"; readonly id: string; readonly fields: SupersededState | null } |
   { readonly at_us: number; readonly kind: "partition"; readonly id: string; readonly fields: PartitionState | null } |
   { readonly at_us: number; readonly kind: "link"; readonly id: string; readonly fields: LinkState | null } |
   { readonly at_us: number; readonly kind: "message"; readonly id: string; readonly fields: MessageState | null } |
@@ -3412,6 +3413,16 @@ export interface StudentResults {
 }
 
 /**
+ * The `writes` that some node still stores for the key in its id, although another one has a successor.
+ *
+ * It only exists with version vectors, whose numbers have no order, and only while there are such writes.
+ */
+export interface SupersededState {
+  readonly kind: "superseded";
+  readonly writes: readonly string[];
+}
+
+/**
  * Event `teacher_view`: where the teacher is looking, and in which room.
  */
 export interface TeacherView {
@@ -3781,6 +3792,7 @@ export interface States {
   readonly hint: HintState;
   readonly acceptor: AcceptorState;
   readonly replicas: ReplicasState;
+  readonly superseded: SupersededState;
   readonly partition: PartitionState;
   readonly link: LinkState;
   readonly message: MessageState;

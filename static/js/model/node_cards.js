@@ -13,8 +13,6 @@ import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
 import { valuesOf } from "./values.js";
 
-/** How many of a node's earlier records to search for writes that it has replaced. */
-const REPLACED_MAX = 20;
 /** How many notes to search for a wiped disk. */
 const NOTES_MAX = 500;
 
@@ -60,7 +58,9 @@ export function recordStandings(shown, key) {
   const records = shown.scene.records.filter((record) => record.key === key);
   const leader = leaderOf(shown.scene);
   const leadersWrite = records.find(({ node }) => node === leader?.id)?.write;
-  const standingOf = hasSiblings(shown.scene.cluster) ? siblingStandings(shown, records) : orderedStandings(records);
+  const standingOf = hasSiblings(shown.scene.cluster)
+    ? siblingStandings(shown, key, records)
+    : orderedStandings(records);
   return (record) => {
     // The leader's log decides, whatever numbers an earlier leader has used.
     if (record.write === leadersWrite) return "newest";
@@ -92,28 +92,18 @@ function standingWithoutRecord(shown, { id, replica, behind }) {
 }
 
 /**
- * Return how a record compares with those of other nodes if versions are vectors, whose numbers have no order. A write
- * is only known to be old once some node has replaced it.
- * @param {Shown} shown @param {RecordState[]} records @returns {(record: RecordState) => NodeCard["standing"]}
+ * Return how a record compares with those of other nodes if versions are vectors, whose numbers have no order.
+ * @param {Shown} shown @param {string} key @param {RecordState[]} records
+ * @returns {(record: RecordState) => NodeCard["standing"]}
  */
-function siblingStandings(shown, records) {
-  const oldWrites = new Set(records.flatMap((record) => writesReplacedBy(shown, record)));
+function siblingStandings({ timeline, scene }, key, records) {
+  const oldWrites = new Set(timeline.at("superseded", key, scene.at_us)?.writes);
   const currentWrites = records.flatMap(writesIn).filter((write) => !oldWrites.has(write));
   return (record) => {
     const writes = writesIn(record);
     if (writes.some((write) => oldWrites.has(write))) return "behind";
     return currentWrites.every((write) => writes.includes(write)) ? "newest" : "differs";
   };
-}
-
-/** Return the writes that a node has stored recently, but that its record no longer has. @param {Shown} shown @param {RecordState} record */
-function writesReplacedBy({ timeline, scene }, record) {
-  const history = recordHistory(timeline, record.node, record.key, scene.at_us);
-  // A wiped disk replaces nothing.
-  const sinceWipe = history.slice(history.findLastIndex(({ fields }) => !fields) + 1);
-  const recentWrites = sinceWipe.slice(-REPLACED_MAX).flatMap(({ fields }) => writesIn(fields));
-  const currentWrites = writesIn(record);
-  return recentWrites.filter((write) => !currentWrites.includes(write));
 }
 
 /**

@@ -247,6 +247,8 @@ test("with version vectors, a node is only behind if its value was replaced", as
     [101, { ...WRITE, value: "pear" }],
   ];
   assert.deepEqual(await standings(missed), [...Array(4).fill("newest"), "behind"]);
+  const later = Array.from({ length: 30 }, (_, i) => [110 + 10 * i, { ...WRITE, value: `fig ${i}` }]);
+  assert.deepEqual(await standings([...missed, ...later]), [...Array(4).fill("newest"), "behind"]);
 });
 
 test("sockets show a reply with siblings", async () => {
