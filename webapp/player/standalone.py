@@ -17,11 +17,13 @@ from engine.checks.verdict import DISK_VIOLATIONS
 from engine.counterexamples import Counterexample
 from engine.counterexamples.space import FaultKind
 from engine.model.changes import Change, operations_in
+from engine.model.commands import Traffic
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
 from webapp.i18n.catalog import ENGLISH, counted
 from webapp.player.options import DEFAULT_OPTIONS, PlayerOptions
+from webapp.runs.commands import COMMAND_DECODER
 from webapp.runs.operation_rows import run_rows
 from webapp.runs.replay import replay, stream
 from webapp.runs.run import Run
@@ -153,6 +155,8 @@ class Playable(Struct, frozen=True):
     def record_with(self, verdict: ShownVerdict | None, options: PlayerOptions = DEFAULT_OPTIONS) -> RunPart:
         """Return the part that the options ask for. If that's too long and they name no start, prefer the verdict's.
 
+        Without a verdict, a run with traffic is about its end, since that's the moment that someone wants to keep.
+
         Raises:
             Refused: The log can't be replayed, or it ends before that part.
         """
@@ -161,15 +165,25 @@ class Playable(Struct, frozen=True):
             raise Refused("invalid", "from_ms", reason=f"The run already ends at {to_us / MS:g} ms.")
         shortened = structs.replace(self, until_us=to_us)
         first_part = shortened.record(from_us)
-        if verdict is None or from_us or not first_part.to_us < verdict.at_us <= to_us:
+        # If the run stays as busy as at its start, a page holds twice this time.
+        half_us = first_part.to_us // 2
+        if verdict:
+            wanted_us = verdict.at_us
+            starts_us = {wanted_us - half_us, *verdict.starts_us}
+        else:
+            wanted_us = to_us if self._has_traffic else 0
+            starts_us = {wanted_us - half_us // shrinking for shrinking in (1, 4, 16)}
+        if from_us or not first_part.to_us < wanted_us <= to_us:
             return first_part
-        # If the run stays as busy as at its start, this puts the verdict in the middle.
-        centered_us = verdict.at_us - first_part.to_us // 2
-        for start_us in sorted({centered_us, *verdict.starts_us}):
+        for start_us in sorted(starts_us):
             part = shortened.record(max(0, start_us - 1))
-            if verdict.at_us <= part.to_us:
+            if wanted_us <= part.to_us:
                 return part
         return first_part
+
+    @property
+    def _has_traffic(self) -> bool:
+        return any(isinstance(COMMAND_DECODER.decode(entry.command), Traffic) for entry in self.entries)
 
 
 class BlankPlayer(Struct, frozen=True):

@@ -14,7 +14,7 @@ from engine.model.units import Us
 
 _OF_OPERATIONS = frozenset({"operation", "coordination", "answer", "read_report", "stale_read"})
 # These kinds also change with every request. All others are sent with the counts.
-_OF_CLUSTER = frozenset({"record", "hint", "session", "verdict", "broken_guarantee"})
+_OF_CLUSTER = frozenset({"record", "superseded", "hint", "session", "verdict", "broken_guarantee"})
 
 
 class Summary:
@@ -30,6 +30,8 @@ class Summary:
         self._picture_us = now_us
         # All changes since the last read ended. The next one decides what becomes of them.
         self._beat: list[Change] = []
+        # The beat before it, unless that was a picture. After a pause, the clients' cards show its requests.
+        self._previous_beat: list[Change] = []
         # The latest version of each entity that waits for the next picture.
         self._held: dict[tuple[str, str], Change] = {}
         # What's due: the latest version of most entities, and single changes.
@@ -57,7 +59,8 @@ class Summary:
         # Clients may have no node to ask.
         is_endless = bool(self._beat) and self._beat[-1].at_us > self._beat[0].at_us + self._every_us
         if has_command:
-            self._leave_out_beat(has_notes=True)
+            self._leave_out(self._previous_beat)
+            self._leave_out(self._beat, has_notes=True)
         elif has_read or is_endless:
             self._end_beat()
 
@@ -74,15 +77,17 @@ class Summary:
     def finish(self, changes: list[Change]) -> list[Change]:
         """Add the last changes. Return all that viewers need to follow every change from here on."""
         earlier = self.take()
-        self._due = [*self._held.values(), *self._beat, *changes]
+        self._due = [*self._held.values(), *self._previous_beat, *self._beat, *changes]
         return earlier + self.take()
 
     def _end_beat(self) -> None:
         now_us = self._beat[-1].at_us
+        self._leave_out(self._previous_beat)
         # A page would show that read, so it needs the cluster around it.
         ends_followed_read = any(change.id in self._followed and _ends_read(change) for change in self._beat)
         if now_us < self._picture_us + self._every_us and not ends_followed_read:
-            self._leave_out_beat()
+            self._previous_beat = self._beat
+            self._beat = []
             return
         self._picture_us = now_us
         self._due += (change for change in self._held.values() if change.kind != "message")
@@ -95,10 +100,10 @@ class Summary:
                 self._sort_in(change)
         self._beat = []
 
-    def _leave_out_beat(self, *, has_notes: bool = False) -> None:
-        for change in self._beat:
+    def _leave_out(self, beat: list[Change], *, has_notes: bool = False) -> None:
+        for change in beat:
             self._sort_in(change, has_notes=has_notes)
-        self._beat = []
+        beat.clear()
 
     def _sort_in(self, change: Change, *, has_notes: bool = False) -> None:
         """Make a change due, hold it for the next picture, or drop it."""

@@ -19,11 +19,18 @@ import { isRushing } from "./scene.js";
  * @param {CaptionOptions} [setting] @returns {Caption}
  */
 export function situationCaption(shown, latest, setting) {
+  const { key, traffic } = shown.scene;
+  if (traffic && traffic.key !== key) return { ...otherKey(key, traffic.key), isSituation: true };
   const phase = shown.hidesEffect ? { ...latest, effect: null } : latest;
   const situation = { ...situationOf(shown.scene, phase, setting?.suggests), isSituation: true };
   if (!shown.isLesson) return situation;
   // The detail says why, which is what a lesson has its learners find out.
   return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };
+}
+
+/** The stage shows other data than the requests are about. @param {string} shown @param {string} used */
+function otherKey(shown, used) {
+  return caption(t("situation.other_key", { shown, used }), [t("situation.other_key.detail", { used })]);
 }
 
 /**
@@ -161,7 +168,10 @@ function success({ cluster, strip }, { conditions }) {
     const out = conditions.down.length + conditions.frozen.length;
     const up = t("situation.up", { among: conditions.nodes }, conditions.nodes - out);
     const countsAll = out > 0 && conditions.n === conditions.nodes && conditions.network === "whole";
-    return caption(t("situation.despite", { fault }), [countsAll && withPeriod(capitalized(up)), needs(conditions)]);
+    return caption(t("situation.despite", { fault }), [
+      countsAll && withPeriod(capitalized(up)),
+      strip?.finds_stale ? needs(conditions) : t("situation.not_counted"),
+    ]);
   }
   if (!strip?.finds_stale) return caption(t("situation.fine"), [t("situation.not_counted")]);
   const canBeStale = conditions.r === null ? cluster.follower_reads : !overlaps(conditions) || isSloppy(cluster);

@@ -54,8 +54,9 @@ export class ClientControls {
      */
     this.requestedBy = {};
     const key = byId("key", HTMLInputElement);
+    this.keyField = key;
     key.addEventListener("input", () => {
-      app.key = sampleFor(key.value.trim()) || "x";
+      app.key = this.typedKey;
       app.redraw();
     });
     // Large clusters have many keys, so build the list only when the field gets the focus.
@@ -193,8 +194,14 @@ export class ClientControls {
     showStage();
   }
 
+  get typedKey() {
+    return sampleFor(this.keyField.value.trim()) || "x";
+  }
+
   /** @param {View} view */
   draw({ scene: { cluster, nodes, clients } }) {
+    // The ring and the traffic choose keys, too.
+    if (this.typedKey !== this.app.key) this.keyField.value = sampleText(this.app.key);
     const usableClients = clients.filter(({ id }) => this.mayUse(id));
     const offered = usableClients.flatMap(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id));
     const offersReadOne = offered.some(({ name }) => name === "read-one");

@@ -69,9 +69,10 @@ export class Share {
     const { shared } = this;
     const { room } = this.app.connection;
     field("share-room").value = room ? sharedUrlOf(`r/${room}`) : "";
+    const hint = this.app.run.loadsInParts ? "share.long_run_hint" : "share.run_hint";
     setText(
       byId("share-run-hint", HTMLElement),
-      t(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
+      t(engine && shared?.run ? "local.too_long" : hint, { ms: milliseconds(this.at_us) }),
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? recordingUrl(shared) : "";

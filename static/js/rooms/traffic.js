@@ -67,7 +67,8 @@ export class TrafficControls {
 
   async startOver() {
     this.app.leave();
-    await this.app.connection.join("start_over", { running: true });
+    const answer = await this.app.connection.join("start_over", { running: true });
+    if (answer && !answer.error) await this.setPace("steady");
   }
 
   /** @param {View} view */

@@ -22,6 +22,19 @@ test("the write's quorum stays during the read, and both stay until the next wri
   assert.deepEqual(areas(screen.seek(7.6)), []);
 });
 
+test("the headline says so if the stage shows another key than the traffic uses", async () => {
+  const screen = await showRun(9, [settings(), RUN]);
+  screen.key = "y";
+  screen.seek(8).shows(".headline", "You’re looking at the key y, but the requests use x");
+});
+
+test("with a counter, a fault that fails nothing still says that stale reads aren't counted", async () => {
+  const counter = [0, { type: "configure", datatype: "counter", merge: "crdt" }];
+  const screen = await showRun(40, [counter, RUN, [8, { type: "crash", node: "n3" }]]);
+  screen.shows(".headline", "n3 is down, and nothing fails");
+  screen.shows(".detail", /Stale reads are only counted for plain values/);
+});
+
 test("next to a stale read, its node says what it had", async () => {
   const screen = (await showRun(14, STALE)).seek(12);
   screen.shows("#stage .client[data-client=B]", /apple v1.*Stale/);

@@ -109,7 +109,19 @@ test("the projector says why a cluster had to stop, and a student can start thei
   await student.press("#traffic-again");
   await student.gone("#traffic-stopped");
   await until(() => student.app.classroom.ownView.room === student.app.run.room);
-  assert.equal(student.scene.operations.length, 0);
+  await until(() => student.one("#let-it-run[aria-checked=true]"));
+});
+
+test("a page opens with the key of the traffic", async () => {
+  const page = await openPage(await runAt(20, [[0, { ...traffic, key: "y" }]]));
+  await until(() => page.scene.key === "y" && page.document.getElementById("key").value === "y");
+});
+
+test("the recording of a long run says that it only plays the latest part", async () => {
+  const page = await openPage((await runAt(1200, [[0, traffic]])).replace("run#", "run?replay#"));
+  await page.announces("This run is long");
+  await page.press("#share");
+  await page.shows("#share-run-hint", "only plays its latest part");
 });
 
 test("a long run loads its recent past first, and older parts when they’re needed", async () => {

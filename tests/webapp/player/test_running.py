@@ -1,15 +1,20 @@
 """Embedded clusters that run by themselves."""
 
+from functools import partial
+
 import pytest
 
-from engine import SCENARIOS, Scripted
+from engine import ENGINE_VERSION, SCENARIOS, Scripted
 from engine.model.changes import operations_in
 from engine.model.commands import Command, Configure, Crash, Read, Traffic, Write
 from tests.support.embedded import EmbeddedRun
 from webapp.player import jobs
 from webapp.player.embed import Window
+from webapp.player.standalone import Playable
 from webapp.runs.replay import pack
+from webapp.runs.run import Run
 from webapp.runs.scenarios import RoomStart
+from webapp.store.log_store import Entry, RoomRow
 
 RUNNING = {"scenario": "five-nodes", "running": ""}
 BEAT_US = 7_500
@@ -73,3 +78,16 @@ def test_two_clusters_write_at_the_same_moments() -> None:
         for changes in (embedded.changes, embedded.compared)
     )
     assert len(second) > 3 and second <= first
+
+
+@pytest.mark.parametrize("began_ms", [0, 1_000])
+def test_a_saved_file_has_the_end_of_a_run_that_is_too_long_for_it(
+    monkeypatch: pytest.MonkeyPatch, began_ms: int
+) -> None:
+    monkeypatch.setattr("webapp.player.standalone.CHANGES_MAX", 2_000)
+    until_us = 1_000 * began_ms + 60 * BEAT_US
+    row = RoomRow("room", ENGINE_VERSION, "five-nodes", 1)
+    entries = [Entry(1, 1_000 * began_ms, "t", '{"type":"traffic","pace":"steady"}')]
+    part = Playable(row, entries, until_us, partial(Run, row)).record_with(None)
+    assert 1_000 * began_ms < part.from_us < until_us - 3 * BEAT_US
+    assert part.to_us == until_us

@@ -8,7 +8,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from engine.model.changes import Change
+from engine.model.changes import Change, operations_in
 from engine.model.commands import Configure, Crash, Traffic, Workload
 from engine.model.outcomes import Refused
 from tests.support.rooms import Site
@@ -272,6 +272,18 @@ def fast_forward(site: Site, realm: str | None, *, is_compared: bool) -> list[Fr
     site.rooms.submit(room, "t", Traffic("off"))
     site.pass_time(30, tick_s=1)
     return [frame for frame in site.frames if frame.room == room]
+
+
+@pytest.mark.parametrize("pause_s", [0.5, 0.53, 0.56, 0.59])
+def test_a_class_sees_the_last_write_and_read_if_a_fast_forward_is_paused(site: Site, pause_s: float) -> None:
+    room = running(site, "class")
+    site.rooms.submit(room, "t", Traffic("fast"))
+    site.pass_time(pause_s, tick_s=0.01)
+    site.rooms.submit(room, "t", Pause())
+    seen = operations_in([change for frame in site.frames for change in frame.changes])
+    truth = operations_in(site.keyframe(room).changes)
+    for operation in sorted(truth, key=lambda name: truth[name].invoked_us)[-2:]:
+        assert seen[operation] == truth[operation]
 
 
 @pytest.mark.parametrize("side", ["changes", pytest.param("comparison", marks=pytest.mark.slow)])

@@ -16,7 +16,7 @@ from msgspec import convert, json, structs
 
 from engine import SCENARIOS, Scenario
 from engine.model.changes import ClientState
-from engine.model.commands import AddClient
+from engine.model.commands import AddClient, Traffic
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
 from engine.model.units import SECOND, Us
@@ -433,6 +433,9 @@ class LiveClasses:
         if was_running:
             self.rooms.submit(room, access.actor, Pause())
         try:
+            # No one could follow the answer at that speed.
+            if self.rooms.current_run(room).is_fast_forwarding:
+                self.rooms.submit(room, access.actor, Traffic("steady"))
             asked = self._about_next(room, operation)
             with self.rooms.lock:
                 # It can't be loaded under the lock.

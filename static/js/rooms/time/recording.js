@@ -1,6 +1,6 @@
 /**
- * A shared recording plays from its start, without its idle time. At its end, it's an ordinary room, which runs on if
- * its traffic is on.
+ * A shared recording plays from its start, without its idle time. After much traffic, it only plays its latest part. At
+ * its end, it's an ordinary room, which runs on if its traffic is on.
  *
  * @import { App, Part } from "../../app.js"
  */
@@ -31,12 +31,13 @@ export class RecordingAutoplay {
     const { playhead, run } = this.app;
     const timelines = run.comparison ? [run.timeline, run.comparison] : [run.timeline];
     this.phase = "playing";
-    playhead.seek(run.loadsInParts ? run.timeline.from_us : run.starts_us);
+    const from_us = run.loadsInParts ? run.timeline.from_us : run.starts_us;
+    playhead.seek(from_us);
     const firstSpeed = playhead.speed;
     const pacing = pacingOf(timelines, playhead.present(), firstSpeed);
     // The viewer may change the speed.
     playhead.pacing = (at_us) => faster(pacing, playhead.speed / firstSpeed)(at_us);
     playhead.play();
-    toast(t("share.replaying"));
+    toast(t(from_us > 0 ? "share.replaying_latest" : "share.replaying"));
   }
 }

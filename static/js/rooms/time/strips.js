@@ -55,6 +55,8 @@ export class Strips {
     this.hasOpened = false;
     /** Where the pointer went down; null: it's up. @type {{ x: number, isDragging: boolean } | null} */
     this.press = null;
+    /** The key of the traffic on screen. @type {string | undefined} */
+    this.trafficKey = undefined;
     /** A page with little room sets `--lanes: none`. */
     this.hasLanes = true;
     new ResizeObserver(([{ contentRect }]) => {
@@ -71,6 +73,7 @@ export class Strips {
   /** @param {View} view */
   draw(view) {
     const { app } = this;
+    this.followKey(view.scene.traffic?.key);
     // Once time goes on, an old request mustn't keep the caption and its client's card.
     const explainsPast = this.hasOpened || (app.isRevisiting && this.drawn.length > 0);
     if (explainsPast && (view.isLive || view.isMoving)) {
@@ -81,6 +84,15 @@ export class Strips {
     this.hasOpened &&= app.selection.thing?.kind === "operation";
     // While time runs, a new view comes with almost every frame.
     if (!view.isMoving) this.last.at_us = -1;
+  }
+
+  /** Show the traffic's key when it starts, or the page opens. The user can then choose another. @param {string} [key] */
+  followKey(key) {
+    if (key === this.trafficKey) return;
+    this.trafficKey = key;
+    if (key === undefined) return;
+    this.app.key = key;
+    this.app.redraw();
   }
 
   /** On a phone, an explanation opens below the strip, and scrolls the stage away. */

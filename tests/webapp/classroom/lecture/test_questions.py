@@ -294,6 +294,14 @@ def test_nothing_changes_the_cluster_before_the_answer(hall: Hall, mode: Mode) -
     hall.submit(e.Crash("n1"))
 
 
+def test_a_question_ends_a_fast_forward(hall: Hall) -> None:
+    hall.teach(SANDBOX)
+    hall.submit(e.Traffic("fast"))
+    hall.teach(READ)
+    assert hall.run.traffic
+    assert (hall.run.traffic.pace, hall.run.traffic.by_hand is not None) == ("steady", True)
+
+
 def test_a_command_that_arrives_while_the_copy_runs_ahead_cancels_the_question(hall: Hall) -> None:
     hall.teach(SANDBOX)
     crashes = [e.Crash("n1")]
