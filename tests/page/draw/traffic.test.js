@@ -35,6 +35,18 @@ test("with a counter, a fault that fails nothing still says that stale reads are
   screen.shows(".detail", /Stale reads are only counted for plain values/);
 });
 
+test("the name of a gossip message has its short words, outside of parentheses", async () => {
+  const screen = await showRun(30, [settings(), RUN]);
+  const names = new Set();
+  for (let at_ms = 5; at_ms < 30; at_ms += 0.25) {
+    const replies = screen.seek(at_ms).all("#stage [data-message]");
+    for (const reply of replies)
+      if (reply.textContent.trim() === "no news") names.add(reply.getAttribute("aria-label"));
+  }
+  assert.ok(names.size > 0);
+  for (const name of names) assert.match(name, /, no news: nothing newer$/);
+});
+
 test("next to a stale read, its node says what it had", async () => {
   const screen = (await showRun(14, STALE)).seek(12);
   screen.shows("#stage .client[data-client=B]", /apple v1.*Stale/);
