@@ -15,7 +15,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from tests.support.classroom import Class, Person, call, code_of, new_class
 from tests.support.clients import Client, Raw
 from tests.support.http_client import fetch
-from tests.support.server import Server
+from tests.support.server import Server, until
 from webapp.cli import main
 
 # Words that only this class uses.
@@ -67,7 +67,9 @@ def test_metrics_count_what_happens(server: Server) -> None:
     assert grown["quorumscope_frames_sent_total"] >= len(first.frames) + len(second.frames) - 2
     sizes = [len(json.dumps(frame)) for frame in (*first.frames, *second.frames)]
     assert 0.3 * sum(sizes) < grown["quorumscope_frame_bytes_sent_total"] < 2 * sum(sizes)
-    assert grown["quorumscope_tick_late_seconds_count"] > 0
+    # All of the above can happen between two ticks.
+    ticks = "quorumscope_tick_late_seconds_count"
+    until(lambda: numbers(server)[ticks] > before[ticks])
     assert during["quorumscope_viewers_behind"] == 0
     assert during["process_resident_memory_bytes"] > 10_000_000
     assert during["process_open_fds"] > 5
