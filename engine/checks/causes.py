@@ -5,7 +5,7 @@ also has to have removed that write, or one that may be newer.
 """
 
 from math import inf
-from typing import get_args
+from typing import NamedTuple, get_args
 
 from msgspec import Struct
 
@@ -46,6 +46,20 @@ class _Call(Struct, frozen=True, gc=False):
     level: object
 
 
+class _KnownWrite(NamedTuple):
+    """A write that a client has known since ``at_us``."""
+
+    at_us: Us
+    id: str
+    version: Version | None
+
+
+def _from_last_before(known_writes: list[_KnownWrite], at_us: Us) -> list[_KnownWrite]:
+    """Return the writes without those that another had followed before a time."""
+    earlier = sum(known.at_us < at_us for known in known_writes)
+    return known_writes[max(0, earlier - 1) :]
+
+
 class CauseTracker:
     """Follow the faults of a run. It needs all changes from the start, in order, with the reports on reads."""
 
@@ -58,8 +72,8 @@ class CauseTracker:
         self._until_us: dict[tuple[BreachCause, str], float] = {}
         # By the ID of a stale read or of a lost write.
         self._of_operations: dict[str, set[BreachCause]] = {}
-        # By key and value: the latest write of it that a client has known. Only a register's reads can miss one.
-        self._known_writes: dict[tuple[str, str], tuple[str, Version | None]] = {}
+        # By key and value: the latest writes of it that a client has known. Only a register's reads can miss one.
+        self._known_writes: dict[tuple[str, str], list[_KnownWrite]] = {}
         # By key: the highest version that a client has known, and when its write began.
         self._highest: dict[str, tuple[Version, Us]] = {}
         # By the ID of a record or a hint: its writes.
@@ -97,7 +111,9 @@ class CauseTracker:
 
     def forget(self, needed: Needed) -> None:
         """Forget the operations that no later breach can be about."""
-        needed.operations.update(write_id for write_id, _ in self._known_writes.values())
+        for known_writes in self._known_writes.values():
+            known_writes[:] = _from_last_before(known_writes, needed.since_us)
+            needed.operations.update(known.id for known in known_writes)
         needed.operations.update(name for name, call in self._calls.items() if (call.ok_us or 0) >= needed.since_us)
         needed.operations.update(write_id for _, write_id in self._removed)
         self._calls = needed.among(self._calls)
@@ -110,7 +126,7 @@ class CauseTracker:
         since_us = self._earliest_us(breach)
         if guarantee in ("fresh_reads", *_GOES_BACKWARD):
             causes |= self._of_operations.get(breach.operation, set())
-            write_id, version = self._known_writes.get((call.key, breach.value), ("", None))
+            _, write_id, version = self._missed_write(call, breach.value)
             since_us = self._calls[write_id].start_us if write_id else 0
             causes |= self._of_operations.get(write_id, set())
             if self._outranks(call.version, version):
@@ -130,6 +146,11 @@ class CauseTracker:
         if guarantee == "no_lost_writes":
             self._of_operations[breach.operation] = set(ordered)
         return ordered
+
+    def _missed_write(self, read: _Call, value: str) -> _KnownWrite:
+        """Return the write of a value that a read should have seen. One during the read may have the same value."""
+        known_writes = _from_last_before(self._known_writes.get((read.key, value), []), read.start_us)
+        return known_writes[0] if known_writes else _KnownWrite(0, "", None)
 
     def _earliest_us(self, breach: Breach) -> Us:
         """Return when the first operation began that a fault had to hit."""
@@ -174,7 +195,8 @@ class CauseTracker:
         write_id = change.id if writes(effect.type) else effect.write
         if write_id in self._calls:
             if self._settings.datatype == "register":
-                self._known_writes[state.key, effect.value or TOMBSTONE] = write_id, effect.version
+                known_writes = self._known_writes.setdefault((state.key, effect.value or TOMBSTONE), [])
+                known_writes.append(_KnownWrite(ok_us, write_id, effect.version))
             if effect.version:
                 known = effect.version, self._calls[write_id].start_us
                 self._highest[state.key] = max(known, self._highest.get(state.key, known))

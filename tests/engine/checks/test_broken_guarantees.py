@@ -163,6 +163,12 @@ def test_a_delete_is_undone_once_only_the_old_value_is_left() -> None:
     assert broken(run.do(SkipTime(11 * DAY))) == {"stays_deleted": "op2 apple purged"}
 
 
+def test_a_second_delete_during_a_stale_read_does_not_hide_its_cause() -> None:
+    run = CheckedRun(tombstone_gc="timeout", w=2, r=3).do(APPLE, Crash("n3"), Delete("B", "x"), SkipTime(11 * DAY))
+    run.do(Restart("n3"), Slow("n1", 5)).do(READ, wait_us=1).do(Delete("A", "x"))
+    assert broken(run)["fresh_reads"] == "op3 ∅ purged"
+
+
 def test_two_compare_and_sets_win_after_the_disks_are_lost() -> None:
     run = CheckedRun(strategy="cassandra", versions="clock").do(CompareAndSet("A", "x", "apple"))
     assert broken(run.do(CompareAndSet("B", "x", "pear"), CompareAndSet("B", "x", "fig", "apple"))) == {}

@@ -36,7 +36,7 @@ def _everywhere(holds: Callable[[list[Call]], bool], covers: Callable[[Call], bo
     """Judge some calls of each key. If a read returns several values, there isn't one newest, so that's a violation."""
 
     def check(run: ObservedRun) -> bool:
-        keys = [list(filter(covers, key.calls)) for key in observe(run.changes).values()]
+        keys = [list(filter(covers, calls_with_versions(key))) for key in observe(run.changes).values()]
         return all(not any(call.versions[1:] for call in calls) and holds(calls) for calls in keys)
 
     return check

@@ -33,6 +33,11 @@ def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule) -> None:
     assert find(rule, range(5)) is None
 
 
+def test_a_delete_that_never_learned_its_version_explains_a_read_of_nothing() -> None:
+    rule = next(rule for rule in RULES if name_of(rule) == "monotonic_reads (leader) with session")
+    assert find(rule, [100915039]) is None
+
+
 GAPS = [pytest.param(rule, change, id=f"{name_of(rule)}: {change}") for rule in RULES for change in changes(rule)]
 FAULT_COMMANDS = {
     "lost_disks": Wipe,
