@@ -196,8 +196,7 @@ function styleValues({ scene, timeline }, selected) {
 
   const hasVersions = showsVersions(scene);
   const writers = scene.nodes.flatMap(({ record }) => Object.keys(record?.vectors?.merged.highest ?? {}));
-  const [, latest] = scene.operations.find(([, { key }]) => key === scene.key) ?? [];
-  const isClaimed = !hasVersions && latest && typeOf(latest.type).compares;
+  const isClaimed = !hasVersions && isAboutClaims(scene, selected);
   /** @type {Picture["toValue"]} */
   const toValue = (text, version, isSibling, vector) => {
     // To a compare-and-set, a deleted key is simply empty.
@@ -224,11 +223,28 @@ export function cellsOf(vector, writers) {
   return (all.length > ALIGNED_MAX ? own : all).sort(inOrder).map((writer) => `${writer}:${countIn(vector, writer)}`);
 }
 
+/** @param {Scene} scene @param {OperationState | null} selected */
+function operationsOnCards({ clients }, selected) {
+  const latest = clients.flatMap((client) => client.latest?.[1] ?? []);
+  return selected ? [...latest, selected] : latest;
+}
+
+/**
+ * Return true if a key's latest operation is a compare-and-set, and no card may have to speak of a tombstone.
+ * @param {Scene} scene @param {OperationState | null} selected
+ */
+function isAboutClaims(scene, selected) {
+  const [, latest] = scene.operations.find(([, { key }]) => key === scene.key) ?? [];
+  if (!latest || !typeOf(latest.type).compares) return false;
+  const others = operationsOnCards(scene, selected).filter(({ type }) => !typeOf(type).compares);
+  return others.every(({ key, outcome }) => key === scene.key && outcome !== "pending");
+}
+
 /** Return the values on the nodes, on the clients' cards, and in hints. @param {Scene} scene @param {OperationState | null} selected */
-function visibleValues({ nodes, clients, hints }, selected) {
+function visibleValues(scene, selected) {
+  const { nodes, hints } = scene;
   const records = nodes.flatMap(({ record }) => record ?? []);
-  const operations = clients.flatMap(({ latest }) => latest?.[1] ?? []);
-  if (selected) operations.push(selected);
+  const operations = operationsOnCards(scene, selected);
   const siblings = [...records, ...operations.map(effectOf)].flatMap(siblingsOf);
   return [...siblings, ...hints].map(({ value }) => value);
 }

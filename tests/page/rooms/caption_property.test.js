@@ -30,7 +30,8 @@ const { captionIn, drawCaption } = await import("../../../static/js/rooms/analys
 const ENDINGS = {
   write: ({ value }) => new RegExp(`write of ${value} .*is OK|write fails|write is UNKNOWN`),
   cas: () => /is applied|^Not applied|compare-and-set (fails|is UNKNOWN)|too small|Unavailable/,
-  read: () => /^\w+ reads |read fails|read is UNKNOWN/,
+  // A read repair can bring a deleted value back at the moment of the answer, and that's the news.
+  read: () => /^\w+ reads |read fails|read is UNKNOWN| is back on /,
   gossip: () =>
     / caught up|^After round|behind after this round|^The cut kept|^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
   crash: ({ node }) => new RegExp(`^${node} is down`),

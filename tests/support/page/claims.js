@@ -313,10 +313,15 @@ const missed = ({ newer }, seen) => seen.card.reason.includes(tombstone(newer));
 /** The node that gives a read an old value, at that moment. */
 const replier = (seen) => seen.node(seen.caption.match(/n\d+/)[0]);
 const lacks = ({ values }, value) => !values.includes(value);
-const holdsNow = ({ values, hasMore }, text) =>
-  text
-    ? hasMore || text.split(" and ").every((value) => values.some((held) => isValue(value, held)))
-    : values.every((held) => held.startsWith("tombstone"));
+/** Whether a node stores these values. If a sibling shows its vector, the node's name has its writer. */
+function holdsNow(node, text) {
+  const { values, hasMore } = node;
+  if (!text) return values.every((held) => held.startsWith("tombstone"));
+  if (hasMore) return true;
+  if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
+  const isSibling = (value) => value.includes(" by ") && node.text.includes(` ${value} `);
+  return text.split(" and ").every((value) => isSibling(value) || values.some((held) => isValue(value, held)));
+}
 const up = ({ count }, seen) => seen.ids(isRunning).length === Number(count);
 const has =
   (wanted) =>
