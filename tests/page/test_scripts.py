@@ -103,14 +103,14 @@ def test_a_caption_does_not_wait_for_answers_that_a_retry_already_has() -> None:
 
 @pytest.mark.slow
 # The seeds have a tie with a value on a folded card, a write whose replicas are being replaced, a resent increment, and
-# a silent node that has left. The last ones have stale siblings, a delete next to a compare-and-set of another key, and
-# a read that brings a value back.
+# a silent node that has left. The last ones have stale siblings, a delete next to a compare-and-set of another key, a
+# read that brings a value back, and a discarded write whose retry has succeeded.
 @pytest.mark.parametrize(
     "runs",
     [
         "once_wrong",
         "148 1,187 1,7272 1,7641148344 1,20007 1,20014 1",
-        "2018297109 1,2018297334 1,2018297120 2,2018297030 1",
+        "2018297109 1,2018297334 1,2018297120 2,2018297030 1,3705013723 1",
     ],
 )
 def test_captions_that_were_once_wrong(runs: str) -> None:

@@ -62,7 +62,7 @@ export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations =
   /** @param {LogLine} line @param {number} i */
   const matters = (line, i) => {
     const { code } = line.note;
-    if (code === "moves" || isSequel(line, lines)) return false;
+    if (code === "moves" || isSequel(line, lines) || isLoggedAgain(timeline, line)) return false;
     if (HOLDS.has(code)) return !hidesHolds;
     if (hidesOperations && operationIn(line)) return false;
     const isGossipResult = code.startsWith("gossip") && isGossip(code) && !ASKS.has(code);
@@ -87,6 +87,15 @@ export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations =
   if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
   const round = lastRound(linesSoFar);
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
+}
+
+/**
+ * Return true if a follower discards a write, but keeps its retry, which the new leader has logged. Then nothing is lost.
+ * @param {Timeline} timeline @param {LogLine} line
+ */
+function isLoggedAgain(timeline, { note: { code, facts }, at_us }) {
+  if (code !== "write_lost") return false;
+  return timeline.at("record", `${facts.node}/${facts.key}`, at_us)?.write === facts.operation;
 }
 
 /**

@@ -173,6 +173,11 @@ def test_every_way_to_ask_agrees_in_random_runs() -> None:
     assert [problem for seed in range(12) for problem in compare(seed)] == []
 
 
+@pytest.mark.parametrize("seed", [185252036, 185252298], ids=["a version repeats", "a wiped delete after a purged one"])
+def test_the_second_judge_leaves_open_what_the_disks_do_not_show(seed: int) -> None:
+    assert compare(seed) == []
+
+
 @pytest.mark.slow
 def test_the_random_runs_use_every_command() -> None:
     unused = set(CLUSTER_COMMANDS)

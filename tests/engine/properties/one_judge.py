@@ -62,8 +62,11 @@ def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool)
     """Yield the guarantees that are violated if the replicas settle on what the disks have now."""
     records = {record for node, disk in key.disks.items() if not node.startswith(PURGED) for record in disk.items()}
     if has_vectors:
+        # Without any record, a delete whose tombstone is gone reads just like an earlier one that was purged.
+        is_purged = not records and any(key.disks.values())
         if not disks.keeps_concurrent_writes(key, now):
-            yield "no_lost_writes"
+            last = max((call for call in key.calls if call.writes and call.end < inf), key=lambda call: call.end)
+            yield OPEN if is_purged and last.value is None else "no_lost_writes"
         return
     if not disks.is_durable(key):
         yield "no_lost_writes"
@@ -119,9 +122,16 @@ def second_opinions(run: ObservedRun) -> dict[str, bool]:
         pairs = ((first, read, key) for read, key in reads for first in key.calls if first.end < read.start)
         if any(not first.writes and sessions.is_older(read, first, key.calls) for first, read, key in pairs):
             opinions["no_inversions"] = True
-    if len(kinds) == 1:
+    if len(kinds) == 1 and not _repeats_a_version(run):
         opinions |= _opinions_on_disks(run, *kinds.pop())
     return opinions
+
+
+def _repeats_a_version(run: ObservedRun) -> bool:
+    """Return True if two writes got the same version, as after a wipe. The second judge can't tell those apart."""
+    records = (change.fields for change in run.changes if isinstance(change.fields, RecordState))
+    authors = {((record.key, record.version), record.write) for record in records}
+    return len(authors) > len(dict(authors))
 
 
 def _opinions_on_disks(run: ObservedRun, has_vectors: bool, has_leader: bool) -> dict[str, bool]:
