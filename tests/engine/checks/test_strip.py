@@ -101,6 +101,10 @@ def test_a_node_counts_until_it_has_left() -> None:
     assert (run.phases[-1].conditions.frozen, run.phases[-1].conditions.nodes) == (("n1",), 5)
 
 
+def test_reading_one_node_counts_as_a_read_quorum_of_one() -> None:
+    assert Running(read_from="one").phases[-1].conditions.r == 1
+
+
 def test_the_last_two_phases_outlast_the_strip() -> None:
     run = Running().do(5_000, Crash("n1"), 15_000, Crash("n2"), 25_000, RestartAll()).wait(20)
     assert [phase.number for phase in run.phases] == [3, 4]
@@ -111,6 +115,11 @@ def test_a_strip_keeps_18_beats_and_no_more() -> None:
     parts = [len(run.all(kind)) for kind in ("mark", "cut", "lane")]
     # The oldest beat only goes when the next one begins.
     assert parts == [2 * 19, 0, 5]
+
+
+def test_a_fast_forward_does_not_push_the_marks_before_it_off_the_strip() -> None:
+    run = Running().wait(3).do(Traffic("fast")).wait(40).do(Traffic("steady")).wait(1)
+    assert run.all("mark")[0].from_us == 1
 
 
 # A request across a change
