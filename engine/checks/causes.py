@@ -54,10 +54,10 @@ class _KnownWrite(NamedTuple):
     version: Version | None
 
 
-def _from_last_before(known_writes: list[_KnownWrite], at_us: Us) -> list[_KnownWrite]:
-    """Return the writes without those that another had followed before a time."""
-    earlier = sum(known.at_us < at_us for known in known_writes)
-    return known_writes[max(0, earlier - 1) :]
+def _last_before(known_writes: list[_KnownWrite], at_us: Us) -> int:
+    """Return the index of the last write that was known before a time, or 0 if there's none."""
+    earlier_count = sum(known.at_us < at_us for known in known_writes)
+    return max(0, earlier_count - 1)
 
 
 class CauseTracker:
@@ -112,7 +112,7 @@ class CauseTracker:
     def forget(self, needed: Needed) -> None:
         """Forget the operations that no later breach can be about."""
         for known_writes in self._known_writes.values():
-            known_writes[:] = _from_last_before(known_writes, needed.since_us)
+            del known_writes[: _last_before(known_writes, needed.since_us)]
             needed.operations.update(known.id for known in known_writes)
         needed.operations.update(name for name, call in self._calls.items() if (call.ok_us or 0) >= needed.since_us)
         needed.operations.update(write_id for _, write_id in self._removed)
@@ -126,7 +126,7 @@ class CauseTracker:
         since_us = self._earliest_us(breach)
         if guarantee in ("fresh_reads", *_GOES_BACKWARD):
             causes |= self._of_operations.get(breach.operation, set())
-            _, write_id, version = self._missed_write(call, breach.value)
+            write_id, version = self._missed_write(call, breach.value)
             since_us = self._calls[write_id].start_us if write_id else 0
             causes |= self._of_operations.get(write_id, set())
             if self._outranks(call.version, version):
@@ -147,10 +147,13 @@ class CauseTracker:
             self._of_operations[breach.operation] = set(ordered)
         return ordered
 
-    def _missed_write(self, read: _Call, value: str) -> _KnownWrite:
-        """Return the write of a value that a read should have seen. One during the read may have the same value."""
-        known_writes = _from_last_before(self._known_writes.get((read.key, value), []), read.start_us)
-        return known_writes[0] if known_writes else _KnownWrite(0, "", None)
+    def _missed_write(self, read: _Call, value: str) -> tuple[str, Version | None]:
+        """Return the ID and the version of the write that a read missed. Writes during the read don't count."""
+        known_writes = self._known_writes.get((read.key, value))
+        if not known_writes:
+            return "", None
+        missed = known_writes[_last_before(known_writes, read.start_us)]
+        return missed.id, missed.version
 
     def _earliest_us(self, breach: Breach) -> Us:
         """Return when the first operation began that a fault had to hit."""

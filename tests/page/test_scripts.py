@@ -97,20 +97,27 @@ def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
-def test_a_caption_does_not_wait_for_answers_that_a_retry_already_has() -> None:
-    run_node([CAPTIONS], {"CAPTION_SEEDS": "11737590807 1"}, "--test-skip-pattern=/^nothing is drawn|^in each/")
+@pytest.mark.parametrize(
+    "runs",
+    [
+        pytest.param("11737590807 1", id="a retry already has its answers"),
+        pytest.param("2018297120 2", id="a delete is next to a compare-and-set of another key"),
+        pytest.param("3705013723 1", id="the retry of a discarded write has succeeded"),
+    ],
+)
+def test_a_caption_is_true_when(runs: str) -> None:
+    run_node([CAPTIONS], {"CAPTION_SEEDS": runs}, "--test-skip-pattern=/^nothing is drawn|^in each/")
 
 
 @pytest.mark.slow
 # The seeds have a tie with a value on a folded card, a write whose replicas are being replaced, a resent increment, and
-# a silent node that has left. The last ones have stale siblings, a delete next to a compare-and-set of another key, a
-# read that brings a value back, and a discarded write whose retry has succeeded.
+# a silent node that has left. The last ones have stale siblings, and a read that brings a value back.
 @pytest.mark.parametrize(
     "runs",
     [
         "once_wrong",
         "148 1,187 1,7272 1,7641148344 1,20007 1,20014 1",
-        "2018297109 1,2018297334 1,2018297120 2,2018297030 1,3705013723 1",
+        "2018297109 1,2018297334 1,2018297030 1",
     ],
 )
 def test_captions_that_were_once_wrong(runs: str) -> None:

@@ -371,7 +371,7 @@ export class Messages {
     });
     if (isPicture) return;
     const facts = { message: dot.id, type: textOr(`message.${type}`, type), source, target };
-    // The name contains the message's words, so that voice control finds it. That may skip what's in parentheses.
+    // The name contains the message's words, so that voice control finds it. Words in parentheses may be ignored.
     const words = dot.value ? valuesText([dot.value]) : dot.text;
     const shortWords = isShort && !words.includes(dot.shortText) ? `, ${dot.shortText}` : "";
     const name = isHeld ? t("stage.message.held", facts) : t("stage.message", facts);

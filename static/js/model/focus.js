@@ -90,7 +90,7 @@ export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations =
 }
 
 /**
- * Return true if a follower discards a write, but keeps its retry, which the new leader has logged. Then nothing is lost.
+ * Return true if a discarded write isn't lost, because the client has retried it with the new leader.
  * @param {Timeline} timeline @param {LogLine} line
  */
 function isLoggedAgain(timeline, { note: { code, facts }, at_us }) {

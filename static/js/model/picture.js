@@ -230,7 +230,8 @@ function operationsOnCards({ clients }, selected) {
 }
 
 /**
- * Return true if a key's latest operation is a compare-and-set, and no card may have to speak of a tombstone.
+ * Return true if the key's latest operation is a compare-and-set, and no card shows another key or an unfinished
+ * operation. The caption of such a card would say "tombstone".
  * @param {Scene} scene @param {OperationState | null} selected
  */
 function isAboutClaims(scene, selected) {

@@ -61,16 +61,16 @@ def _with_further_disks(changes: list[Change]) -> Iterator[Change]:
 def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool) -> Iterator[str]:
     """Yield the guarantees that are violated if the replicas settle on what the disks have now."""
     records = {record for node, disk in key.disks.items() if not node.startswith(PURGED) for record in disk.items()}
+    acknowledged = [call for call in key.calls if call.writes and call.end < inf]
     if has_vectors:
-        # Without any record, a delete whose tombstone is gone reads just like an earlier one that was purged.
-        is_purged = not records and any(key.disks.values())
         if not disks.keeps_concurrent_writes(key, now):
-            last = max((call for call in key.calls if call.writes and call.end < inf), key=lambda call: call.end)
+            # If only purged tombstones are left, no read can tell whether a later delete was lost.
+            is_purged = not records and any(key.disks.values())
+            last = max(acknowledged, key=lambda call: call.end)
             yield OPEN if is_purged and last.value is None else "no_lost_writes"
         return
     if not disks.is_durable(key):
         yield "no_lost_writes"
-    acknowledged = [call for call in key.calls if call.writes and call.end < inf]
     unexpired = {write.name for write in acknowledged if write.value and write.due > now}
     # A value that expires too early may be purged in the same moment.
     candidates = records or {record for disk in key.disks.values() for record in disk.items()}

@@ -35,7 +35,7 @@ test("with a counter, a fault that fails nothing still says that stale reads are
   screen.shows(".detail", /Stale reads are only counted for plain values/);
 });
 
-test("the name of a gossip message has its short words, outside of parentheses", async () => {
+test("a gossip message's name includes its visible label, without parentheses", async () => {
   const screen = await showRun(30, [settings(), RUN]);
   const names = new Set();
   for (let at_ms = 5; at_ms < 30; at_ms += 0.25) {
