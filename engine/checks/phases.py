@@ -24,10 +24,14 @@ _SUBJECTS = get_args(Subject)
 
 
 class TimedRequest(Struct, eq=False):
-    """A request that has begun. A stale read has missed the write that began at ``missed_us``, if that's the latest."""
+    """A request that has begun. A stale read has missed the write that began at ``missed_us``, if that's the latest.
+
+    ``changes_before`` says how many changes the strip had seen by then. Time can't tell: it stands still in a pause.
+    """
 
     is_read: bool
     from_us: Us
+    changes_before: int
     to_us: Us = 0
     result: Result | None = None
     missed_us: Us | None = None
@@ -42,6 +46,8 @@ class Phase(Struct, eq=False):
     conditions: Conditions
     obstacles: tuple[Obstacle | None, Obstacle | None]
     difference: Difference = Difference()
+    # How many changes the strip had seen after this phase's last one.
+    changes: int = 0
     # When each subject has last changed.
     subjects_us: dict[Subject, Us] = {}
     setting_value: bool | int | float | str | None = None
@@ -84,7 +90,7 @@ def _is_explained_by(phase: Phase, request: TimedRequest, before: Phase) -> bool
     change = phase.difference
     only_helps = change.helps and not change.harms
     overlap_before, overlap = _overlap(before.conditions), _overlap(phase.conditions)
-    if request.from_us > phase.changed_us:
+    if request.changes_before >= phase.changes:
         missed_earlier_write = request.missed_us is not None and request.missed_us <= phase.changed_us
         has_mended = only_helps or phase.conditions.w > before.conditions.w
         return not (missed_earlier_write and has_mended and overlap >= overlap_before)

@@ -87,18 +87,24 @@ class LiveStrip:
         self._strip: _Strip | None = None
         # When the conditions have changed. One command can change a thousand links, so the strip waits for its end.
         self._changed_us: Us | None = None
+        # What has changed since. If one of these changes again, that may be another command, which undoes the first.
+        self._changed: set[tuple[str, str]] = set()
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by those that it causes in the strip."""
         watched: list[Change] = []
         for change in changes:
             is_condition = change.kind in conditions.KINDS
-            if self._changed_us is not None and (not is_condition or change.at_us > self._changed_us):
+            entity = change.kind, change.id
+            is_same_command = is_condition and change.at_us == self._changed_us and entity not in self._changed
+            if self._changed_us is not None and not is_same_command:
                 watched += self._follow_conditions()
             watched.append(change)
             if is_condition:
                 self._cluster.conditions.observe(change)
-                self._changed_us = change.at_us if self._strip else None
+                if self._strip:
+                    self._changed_us = change.at_us
+                    self._changed.add(entity)
             elif change.kind not in ("message", "answer"):
                 watched += self._observe(change)
         return watched + self._follow_conditions()
@@ -112,6 +118,7 @@ class LiveStrip:
             return []
         self._strip.now_us = self._changed_us
         self._changed_us = None
+        self._changed.clear()
         self._strip.follow_conditions()
         return self._strip.take_changes()
 
@@ -367,11 +374,13 @@ class _Strip:
     def _change(self, difference: Difference) -> None:
         """Begin a phase, or add to the change that began the latest one."""
         phase = self._phases[-1]
+        changes = phase.changes + 1
         if not self._is_same_change(phase):
             phase = Phase(phase.number + 1, self.now_us, self.now_us, phase.conditions, phase.obstacles)
             self._phases.append(phase)
             self._begin_bar()
         phase.changed_us = self.now_us
+        phase.changes = changes
         phase.conditions = self._snapshot.conditions
         phase.obstacles = self._find_obstacles()
         phase.effect = phase.sample = None
@@ -461,7 +470,8 @@ class _Strip:
     def _begin_request(self, operation: str, state: OperationState) -> None:
         self._forget_old_parts()
         self._forget_old_requests()
-        counted = self._in_progress[operation] = _Counted(TimedRequest(reads(state.type), self.now_us), self._bar)
+        request = TimedRequest(reads(state.type), self.now_us, self._phases[-1].changes)
+        counted = self._in_progress[operation] = _Counted(request, self._bar)
         if self._bar is None:
             self._show(operation, MarkState(counted.request.is_read, self.now_us))
         if not counted.request.is_read:

@@ -33,6 +33,8 @@ class Request:
     results: tuple[str, ...] = ()
     # When the last write before it began, if that one ended with OK.
     last_write_us: float = inf
+    # When someone first dropped one of its messages by hand.
+    dropped_us: float = inf
 
 
 class Onlooker:
@@ -45,6 +47,7 @@ class Onlooker:
         self.lost_disks: list[str] = []
         self._answers: dict[tuple[str, str], list[Any]] = defaultdict(list)
         self._versions_have_order = True
+        self._operations_by_message: dict[str, str] = {}
 
     def see(self, change: Any) -> Request | None:
         """Take any change. Return the request that it begins or ends."""
@@ -55,6 +58,12 @@ class Onlooker:
             self._answers[change.id.partition("@")[0], state.of].append(state.answer)
         if change.kind == "note" and state.code in DISK_NOTES:
             self.lost_disks.append(state.facts["node"])
+        if change.kind == "message" and state:
+            self._operations_by_message[change.id] = state.operation
+        if change.kind == "note" and state.code == "dropped":
+            request = self.requests.get(self._operations_by_message[state.facts["message"]])
+            if request:
+                request.dropped_us = min(request.dropped_us, change.at_us)
         if change.kind not in FACTS:
             return None
         if state:

@@ -94,6 +94,8 @@ class StripJudge:
         self.shown: dict[str, dict[str, Any]] = {kind: {} for kind in PARTS}
         self.now_us = 0
         self._circumstances: dict[str, Any] = {}
+        # The requests that were followed by a change in the moment when they began.
+        self._before_change: set[Request] = set()
         self._begin()
 
     def _begin(self) -> None:
@@ -123,7 +125,10 @@ class StripJudge:
                 continue
             elif change.kind in CONDITIONS or (change.kind == "note" and change.fields.code in DISK_NOTES):
                 earlier, self._circumstances = self._circumstances, self.seen.circumstances()
-                touched |= _differences(earlier, self._circumstances)
+                differences = _differences(earlier, self._circumstances)
+                touched |= differences
+                if differences:
+                    self._before_change |= {other for other in requests.values() if other.op.invoked_us == at_us}
             elif change.kind not in FACTS:
                 continue
             kinds.add(change.kind)
@@ -324,6 +329,10 @@ class StripJudge:
     def _sides(self, request: Request) -> list[Tally]:
         """Return the phases that a request may count for: of those in which it ran, the ones that explain it."""
         sides = _during([*self._phases.values()], request)
+        # In a pause, a change and a request have the same time, so their order decides.
+        if "stale" not in request.results and request not in self._before_change:
+            settled = [place for place, side in enumerate(sides) if side.settled_us <= request.op.invoked_us]
+            sides = sides[max(settled, default=0) :]
         if len(sides) == 1 or any(side.touched - {"nodes", "network", "slow", "quorums"} for side in sides[1:]):
             return sides
         row = "reads" if request.is_read else "writes"
@@ -333,7 +342,9 @@ class StripJudge:
             return [side for side in sides if f"ok {row}" in side.finally_allows] or sides
         if "ok" in request.results or not any(f"ok {row}" not in side.finally_allows for side in sides):
             return sides
-        return [side for side in sides if f"failed {row}" in side.allows]
+        # A message that's dropped by hand can fail a request under any conditions.
+        begun = [side for side in sides if side.state.from_us <= request.dropped_us < inf]
+        return [side for side in sides if f"failed {row}" in side.allows or side in begun[-1:]]
 
     # Lanes
 

@@ -130,6 +130,13 @@ def test_an_ok_that_was_on_its_way_counts_before_a_crash() -> None:
     assert (before.writes, after.writes, after.reads) == (Counts(ok=2), Counts(), Counts(fail=1))
 
 
+def test_in_a_pause_the_order_of_a_crash_and_a_read_decides() -> None:
+    before = Running().do(5_000, Read("A", "x"), Crash("n1"), 7_400)
+    after = Running().do(5_000, Crash("n1"), Read("A", "x"), 7_400)
+    assert [phase.reads.ok for phase in before.phases] == [2, 0]
+    assert [phase.reads.ok for phase in after.phases] == [1, 1]
+
+
 def test_a_write_that_a_crash_spoils_counts_after_it() -> None:
     before, after = Running().do(8_000, *THREE_DOWN, 15_000).phases
     assert (before.writes, after.writes) == (Counts(ok=1), Counts(fail=1))

@@ -19,6 +19,18 @@ def test_the_strip_agrees_with_the_second_judge(seeds: range) -> None:
     assert [(seed, problem) for seed in seeds for problem in compare(seed)[1]] == []
 
 
+@pytest.mark.parametrize(
+    "seed",
+    [
+        pytest.param(70063, id="a change and a read at once"),
+        pytest.param(70476, id="a restart and a crash at once"),
+        pytest.param(73055, id="dropped messages, and then a larger w"),
+    ],
+)
+def test_a_strip_that_was_once_wrong(seed: int) -> None:
+    assert compare(seed)[1] == []
+
+
 @pytest.fixture(scope="module")
 def changes() -> list[Change]:
     run = Running(SANDBOX).wait(1).do(Configure(w=1, r=1)).wait(3).do(Partition((("n1",), ("n2",))), Crash("n3"))
