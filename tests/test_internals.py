@@ -85,11 +85,10 @@ def test_internals_of_python_engineio() -> None:
 
     # We wrap this handler, and give each socket a subclass that overrides these methods.
     assert parameters(eio.handlers["connect"]) == ["eio_sid", "environ"]
-    for name in ("receive", "send", "poll", "close", "schedule_ping", "_upgrade_websocket"):
+    for name in ("handle_post_request", "receive", "send", "poll", "close", "schedule_ping", "_upgrade_websocket"):
         assert parameters(getattr(Session, name)) == parameters(getattr(engineio.socket.Socket, name))
     client = engineio.socket.Socket(eio, "sid")
-    for reader in (client.handle_post_request, client._websocket_handler):
-        assert "self.receive(pkt)" in inspect.getsource(reader)
+    assert "self.receive(pkt)" in inspect.getsource(client._websocket_handler)
     for writer in (client.handle_get_request, client._websocket_handler):
         assert "self.poll()" in inspect.getsource(writer)
     assert eio._bad_request()["status"].startswith("400")

@@ -19,6 +19,8 @@ const ROOM_GONE = new Set(["unknown_room", "log_outdated", "unknown_scenario", "
 const ACCESS_ENDED = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
 export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
+/** Requests for a user's action that no one repeats, and whose callers don't report a missing answer. */
+const ACTIONS = new Set(["command", "fork"]);
 
 /**
  * @typedef {object} Where how the page finds its cluster
@@ -37,6 +39,7 @@ export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
  * @property {(branches: Branches) => void} onBranches the room's branch tree has changed
  * @property {(refusal: Refusal) => void} onRefused the server refused to let the page join the room, or refused
  *   something else
+ * @property {() => void} onUnanswered the connection ended during an action, which may not have arrived
  * @property {() => void} onReady there's a connection, but no room is wanted yet
  * @property {() => void} onLost the connection is lost; it reconnects automatically, unless it's suspended
  */
@@ -301,6 +304,7 @@ export class Connection {
     try {
       answer = await this.socket.emitWithAck(event, request);
     } catch {
+      if (ACTIONS.has(event) && !this.isSuspended) this.listeners.onUnanswered();
       return null;
     }
     if (answer.error?.code === "wrong_worker") {

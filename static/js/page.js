@@ -68,6 +68,9 @@ export function openPage(boot, where, onRoom) {
       showLink("none");
       setText(byId("caption", HTMLElement), refusal.sentence);
     },
+    onUnanswered() {
+      toast(t("link.unanswered"));
+    },
     onReady() {
       showLink(firstFrame?.pace.running ? "live" : "paused");
       setConnected(true);

@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, Page, Request, WebSocketRoute, expect
 
 from tests.support.browser.pages import Open, address_of, laid_out
 from tests.support.clients import Client
+from tests.support.http_client import fetch
 from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
@@ -18,6 +19,12 @@ REQUESTS_MAX = 15
 REFUSE_WEBSOCKETS = """WebSocket = class extends WebSocket {
   constructor(url) { super(url.replace("socket.io", "nothing")); }
 }"""
+# While the page waits for the first POST, it collects the other commands for the second.
+BURST = """Promise.all(Array.from({ length: 30 }, async (_, number) => {
+  const client = "AB"[number % 2];
+  const answer = await quorumscope.connection.command({ type: "write", client, key: "x", value: `${number}` });
+  return answer.accepted;
+}))"""
 LOSE_TEXTS = """window.losesTexts = true;
 const realFetch = fetch;
 fetch = (url, options) => losesTexts && String(url).includes("/words/") ? Promise.reject() : realFetch(url, options);"""
@@ -87,6 +94,14 @@ def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> 
         page.click("[data-client=A] [data-do=write]")
         expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
         assert page.evaluate("quorumscope.connection.socket.io.engine.transport.name") == "polling"
+
+        assert page.evaluate(BURST) == [True] * 30
+        log = fetch(server, f"r/{page.evaluate('quorumscope.joined.room')}/log.jsonl").lines
+        assert [entry["command"]["value"] for entry in log[-30:]] == [str(number) for number in range(30)]
+
+        page.route("**/socket.io/**", lambda post: post.abort() if post.request.post_data else post.continue_())
+        page.click("[data-switch=n5]")
+        expect(page.locator("#toasts")).to_contain_text("may not have arrived")
 
 
 def test_later_texts_delay_no_click_and_are_requested_until_they_arrive(server: Server, open_page: Open) -> None:

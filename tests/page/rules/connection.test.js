@@ -70,6 +70,7 @@ function openPage(where) {
     onJoined: ({ room }) => shown.push(`in ${room}`),
     onBranches: (branches) => shown.push(branches),
     onRefused: ({ code }) => shown.push(code),
+    onUnanswered: () => shown.push("unanswered"),
     onReady: () => shown.push("ready"),
     onLost: () => shown.push("lost"),
   };
@@ -231,6 +232,21 @@ inBrowser("without a connection, a command is dropped, but a change of rooms is 
   await socket.accept();
   assert.deepEqual(socket.sent, [join("second"), join("third")]);
 });
+
+for (const [name, act, end, isReported] of [
+  ["a command", (page) => page.command({ type: "run" }), (page) => page.socket.disconnect(), true],
+  ["a new branch", (page) => page.join("fork", {}), (page) => page.socket.disconnect(), true],
+  ["a change of rooms", (page) => page.go("second"), (page) => page.socket.disconnect(), false],
+  ["a command of a page that leaves", (page) => page.command({ type: "run" }), (page) => page.suspend(), false],
+]) {
+  inBrowser(`if ${name} gets no answer, the user ${isReported ? "sees" : "needn't see"} that`, async () => {
+    const { connection, shown } = await inRoom();
+    const answer = act(connection);
+    end(connection);
+    assert.equal(await answer, null);
+    assert.equal(shown.includes("unanswered"), isReported);
+  });
+}
 
 // Lessons
 

@@ -43,6 +43,7 @@ async function connect(context, where) {
   const connection = new Unrouted(where, {
     onJoined: ({ room }) => shown.push(room),
     onRefused: ({ code }) => shown.push(code),
+    onUnanswered: () => shown.push("unanswered"),
     onLost: () => shown.push("lost"),
   });
   useEngine(null);

@@ -5,6 +5,8 @@ it would close the connections that wait for the server. This relies on its inte
 checks.
 """
 
+import logging
+import re
 import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
@@ -12,7 +14,7 @@ from typing import Any
 from wsgiref.types import StartResponse, WSGIEnvironment
 
 import engineio.socket
-from engineio.exceptions import SocketIsClosedError, UnknownPacketError
+from engineio.exceptions import ContentTooLongError, EngineIOError, SocketIsClosedError, UnknownPacketError
 from engineio.packet import PING, Packet
 
 from engine.model.outcomes import Refused
@@ -39,6 +41,11 @@ _WEBSOCKET_BYTES = 46_000
 _BYTES_PER_PACKET = 300
 # On its way to the socket, a text is copied, encoded, and framed.
 _COPIES_WHILE_SENDING = 3
+
+# In the body of a POST, this character separates the packets.
+_PACKET = re.compile("[^\x1e]+")
+
+_log = logging.getLogger(__name__)
 
 
 class Session(engineio.socket.Socket):
@@ -128,6 +135,26 @@ class Session(engineio.socket.Socket):
                 self._reserve(size_before)
 
     # From the client
+
+    def handle_post_request(self, environ: WSGIEnvironment) -> None:
+        """Handle all packets of a POST in order, or raise EngineIOError. That ends the session, so the client knows.
+
+        The library answers 200 after any other error. It also drops a POST with over 16 packets, or without a length.
+        """
+        body = environ["wsgi.input"].read()
+        if len(body) > self.server.max_http_buffer_size:
+            raise ContentTooLongError
+        try:
+            # One at a time, because a body has room for millions. The rate limits end such a flood early.
+            for encoded in _PACKET.finditer(body.decode()):
+                self.receive(Packet(encoded_packet=encoded[0]))
+        except EngineIOError:
+            raise
+        except Exception as error:
+            is_malformed = isinstance(error, ValueError)
+            if not is_malformed:
+                _log.exception("cannot handle a packet")
+            raise EngineIOError from error
 
     def receive(self, pkt: Packet) -> None:
         """Handle a packet. If it isn't an event, it counts toward the connection's limits anyway."""
