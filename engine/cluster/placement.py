@@ -2,9 +2,8 @@
 
 import hashlib
 from bisect import bisect_left
-from collections.abc import Collection
+from collections.abc import Collection, Iterator, Sequence
 from functools import lru_cache
-from itertools import islice
 
 from msgspec import Struct, structs
 
@@ -48,18 +47,34 @@ class HashRing:
             # A ring outlives its clusters, which can have any keys.
             if len(self._orders) >= _ORDERS_MAX:
                 self._orders.clear()
-            order = self._orders[key] = self.after(token_of(key), self._node_count)
+            order = self._orders[key] = self._after(token_of(key))
         return order
 
-    def after(self, token: int, n: int) -> tuple[str, ...]:
-        """Return the first ``n`` nodes clockwise from a token, or all if there are fewer."""
+    def _after(self, token: int) -> tuple[str, ...]:
+        """Return all nodes, clockwise from a token."""
         start = bisect_left(self.tokens, token)
         nodes: dict[str, None] = {}
-        for owner in islice(self._owners + self._owners, start, start + len(self._owners)):
-            nodes[owner] = None
-            if len(nodes) == n:
+        for place in range(start - len(self._owners), start):
+            nodes[self._owners[place]] = None
+            if len(nodes) == self._node_count:
                 break
         return tuple(nodes)
+
+    def orders_after(self, tokens: Sequence[int]) -> list[tuple[str, ...]]:
+        """Return all nodes, clockwise from each of these tokens. They must be sorted.
+
+        This goes around the ring once, backward: each virtual node on the way moves its owner to the front.
+        """
+        order = list(self._after(0))
+        place = len(self.tokens) - 1
+        orders = []
+        for token in reversed(tokens):
+            while place >= 0 and self.tokens[place] >= token:
+                order.remove(self._owners[place])
+                order.insert(0, self._owners[place])
+                place -= 1
+            orders.append(tuple(order))
+        return orders[::-1]
 
     def distance(self, token: int, node: str) -> int:
         """Return how far it is clockwise from a token to a node's next virtual node."""
@@ -99,11 +114,10 @@ class Placement(Struct, frozen=True):
         order = hash_ring(self.members, self.vnodes).order(key)
         return _spread(order, self.datacenters) if self.datacenters else order[: self.n]
 
-    def after(self, token: int) -> tuple[str, ...]:
-        """Return the replicas of the keys at a token."""
-        if self.datacenters:
-            return spread(self.ring.after(token, len(self.members)), self.datacenters)
-        return self.ring.after(token, self.n)
+    def replicas_at(self, tokens: Sequence[int]) -> Iterator[tuple[str, ...]]:
+        """Yield the replicas of the keys at each of these tokens. They must be sorted."""
+        for order in self.ring.orders_after(tokens):
+            yield spread(order, self.datacenters) if self.datacenters else order[: self.n]
 
     def neighbors(self, node: str) -> list[str]:
         """Return the other nodes that share a range of tokens with this one."""
@@ -128,7 +142,7 @@ def _sharing(members: tuple[str, ...], vnodes: int, n: int, datacenters: Datacen
     """Return for each node all replicas of the ranges that it stores."""
     placement = Placement(members, vnodes, n, w=n, r=n, datacenters=datacenters)
     sharing: dict[str, set[str]] = {node: set() for node in members}
-    for replicas in map(placement.after, placement.ring.tokens):
+    for replicas in set(map(frozenset, placement.replicas_at(placement.ring.tokens))):
         for node in replicas:
             sharing[node].update(replicas)
     return sharing

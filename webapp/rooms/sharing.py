@@ -203,13 +203,13 @@ class Sharing:
         """Create a paused room from the log in a link, and return its ID.
 
         Raises:
-            Refused: bad_log, too_long, unknown_scenario, too_many_keys, or like ``Rooms.create``.
+            Refused: bad_log, too_long, unknown_scenario, or like ``Run.check_size`` and ``Rooms.create``.
         """
         with self._rooms.quotas.turn():
             row, entries = unpack(packed, self._rooms.yield_control)
             row = structs.replace(row, realm=realm)
             run = replay_strictly(row, entries, self._rooms.yield_control)
-            run.check_keys()
+            run.check_size()
             return self._create_paused(row, entries, run, actor, shard)
 
     def _replay(self, room_id: str, at_us: Us | None, seq: int | None = None) -> tuple[RoomRow, list[Entry], Run]:

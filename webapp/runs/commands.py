@@ -1,8 +1,8 @@
 """The commands to a room: those to its cluster, and those to its clock and its comparison.
 
 Each docstring ends with the codes of its command's refusals. These are common to all commands: ``invalid``,
-``log_full``, ``is_recording``, and ``moved``. A room can also refuse an operation with ``too_many_keys``, and any
-command to its cluster with ``protocol_failed``.
+``log_full``, ``is_recording``, and ``moved``. A room can also refuse an operation with ``too_many_keys``, a
+larger ring with ``too_many_vnodes``, and any command to its cluster with ``protocol_failed``.
 """
 
 from typing import Annotated, TypeAlias, get_args

@@ -386,11 +386,11 @@ def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tupl
 
 
 def link_to(site: str, room: RoomRow, entries: Iterable[Entry]) -> str:
-    """Return a link that opens a log in a site's sandbox. Raises Refused (too_long or too_many_keys) if it wouldn't."""
+    """Return a link that opens a log in a site's sandbox. Raises Refused, such as too_long, if it wouldn't."""
     packed = pack(room, entries)
     if packed is None or len(packed) > PACKED_MAX:
         raise Refused("too_long", max=WORK_MAX)
-    replay_strictly(*unpack(packed)).check_keys()
+    replay_strictly(*unpack(packed)).check_size()
     return f"{site.rstrip('/')}/run#{packed}"
 
 

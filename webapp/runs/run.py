@@ -20,7 +20,7 @@ from engine import Scenario, Scripted, Simulation
 from engine.checks.history import Note, clipped
 from engine.checks.monitored import SLICE, MonitoredCluster
 from engine.model.changes import Change, MessageState, NoteState
-from engine.model.commands import Command, Configure, OperationCommand, Traffic, combined
+from engine.model.commands import AddNode, Command, Configure, OperationCommand, Traffic, combined
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
 from engine.model.traffic import FAST_SPEEDUP, SHARED_BEAT_US, TrafficState, TrafficStopState, beat_for, far_speedup
@@ -55,6 +55,9 @@ LOG_MAX = 20_000
 
 # Limit for the keys that a room's commands name. A keyframe has every node's record of each, and is sent in one piece.
 KEYS_MAX = 300
+
+# Limit for the virtual nodes on the ring. Each change of replicas needs time and memory for every one of them.
+VNODES_MAX = 2_048
 
 # Limit for the cost of a log from an unknown user, or of a comparison cluster: about a second of processor time.
 WORK_MAX = 300_000
@@ -360,7 +363,7 @@ class Run:
             store: Gets the entry before the command runs. If it raises an error, the command doesn't run.
 
         Raises:
-            Refused: log_full, too_many_keys, protocol_failed, or one of the codes in the command's docstring.
+            Refused: log_full, protocol_failed, one of the codes in the command's docstring, or like ``check_size``.
         """
         at_us = self.next_event_us if isinstance(command, Step) else self.now_us
         if at_us is None:
@@ -368,8 +371,7 @@ class Run:
         self._check(command)
         if not isinstance(command, PaceCommand | Compare):
             self.first.simulation.check(command)
-        if isinstance(command, OperationCommand) and command.key not in self._keys:
-            self.check_keys(added=1)
+        self.check_growth(command)
         if self.seq >= LOG_MAX:
             raise Refused("log_full", max=LOG_MAX)
         comparison = comparison or comparison_for(self, command, lambda: None)
@@ -387,10 +389,24 @@ class Run:
         self._execute(at_us, command, comparison)
         return entry
 
-    def check_keys(self, added: int = 0) -> None:
-        """Raise Refused("too_many_keys") if the run has too many keys for a room."""
-        if len(self._keys) + added > KEYS_MAX:
-            raise Refused("too_many_keys", "key", max=KEYS_MAX)
+    def check_size(self) -> None:
+        """Raise Refused (too_many_keys or too_many_vnodes) if the run is too large for a room."""
+        _check_keys(len(self._keys))
+        for cluster in self.clusters:
+            _check_ring(cluster.simulation.settings.nodes, cluster.simulation.settings.vnodes, "packed")
+
+    def check_growth(self, command: RoomCommand) -> None:
+        """Raise Refused if a command would make the run too large. A stored one may already be, and can go on."""
+        match command:
+            case _ if isinstance(command, OperationCommand) and command.key not in self._keys:
+                _check_keys(len(self._keys) + 1)
+            case AddNode():
+                for cluster in self.clusters:
+                    _check_ring(cluster.simulation.settings.nodes + 1, cluster.simulation.settings.vnodes, "type")
+            case Configure() if command.vnodes:
+                _check_ring(self.first.simulation.settings.nodes, command.vnodes, "vnodes")
+            case Compare(settings) if settings and settings.vnodes:
+                _check_ring(self.first.simulation.settings.nodes, settings.vnodes, "settings.vnodes")
 
     # Time
 
@@ -577,6 +593,16 @@ class Run:
         self._past_bytes += _BYTES_PER_COMMAND + sys.getsizeof(command)
 
 
+def _check_keys(keys: int) -> None:
+    if keys > KEYS_MAX:
+        raise Refused("too_many_keys", "key", max=KEYS_MAX)
+
+
+def _check_ring(nodes: int, vnodes: int, field: str) -> None:
+    if nodes * vnodes > VNODES_MAX:
+        raise Refused("too_many_vnodes", field, nodes=nodes, vnodes=vnodes, max=VNODES_MAX)
+
+
 def _times(pace: Pace, factor: float) -> Pace:
     """Return a pace whose speed is multiplied, within its limits."""
     speed = round(pace.speed * factor, 9)
@@ -595,10 +621,11 @@ def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], N
         yield_control: Called repeatedly, so that other tasks can run.
 
     Raises:
-        Refused: The settings are invalid, or the cluster costs too much (too_long).
+        Refused: The settings are invalid, or the cluster is too large (too_many_vnodes) or costs too much (too_long).
     """
     if not isinstance(command, Compare) or command.settings is None:
         return None
+    run.check_growth(command)
     comparison = Comparison(run.first.simulation, command.settings)
     # The room continues in the meantime, but each time there's less left to do.
     for _ in range(CATCH_UPS):

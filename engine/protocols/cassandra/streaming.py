@@ -7,7 +7,7 @@ takes over from another gets that one's data, and then has every write that the 
 from collections.abc import Collection
 
 from engine.cluster import Placement
-from engine.protocols.quorum.rebalancing import Transfer
+from engine.protocols.quorum.rebalancing import Transfer, ranges, without
 
 
 def strict_transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Transfer, ...]:
@@ -18,16 +18,14 @@ def strict_transfers(old: Placement, new: Placement, lost: Collection[str]) -> t
     """
     has_same_copies = _copies(old) == _copies(new)
     distinct: dict[Transfer, None] = {}
-    for token in sorted({*old.ring.tokens, *new.ring.tokens}):
-        before = old.after(token)
-        after = new.after(token)
+    for before, after in ranges(old, new):
         if has_same_copies:
-            receivers = _without(after, before)
-            leaving = _without(before, after)
-            sources = _without(before, lost) if any(node in lost for node in leaving) else leaving
+            receivers = without(after, before)
+            leaving = without(before, after)
+            sources = without(before, lost) if any(node in lost for node in leaving) else leaving
         else:
             receivers = after
-            sources = _without(before, lost)
+            sources = without(before, lost)
         if receivers:
             distinct[Transfer(sources, receivers, quorum=len(sources), enough=len(receivers))] = None
     return tuple(distinct)
@@ -36,7 +34,3 @@ def strict_transfers(old: Placement, new: Placement, lost: Collection[str]) -> t
 def _copies(placement: Placement) -> tuple[int, list[int]]:
     """Return the number of copies in total, and in each data center."""
     return placement.n, [datacenter.n for datacenter in placement.datacenters]
-
-
-def _without(nodes: tuple[str, ...], excluded: Collection[str]) -> tuple[str, ...]:
-    return tuple(node for node in nodes if node not in excluded)

@@ -5,6 +5,7 @@ from typing import Any
 from msgspec import structs
 
 from engine.cluster import Placement
+from engine.cluster.placement import token_of
 from engine.model.commands import AddNode, Configure, Crash, Freeze, RemoveNode, Restart, Thaw, Wipe
 from engine.model.datacenters import lay_out
 from engine.model.operations import TOMBSTONE
@@ -12,7 +13,7 @@ from engine.model.units import MS
 from engine.model.values import Record, Siblings
 from engine.protocols.cassandra.streaming import strict_transfers
 from engine.protocols.quorum.messages import GossipDelta, GossipPush, TransferAck
-from engine.protocols.quorum.rebalancing import Rebalancing, Transfer, transfers
+from engine.protocols.quorum.rebalancing import Rebalancing, Transfer, ranges, transfers
 from tests.support.traces import (
     APPLE,
     KEY,
@@ -92,6 +93,17 @@ def test_moving_a_copy_to_another_data_center_takes_all_old_replicas() -> None:
     old = structs.replace(ring(4, n=3), datacenters=lay_out({"east": 2, "west": 1}, nodes=(2, 2)))
     new = structs.replace(old, datacenters=lay_out({"east": 1, "west": 2}, nodes=(2, 2)))
     assert {(move.quorum, move.enough) for move in strict_transfers(old, new, lost=())} == {(3, 3)}
+
+
+def test_one_walk_around_the_ring_finds_the_replicas_of_every_key() -> None:
+    keys = sorted((f"k{number}" for number in range(500)), key=token_of)
+    for placement in (ring(7, n=3), structs.replace(ring(7, n=4), vnodes=16)):
+        assert list(placement.replicas_at([*map(token_of, keys)])) == [*map(placement.replicas, keys)]
+
+
+def test_ranges_with_the_same_nodes_are_transferred_together() -> None:
+    everywhere = structs.replace(ring(50, n=50), vnodes=40)
+    assert len(list(ranges(everywhere, structs.replace(everywhere, n=49)))) <= 50
 
 
 def test_a_new_node_fetches_its_data_and_then_the_old_replica_hands_it_over() -> None:

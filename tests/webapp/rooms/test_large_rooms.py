@@ -1,10 +1,13 @@
 """A large room is stored, read, copied, and sent in parts. tests/bench/large_rooms.py measures the delays."""
 
+from collections.abc import Callable
+from functools import partial
+
 import pytest
 
 from engine import ENGINE_VERSION, Scripted
 from engine.kernel.copying import fork
-from engine.model.commands import Configure, Write
+from engine.model.commands import AddNode, Configure, Write
 from engine.model.outcomes import Refused
 from engine.model.units import MS
 from tests.support.rooms import Site
@@ -64,6 +67,28 @@ def test_neither_a_command_nor_a_link_adds_too_many_keys_but_a_stored_room_keeps
     assert command.value.code == link.value.code == "too_many_keys"
     site.store.create(ROOM, writes(KEYS_MAX + 1))
     assert site.rooms.submit(ROOM.id, "learner", Write("A", "key0", "plum")).seq == KEYS_MAX + 2
+
+
+def test_neither_a_command_nor_a_link_makes_the_ring_too_large_but_a_stored_room_keeps_it(site: Site) -> None:
+    def refusal(action: Callable[..., object], *arguments: object) -> tuple[str, str | None]:
+        with pytest.raises(Refused) as refused:
+            action(*arguments)
+        return refused.value.code, refused.value.field
+
+    room = site.rooms.open("five-masters", 1)
+    submit = partial(site.rooms.submit, room, "learner")
+    for command in (Compare(Configure(vnodes=256)), AddNode(), AddNode(), AddNode()):
+        submit(command)
+    assert refusal(submit, AddNode()) == ("too_many_vnodes", "type")
+    submit(Compare())
+    submit(AddNode())
+    assert refusal(submit, Configure(vnodes=256)) == ("too_many_vnodes", "vnodes")
+    assert refusal(submit, Compare(Configure(vnodes=256))) == ("too_many_vnodes", "settings.vnodes")
+
+    log = entries_of(Scripted(0, command) for command in (Configure(vnodes=256), *4 * [AddNode()]))
+    assert refusal(site.sharing.unpack, pack(ROOM, log), "learner") == ("too_many_vnodes", "packed")
+    site.store.create(ROOM, log)
+    assert site.rooms.submit(ROOM.id, "learner", Write("A", "x", "plum")).seq == 6
 
 
 @pytest.mark.slow
