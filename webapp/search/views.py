@@ -15,6 +15,7 @@ from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 
 feature = Feature("search")
+feature.setup(lambda site: site.unlinked_pages.append("search"))
 
 # The other pages are for programmers. The docs' own search finds those.
 _DOCS = re.compile(r"(start|guides|recipes|ideas)/(?!engine-protocol|listing)")

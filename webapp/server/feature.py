@@ -6,6 +6,7 @@ from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Blueprint, Flask, Response, request
+from flask.typing import ResponseReturnValue
 from werkzeug.exceptions import HTTPException
 
 from engine.model.outcomes import Refused
@@ -15,6 +16,7 @@ from webapp.paths import TEMPLATES
 from webapp.server import DOCTOR, MONITORING, SOCKETS
 from webapp.server.endpoints import ApiCall, Attachment, Endpoints, JobStream, Route
 from webapp.server.http import docs, responses, views
+from webapp.server.http.page_cache import PageCache
 from webapp.server.http.request_limits import limit_requests
 from webapp.server.http.security import guard_all, guard_pages
 from webapp.server.http.static_files import StaticCache, assets, serve_assets
@@ -86,6 +88,7 @@ class Application(Flask):
         """Raises StoreFailed or BadTranslation."""
         super().__init__("webapp", static_folder=None, template_folder=str(TEMPLATES))
         self.jinja_env.policies["json.dumps_kwargs"] = {"separators": (",", ":"), "sort_keys": True}
+        self.pages = PageCache()
         guard_pages(self, settings)
         serve_assets(self)
         languages = Languages(TRANSLATIONS, settings.translations)
@@ -101,6 +104,14 @@ class Application(Flask):
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         return self._entrance(environ, start_response)
+
+    def dispatch_request(self) -> ResponseReturnValue:
+        return self.pages.answer() or super().dispatch_request()
+
+    def process_response(self, response: Response) -> Response:
+        response = super().process_response(response)
+        self.pages.keep(response)
+        return response
 
     def handle_user_exception(self, e: Exception) -> Any:
         """Count refused HTTP requests. The sockets count their own."""

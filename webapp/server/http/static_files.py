@@ -204,7 +204,7 @@ class StaticCache:
         if not is_static_file or any(environ.get(name) for name in _PARTIAL):
             return self._app(environ, start_response)
         # Any number of different headers ask for the same few encodings.
-        encoding = _best_encoding(environ.get("HTTP_ACCEPT_ENCODING", ""))
+        encoding = best_encoding(environ.get("HTTP_ACCEPT_ENCODING", ""))
         answer = self._cached.get(encoding, {}).get(path)
         if answer is not None:
             status, headers, content = answer
@@ -230,5 +230,5 @@ class StaticCache:
 
 
 @lru_cache(maxsize=16)
-def _best_encoding(accepted: str) -> str:
+def best_encoding(accepted: str) -> str:
     return parse_accept_header(accepted).best_match(_ENCODINGS) or "identity"
