@@ -40,6 +40,7 @@ TRANSLATION = "LC_MESSAGES/messages.po"
 AsyncMode: TypeAlias = Literal["eventlet", "gevent"]
 Accounts: TypeAlias = Literal["none", "password", "oidc"]
 SignUp: TypeAlias = Literal["open", "invited"]
+Creators: TypeAlias = Literal["teachers", "everyone"]
 LogStyle: TypeAlias = Literal["plain", "json"]
 Switch: TypeAlias = Literal["off", "on"]
 
@@ -150,6 +151,7 @@ class ServerSettings(Struct, frozen=True):
     keep_recordings_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_RECORDINGS", _DAYS)] = 400
     keep_classes_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_CLASSES", _DAYS)] = 400
     contact: Annotated[str | None, Variable("QUORUMSCOPE_CONTACT", _CONTACT)] = None
+    class_creators: Annotated[Creators, Variable("QUORUMSCOPE_CLASS_CREATORS", _one_of(Creators))] = "teachers"
     accounts: Annotated[Accounts, Variable("QUORUMSCOPE_ACCOUNTS", _one_of(Accounts))] = "none"
     sign_up: Annotated[SignUp, Variable("QUORUMSCOPE_SIGN_UP", _one_of(SignUp))] = "invited"
     oidc_issuer: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_ISSUER", _ISSUER)] = None
@@ -183,6 +185,16 @@ class ServerSettings(Struct, frozen=True):
     def address(self) -> str:
         """The site's public address, or the local one if there's none. It has no slash at the end."""
         return self.site or local_origin(self.host, self.port)
+
+    @property
+    def contact_link(self) -> str | None:
+        is_email = self.contact and "@" in self.contact and "://" not in self.contact
+        return f"mailto:{self.contact}" if is_email else self.contact
+
+    @property
+    def has_proxy(self) -> bool:
+        """Whether the server is behind a proxy. It has no TLS, so an https address takes one, too."""
+        return self.proxies > 0 or (self.site or "").startswith("https://")
 
     @property
     def offers_lti(self) -> bool:

@@ -7,12 +7,14 @@ import time
 from collections.abc import Iterator
 
 import pytest
+import requests
 from playwright.sync_api import Browser, BrowserContext, Dialog, Page, expect
 
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import press, sign_out
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, live, watch
+from tests.support.deployment.teacher import sign_up
 from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, create_link_token, new_account_id
 from webapp.i18n.text_validation import lookalike_key
@@ -271,3 +273,31 @@ def test_the_pages_fit_and_are_accessible(
         phone.emulate_media(color_scheme="light")
         phone.goto(f"{site.address}account/new-password")
         check_accessible(phone)
+
+
+def test_a_teacher_with_only_a_link_learns_how_to_get_next_terms_class(
+    site: Server, browser: Browser, contexts: list[BrowserContext]
+) -> None:
+    colleague = {"Cookie": sign_up(invite(site))}
+    known = requests.post(f"{site.address}classes", json={"title": "Fall"}, headers=colleague).json()
+    page = device(browser, contexts)
+    page.goto(f"{site.address}teach/{known['class_id']}#teacher={known['token']}")
+    page.locator("dialog[open] button.primary").click()
+
+    def copy_for_next_term() -> None:
+        page.get_by_role("button", name="Class settings").click()
+        page.get_by_role("button", name="Copy for next term").click()
+
+    copy_for_next_term()
+    dialog = page.locator("#class-dialog")
+    expect(dialog).to_contain_text("New accounts need an invitation.")
+    expect(dialog.locator("input")).to_have_count(0)
+    check_accessible(page)
+
+    have_account(site, "Next term's teacher")
+    dialog.get_by_role("link", name="Sign in").click()
+    page.wait_for_url(re.compile(r"/account\?then="))
+    fill(page, name="Next term's teacher", password=PASSWORD)
+    copy_for_next_term()
+    fill(page, title="Spring")
+    expect(page.locator("h1")).to_have_text("Spring")

@@ -5,7 +5,7 @@ import re
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -73,7 +73,7 @@ def certify(machine: Machine, caddyfile: str) -> None:
     file.write_text(put(file.read_text(), {"\n{\n": own}))
 
 
-def arrive(machine: Machine) -> str:
+def arrive(machine: Machine, invite: Callable[[], str]) -> str:
     """Start a class as soon as the site has its certificate. Return a room."""
     deadline = time.monotonic() + START_WITHIN_S
     while True:
@@ -84,6 +84,7 @@ def arrive(machine: Machine) -> str:
                 "tests.support.deployment.arrival",
                 f"https://{DOMAIN}/",
                 f"{machine.root}{AUTHORITY}",
+                invite().strip(),
             )
             return machine.visitor(*command).strip()
         except AssertionError as error:
@@ -94,7 +95,7 @@ def arrive(machine: Machine) -> str:
 
 def test_the_service_runs_a_class(machine: Machine) -> None:
     follow(machine, "A systemd service")
-    room = arrive(machine)
+    room = arrive(machine, lambda: machine.sh("quorumscope accounts invite"))
     assert room in machine.sh("quorumscope rooms list")
     # systemd really restricts the server.
     status = machine.sh("cat /proc/$(systemctl show --property=MainPID --value quorumscope)/status")
@@ -136,7 +137,7 @@ def test_the_container_runs_a_class(machine: Machine, tmp_path: Path) -> None:
         }
         run_caddy = "caddy run --adapter caddyfile --config /srv/quorumscope/docs/recipes/Caddyfile"
         machine.sh(f"systemd-run --setenv=HOME=/root {' '.join(variables(proxy))} {run_caddy}")
-        room = arrive(machine)
+        room = arrive(machine, lambda: run(*container, "--machine=invite", *starts, "accounts", "invite"))
         run(*container, "--machine=health", *is_healthy)
         assert room not in log.read_text()
     finally:

@@ -76,8 +76,13 @@ def test_streams_are_not_buffered(site: OneProcess) -> None:
     assert b'"done"' in rest
 
 
+def test_a_visitor_without_an_account_cannot_create_a_class(site: OneProcess) -> None:
+    status, _, answer = site.call("POST", "classes", {"title": "Made up"})
+    assert (status, b"sign_in_first" in answer) == (403, True)
+
+
 def test_links_have_the_address_of_the_site(site: OneProcess) -> None:
-    made = site.ask("POST", "classes", {"title": "Quorums"})
+    made = site.create_class()
     status, _, drawn = site.call("GET", f"join/{made['code']}/qr.svg")
     assert status == 200
     assert f"{site.address}join/{made['code']}".encode() in drawn

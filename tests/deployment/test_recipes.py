@@ -20,6 +20,7 @@ from webapp.settings import from_environment
 def test_the_server_accepts_the_settings() -> None:
     settings = from_environment(recipe_settings({}))
     assert (settings.site, settings.proxies, settings.host) == ("https://quorum.example.org", 1, "127.0.0.1")
+    assert (settings.accounts, settings.sign_up, settings.class_creators) == ("password", "invited", "teachers")
     # All commands have to find the data of the unit and of the container.
     assert settings.data_dir == Path("/var/lib/quorumscope")
     assert "StateDirectory=quorumscope\n" in (RECIPES / "quorumscope.service").read_text()

@@ -47,7 +47,7 @@ def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) ->
     by_worker = {}
     # The proxy chooses at random, so a few requests can all go to the same one.
     for _ in range(40):
-        created = site.ask("POST", "classes", {"title": "Quorums"})
+        created = site.create_class()
         by_worker[created["class_id"][0]] = created
         if len(by_worker) == 2:
             break
@@ -126,7 +126,7 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
 
 
 def test_hand_ins_and_the_projector_work_from_the_moment_their_worker_is_killed(site: TwoWorkers) -> None:
-    created = site.ask("POST", "classes", {"title": "Quorums"})
+    created = site.create_class()
     path, teacher = f"classes/{created['class_id']}", f"Bearer {created['token']}"
     site.ask("POST", f"{path}/chapters", chapter_of(*ITEMS), Authorization=teacher)
     assign = {"type": "assign", "chapter": CHAPTER, "due_ms": now_ms() + 3_600_000}

@@ -19,9 +19,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import requests
+from click.testing import CliRunner
 
-from tests.support.classroom import Class
+from tests.support.classroom import Class, call
 from tests.support.clients import Client
+from tests.support.deployment.recipes import settings as recipe_settings
+from tests.support.deployment.teacher import sign_up
 from tests.support.http_client import boot, fetch
 from tests.support.lti import launch, register
 from tests.support.moodle import Moodle
@@ -30,6 +34,7 @@ from tests.support.moodle.model import GRADE_SYNC, READ_MEMBERS, Activity, Grade
 from tests.support.server import Server, until
 from tests.support.services import free_port
 from tests.support.stability import MOODLE_SITE, MOODLE_TERM, UPGRADES, upgrade
+from webapp.cli import main
 
 pytestmark = pytest.mark.server
 
@@ -48,7 +53,12 @@ def moodle() -> Iterator[Moodle]:
         yield moodle
 
 
-@pytest.fixture(params=UPGRADES)
+def public_settings(port: int) -> dict[str, str]:
+    """Return the settings of the recipes, for a site without TLS."""
+    return recipe_settings({"https://quorum.example.org": f"http://127.0.0.1:{port}", "LOG=json": "LOG=plain"})
+
+
+@pytest.fixture(params=[*UPGRADES, "database with the recipe"])
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path, moodle: Moodle) -> Iterator[Server]:
     # The class has stored Moodle's address. As the proxy, Moodle gets those requests on any port.
     proxy = moodle.url
@@ -65,6 +75,8 @@ def upgraded(request: pytest.FixtureRequest, tmp_path: Path, moodle: Moodle) -> 
             column.grades[user(moodle, name).id] = Grade(points, changed_s=0)
 
     settings = register(tmp_path, moodle.settings(tool))
+    if "recipe" in request.param:
+        settings |= public_settings(port)
     with upgrade(MOODLE_TERM, request.param, tmp_path, **settings, PORT=str(port), http_proxy=proxy) as server:
         yield server
 
@@ -94,6 +106,21 @@ def test_the_term_goes_on(upgraded: Server, moodle: Moodle) -> None:
     assert grades(moodle, "Dev Test") == {"consistency": 7, "scale": 9}
     assert grades(moodle, "Fay Test") == {"consistency": 1.75, "scale": 3}
     assert grades(moodle, "Ben Test") == {"consistency": 0.875, "scale": 1}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("upgraded", ["database with the recipe"], indirect=True)
+def test_only_next_term_needs_an_invitation(upgraded: Server) -> None:
+    def run(*arguments: str) -> str:
+        return CliRunner().invoke(main, arguments, env=upgraded.environment).output
+
+    next_term = {"title": "Next term", "copy_of": GROUP["teacher"]}
+    assert call(upgraded, "POST", "classes", next_term).error["code"] == "sign_in_first"
+    assert "Ask the site operator" in fetch(upgraded, f"teach/{GROUP['class']}").text
+    assert "Classes that are in no account: 2." in run("doctor")
+
+    cookie = sign_up(run("accounts", "invite"))
+    assert requests.post(f"{upgraded.address}classes", json=next_term, headers={"Cookie": cookie}).ok
 
 
 def class_of(server: Server, stored: dict[str, Any]) -> Class:

@@ -249,8 +249,9 @@ class Caddy(Service):
         """Return whether it accepts connections and has its certificate."""
         if not self.authority.exists():
             return False
-        trust = ssl.create_default_context(cafile=str(self.authority))
         try:
+            # Caddy may still be writing the file.
+            trust = ssl.create_default_context(cafile=str(self.authority))
             with socket.create_connection(("127.0.0.1", self.port), 1) as line:
                 trust.wrap_socket(line, server_hostname="localhost").close()
         except OSError:

@@ -72,4 +72,4 @@ def upgrade(sample: Path, way: str, folder: Path, **settings: str) -> Iterator[S
         else:
             create_database(folder, sample)
         yield running.enter_context(server)
-    assert server.complaints == ""
+    assert server.complaints == "", server.complaints

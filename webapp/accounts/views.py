@@ -71,6 +71,7 @@ def _set_up(site: Site) -> None:
     app = site.app
     settings = site.settings
     app.jinja_env.globals["has_accounts"] = settings.accounts != "none"  # type: ignore[assignment]
+    app.jinja_env.globals["site_settings"] = settings  # type: ignore[assignment]
     if settings.accounts == "none":
         return
     site.add(Accounts(AccountStore(site.store.database), settings.sign_up, site[Rooms].lock))
@@ -372,14 +373,10 @@ def refused(error: Refused) -> AnyResponse:
 @feature.get("/privacy")
 def privacy() -> str:
     settings = site().settings
-    contact = settings.contact
-    is_email = contact and "@" in contact and "://" not in contact
     return page(
         "accounts/privacy",
         script="lessons/glossary",
         settings=settings,
         has_platforms=site().has_platforms(),
         provider=urlsplit(settings.oidc_issuer or "").hostname,
-        contact=contact,
-        contact_link=f"mailto:{contact}" if is_email else contact,
     )

@@ -23,6 +23,7 @@ from webapp.classroom.views import (
     keep_private,
     listed_lectures,
     refused,
+    why_not_create,
 )
 from webapp.course.views import reviews
 from webapp.i18n.languages import current_language
@@ -233,7 +234,7 @@ def _summary_context(class_id: str) -> lectures.SummaryContext:
 @feature.get("/teach/<class_id>")
 def teacher_page(class_id: str) -> str:
     boot = with_account({"has_lti": site().has_platforms()})
-    return class_page("assignments/class", class_id, boot, chapters=BUILT_IN)
+    return class_page("assignments/class", class_id, boot, chapters=BUILT_IN, cannot_create=why_not_create())
 
 
 @feature.get("/teach/<class_id>/lectures/<lecture>")

@@ -70,6 +70,7 @@ from webapp.runs.views import scenario_summary
 from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
 from webapp.server.http import responses
+from webapp.server.http.network import is_forwarded, is_local
 from webapp.server.http.responses import JsonResponse, page, refused_page
 from webapp.server.http.security import shared_address
 from webapp.server.jobs import Answer, Job
@@ -355,7 +356,8 @@ def item_title(item: Item) -> str:
 @feature.get("/teach")
 def mine() -> str:
     """List the classes that this browser knows."""
-    return page("classroom/teach", with_account({"limits": LIMITS}))
+    boot = with_account({"limits": LIMITS, "has_lti": site().has_platforms()})
+    return page("classroom/teach", boot, cannot_create=why_not_create())
 
 
 @feature.get("/teach/<class_id>/live")
@@ -422,28 +424,46 @@ def qr(code: str) -> Response:
 # The teacher's classes
 
 
+def why_not_create() -> str | None:
+    """Return None if this visitor can create a class, or else a refusal's code. Platforms have their own way in.
+
+    A class goes first when the server is busy, so a stranger mustn't get one.
+    """
+    settings = site().settings
+    if settings.class_creators == "everyone":
+        return None
+    if Accounts in site():
+        return None if signed_in() else "sign_in_first"
+    if is_local():
+        return None
+    # That's probably a teacher with a container on their laptop, who has no operator to ask.
+    if is_forwarded() and not settings.has_proxy:
+        return "forwarded_port"
+    return "not_local"
+
+
 @feature.post("/classes")
 @costs(Cost.CREATES | Cost.LONG)
 def create() -> JsonResponse[answers.CreatedClass]:
     """Create a class. Returns its ID, its join code, and the access token for its teachers.
 
-    If the site has accounts, the class belongs to the one that is signed in, and the answer names it.
+    If an account is signed in, the class belongs to it, and the answer names it.
     """
+    if code := why_not_create():
+        raise Refused(code)
     form = body(CreateClass)
     classes = site()[Classes]
-    account = require_account() if Accounts in site() else None
     source_id = None
     if form.copy_of:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
         source_id = source.class_id
-    return JsonResponse(create_class(form.title, source_id, account))
+    return JsonResponse(create_class(form.title, source_id, signed_in()))
 
 
 def create_class(title: str, source_id: str | None, account: AccountRow | None) -> answers.CreatedClass:
-    """Create a class within the site's limits, perhaps with another one's chapters. Raises Refused."""
+    """Create a class for someone who is known to teach, perhaps with another one's chapters. Raises Refused."""
     classes = site()[Classes]
-    site().limits.count_new_class(request.remote_addr or "")
     aliases = classes.preload(source_id).state.platform.inherited_by_copy(source_id) if source_id else []
     row, token = classes.create(title, site().settings.worker, classes.chapter_files(source_id) if source_id else ())
     code = row.code or ""

@@ -134,7 +134,7 @@ def invite(days: int) -> None:
     """Print an invitation link. One person can use it to create an account."""
     with open_stores() as stores:
         if stores.settings.accounts == "none":
-            fail("this site has no accounts, because QUORUMSCOPE_ACCOUNTS is none")
+            fail("this site has no accounts, because QUORUMSCOPE_ACCOUNTS is none. Set it to password, and restart")
         click.echo(_link(stores.settings, "sign-up", create_link_token(stores.accounts, wall_ms(), days)))
 
 

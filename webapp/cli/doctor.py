@@ -29,12 +29,14 @@ from webapp.extras import install_command
 from webapp.lessons.experiment import BrokenLesson
 from webapp.paths import lab_runtime
 from webapp.server import DOCTOR, SOCKETS
+from webapp.server.http.network import leads_here
 from webapp.server.jobs.enforced import unenforced_limits
 from webapp.server.jobs.pool import JOB_S_MAX
 from webapp.server.limits.retention import wall_ms
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.settings import SETTINGS, ServerSettings, SettingError, leftover_warnings, read_settings, settings_file
+from webapp.store.account_store import AccountStore
 from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
@@ -68,6 +70,16 @@ NO_DATABASE = (
     " same value."
 )
 
+INVITE = "To invite a teacher, run: quorumscope accounts invite"
+TURN_ON_ACCOUNTS = (
+    "Existing classes and their links work. For teachers at other computers, set QUORUMSCOPE_ACCOUNTS=password, and"
+    f" restart the server. {INVITE}"
+)
+STRANGERS_CLASSES = (
+    "So a stranger can slow down a lecture, keep students out, and use up the memory and the disk's reserve. See"
+    " /docs/guides/accounts/ on your site."
+)
+
 
 _STATUSES = {"OK": Status.OK, "NOTE": Status.OK, "PROBLEM": Status.VIOLATED, "UNKNOWN": Status.UNKNOWN}
 
@@ -98,6 +110,7 @@ def _findings() -> Iterator[Finding]:
         return
     yield from check_settings(settings)
     yield from map(note, leftover_warnings(os.environ))
+    yield check_creators(settings)
     yield check_lab()
     yield from check_system()
     if not settings.database_url:
@@ -107,6 +120,7 @@ def _findings() -> Iterator[Finding]:
         yield finding
         if finding.state == "OK":
             yield from check_upgrade(settings)
+            yield from check_accounts(settings)
     yield from check_server(settings, secret)
     if settings.site:
         yield from check_site(settings, settings.site, secret)
@@ -139,6 +153,44 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
         )
     if settings.worker and not settings.database_url:
         yield problem("QUORUMSCOPE_WORKER is for workers that share a PostgreSQL database. Set DATABASE_URL.")
+
+
+def check_creators(settings: ServerSettings) -> Finding:
+    """Say who can create a class, and warn if that's everyone, or if teachers are left out."""
+    if settings.class_creators == "everyone":
+        return note(f"QUORUMSCOPE_CLASS_CREATORS lets everyone create classes. {STRANGERS_CLASSES}")
+    if settings.accounts != "none":
+        is_filtered = settings.accounts == "oidc" and (settings.allowed_domain or settings.allowed_claim)
+        if settings.sign_up == "open" and not is_filtered:
+            return note(f"QUORUMSCOPE_SIGN_UP is open, so everyone can create classes. {STRANGERS_CLASSES}")
+        return ok("Only teachers can create classes: with an account, or from a learning platform.")
+    if settings.has_proxy or (settings.site and not leads_here(settings.site, settings.port)):
+        return note(f"No one can create a class, except from a learning platform. {TURN_ON_ACCOUNTS}")
+    finding = ok if settings.host in ("127.0.0.1", "::1", "localhost") else note
+    return finding(f"Only someone at this computer can create a class. {TURN_ON_ACCOUNTS}")
+
+
+def check_accounts(settings: ServerSettings) -> list[Finding]:
+    """Find teachers who still need an invitation."""
+    if settings.accounts == "none" or settings.sign_up == "open" or settings.class_creators == "everyone":
+        return []
+    url = settings.database_url or sqlite_url(database_file(settings))
+    try:
+        with closing(Database(url, read_only=True)) as database:
+            store = AccountStore(database)
+            has_accounts = bool(store.all_accounts())
+            unowned = store.count_unowned_classes()
+    except StoreFailed as error:
+        return [unknown(f"Can't check the accounts: {error}")]
+    findings = [] if has_accounts else [note(f"No teacher has an account yet. {INVITE}")]
+    if unowned:
+        findings.append(
+            note(
+                f"Classes that are in no account: {unowned}. Their links work. But for next term's class, their"
+                f" teachers need an account, unless they come from a learning platform. {INVITE}"
+            )
+        )
+    return findings
 
 
 def check_lab() -> Finding:
@@ -467,8 +519,7 @@ def _check_proxies(settings: ServerSettings, diagnosis: Diagnosis | None) -> Fin
         addresses = addresses[addresses.index(FAKE_ADDRESS) + 1 :]
     # Each proxy adds one address.
     count = len(addresses)
-    is_behind_proxy = settings.proxies or (settings.site or "").startswith("https://")
-    if count == 0 and is_behind_proxy:
+    if count == 0 and settings.has_proxy:
         return problem(
             "The proxy doesn't send the visitor's address, so all visitors share one rate limit. Let it set"
             " X-Forwarded-For. If there is no proxy, set QUORUMSCOPE_PROXIES to 0."

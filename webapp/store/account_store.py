@@ -77,6 +77,11 @@ class AccountStore:
         rows = self._database.fetch_all(_ACCOUNT.add_columns(count).order_by(accounts.c.created_ms, accounts.c.id))
         return [(_account_of(row), row[-1]) for row in rows]
 
+    def count_unowned_classes(self) -> int:
+        """Return how many classes are in no account."""
+        is_unowned = classes.c.id.not_in(select(account_classes.c["class"]))
+        return self._database.fetch_value(select(func.count()).select_from(classes).where(is_unowned))
+
     def set_password(self, account_id: str, password: str) -> None:
         """Replace the hash of the same password. Sessions continue."""
         self._database.execute(update(accounts).where(accounts.c.id == account_id).values(password=password))

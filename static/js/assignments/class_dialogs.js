@@ -183,6 +183,11 @@ export class ClassDialogs {
   }
 
   nextTerm() {
+    const obstacle = document.getElementById("cannot-create");
+    if (obstacle instanceof HTMLTemplateElement) {
+      const explanation = obstacle.content.cloneNode(true);
+      return this.dialog.open(t("class.next_term"), () => html`<div class="form">${explanation}</div>`);
+    }
     const { requests, boot } = this.page;
     const create = oneAtATime(async (/** @type {FormData} */ fields) => {
       const created = await createClass(String(fields.get("title")), requests.token);

@@ -69,7 +69,7 @@ function spaceDeadlines(form) {
 
 /** A frame can't see what the browser has stored for this site, but a separate window can. @param {HTMLFormElement} form */
 function askInPopup(form) {
-  const request = new URLSearchParams({ wanted: form.dataset.asksFor ?? "", ...visitor });
+  const request = new URLSearchParams(visitor);
   asking?.popup.close();
   const popup = open(urlOf(`lti/proof#${request}`), "_blank", "popup,width=520,height=560");
   asking = popup && { popup, form };
@@ -89,7 +89,7 @@ for (const form of document.forms) {
   form.addEventListener("submit", (event) => {
     if (event.timeStamp < sent_ms + SENDING_MS) {
       event.preventDefault();
-    } else if (form.dataset.asksFor && !event.submitter?.matches("[name=cancel]")) {
+    } else if ("opensProof" in form.dataset) {
       event.preventDefault();
       askInPopup(form);
     } else {

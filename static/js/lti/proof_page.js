@@ -1,5 +1,5 @@
 /**
- * The window in which a teacher gives our page in a platform's frame one of their classes, or their account.
+ * The window in which a teacher gives our page in a platform's frame one of their classes.
  * It only answers the page that opened it, so a stranger gains nothing by sending someone its address.
  */
 import { html, nothing } from "lit";
@@ -15,10 +15,10 @@ import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 const { accounts, account_proof, tokens_max } = readBoot();
-const { wanted, name = "", platform = "" } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+const { name = "", platform = "" } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 const isSignedIn = await syncAccount(Boolean(accounts?.signed_in));
 
-/** @param {string} [link] a teacher's token */
+/** @param {string} link a teacher's token */
 function answer(link) {
   window.opener?.postMessage({ link, account: isSignedIn ? account_proof : "" }, window.origin);
 }
@@ -38,13 +38,6 @@ async function classList() {
   return html`<p>${rows.length ? t("proof.about", { name, platform }) : t("proof.none")}</p>${rows}`;
 }
 
-function accountOffer() {
-  const confirmation = isSignedIn
-    ? button(t("proof.continue", accounts.signed_in), () => answer(), "primary wraps")
-    : nothing;
-  return html`<p>${t("proof.account", { name, platform })}</p>${confirmation}`;
-}
-
 /** In this window, the pages for signing in would cut it off from the frame. */
 function signInOffer() {
   if (!accounts || isSignedIn) return nothing;
@@ -52,5 +45,5 @@ function signInOffer() {
     ${button(t("proof.signed_in"), () => location.reload())}</p>`;
 }
 
-if (window.opener) show([wanted === "account" ? accountOffer() : await classList(), signInOffer()], byId("proofs"));
+if (window.opener) show([await classList(), signInOffer()], byId("proofs"));
 else showProblem(byId("problem"), t("proof.no_opener"));

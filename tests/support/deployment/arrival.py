@@ -1,4 +1,4 @@
-"""Start a class at a new site: ``python -m tests.support.deployment.arrival ADDRESS AUTHORITY``.
+"""Start a class at a new site: ``python -m tests.support.deployment.arrival ADDRESS AUTHORITY INVITATION``.
 
 Prints the ID of a new room.
 """
@@ -9,6 +9,7 @@ import sys
 import urllib.request
 
 from tests.support.deployment.line import Line, new_room
+from tests.support.deployment.teacher import sign_up
 
 
 class NewSite:
@@ -16,17 +17,19 @@ class NewSite:
         self.address = address
         self.trust = ssl.create_default_context(cafile=authority)
 
-    def fetch(self, path: str, body: object = None) -> str:
+    def fetch(self, path: str, body: object = None, cookie: str = "") -> str:
         sent = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(self.address + path, sent, {"Content-Type": "application/json"})
+        headers = {"Content-Type": "application/json", "Cookie": cookie}
+        request = urllib.request.Request(self.address + path, sent, headers)
         with urllib.request.urlopen(request, context=self.trust, timeout=60) as answer:
             return str(answer.read().decode())
 
 
 def main() -> None:
-    site = NewSite(*sys.argv[1:])
+    address, authority, invitation = sys.argv[1:]
+    site = NewSite(address, authority)
     assert '<script type="module"' in site.fetch("")
-    begun = json.loads(site.fetch("classes", {"title": "Quorums"}))
+    begun = json.loads(site.fetch("classes", {"title": "Quorums"}, sign_up(invitation, verify=authority)))
     joined = site.fetch(f"classes/{begun['class_id']}/members", {"code": begun["code"], "name": "Anna"})
     assert json.loads(joined)["class_id"] == begun["class_id"]
     # This runs in a child process.

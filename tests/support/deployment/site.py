@@ -12,6 +12,7 @@ from typing import Any
 from click.testing import CliRunner
 
 from tests.support.deployment.recipes import RECIPES, put, settings
+from tests.support.deployment.teacher import sign_up
 from tests.support.server import Server
 from tests.support.services import Caddy, Nginx, Postgres, free_port
 from webapp.cli import main
@@ -35,6 +36,7 @@ class PublicSite:
         self.port, self.http_port = free_port(), free_port()
         self.address = f"https://localhost:{self.port}/"
         self.proxy: Caddy | Nginx
+        self.teacher_cookie = ""
 
     @property
     def trust(self) -> ssl.SSLContext:
@@ -64,6 +66,14 @@ class PublicSite:
         assert status == 200, came
         return json.loads(came)
 
+    def invite_teacher(self, server: Server) -> None:
+        """Run the recipes' command, and sign up with its link."""
+        invited = CliRunner().invoke(main, ["accounts", "invite"], env=server.environment)
+        self.teacher_cookie = sign_up(invited.output, verify=str(self.proxy.authority))
+
+    def create_class(self) -> Any:
+        return self.ask("POST", "classes", {"title": "Quorums"}, Cookie=self.teacher_cookie)
+
     def diagnose(self, server: Server) -> set[str]:
         """Run ``quorumscope doctor``, and return the kinds of its findings."""
         environment = server.environment | {"SSL_CERT_FILE": str(self.proxy.authority)}
@@ -81,6 +91,7 @@ class OneProcess(PublicSite):
             instead = {"quorum.example.org": "localhost", "127.0.0.1:8000": place(self.server)}
             recipe, start = {"caddy": ("Caddyfile", self.start_caddy), "nginx": ("nginx.conf", self.start_nginx)}[proxy]
             start(stack, put((RECIPES / recipe).read_text(), instead))
+            self.invite_teacher(self.server)
             yield self
 
     def start_nginx(self, stack: ExitStack, site: str) -> None:
@@ -112,6 +123,7 @@ class TwoWorkers(PublicSite):
             for server in self.workers.values():
                 server.start()
             self.start_caddy(stack, self.routed())
+            self.invite_teacher(self.workers["a"])
             yield self
 
     def routed(self, *, all_to_b: bool = False) -> str:

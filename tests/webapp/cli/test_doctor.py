@@ -7,7 +7,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import closing, suppress
 from email.utils import formatdate
 from pathlib import Path
 from typing import get_args
@@ -20,9 +20,19 @@ from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.support.services import free_port
 from tools.programs import needs_linux
 from webapp.cli import main
-from webapp.cli.doctor import FAULTS, check_clock, check_files, check_settings, check_system
+from webapp.cli.doctor import (
+    FAULTS,
+    check_accounts,
+    check_clock,
+    check_creators,
+    check_files,
+    check_settings,
+    check_system,
+)
 from webapp.server.monitoring import Fault
 from webapp.settings import ServerSettings
+from webapp.store.account_store import AccountRow, AccountStore
+from webapp.store.log_store import ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -96,8 +106,9 @@ def doctor(server: Server) -> Callable[..., list[str]]:
 
     def run(**settings: str) -> list[str]:
         done = CliRunner().invoke(main, ["doctor"], env=server.environment | settings)
-        # On macOS, there are notes about the system.
-        lines = [line for line in done.output.splitlines() if not re.match("NOTE +(macOS|This computer)", line)]
+        # On macOS, there are notes about the system. And without https, this site can't have teachers' accounts.
+        usual = "NOTE +(macOS|This computer|No one can create a class)"
+        lines = [line for line in done.output.splitlines() if not re.match(usual, line)]
         assert all(re.match(r"(OK|NOTE|PROBLEM|UNKNOWN) +[A-Zh/]", line) for line in lines), done.output
         states = {line.split()[0] for line in lines}
         assert done.exit_code == (1 if "PROBLEM" in states else 3 if "UNKNOWN" in states else 0), done.output
@@ -224,6 +235,42 @@ def test_settings_that_contradict_each_other(settings: ServerSettings, expected:
     [finding] = check_settings(settings)
     assert finding.state == "PROBLEM"
     assert expected in finding.sentence
+
+
+@pytest.mark.parametrize(
+    ("settings", "state", "expected"),
+    [
+        (ServerSettings(), "OK", "Only someone at this computer"),
+        (ServerSettings(site="http://localhost:8000"), "OK", "Only someone at this computer"),
+        (ServerSettings(host="0.0.0.0"), "NOTE", "quorumscope accounts invite"),
+        (ServerSettings(proxies=1), "NOTE", "No one can create a class"),
+        (ServerSettings(site="http://q.example.org:8000"), "NOTE", "No one can create a class"),
+        (ServerSettings(accounts="password"), "OK", "Only teachers"),
+        (ServerSettings(accounts="password", class_creators="everyone"), "NOTE", "a stranger can"),
+        (ServerSettings(accounts="password", sign_up="open", allowed_claim="a=b"), "NOTE", "a stranger can"),
+        (ServerSettings(accounts="oidc", sign_up="open"), "NOTE", "a stranger can"),
+        (ServerSettings(accounts="oidc", sign_up="open", allowed_claim="groups=teachers"), "OK", "Only teachers"),
+    ],
+)
+def test_who_can_create_a_class(settings: ServerSettings, state: str, expected: str) -> None:
+    finding = check_creators(settings)
+    assert finding.state == state
+    assert expected in finding.sentence
+
+
+def test_teachers_who_need_an_invitation(tmp_path: Path) -> None:
+    settings = ServerSettings(data_dir=tmp_path, accounts="password")
+    with closing(open_file(tmp_path / "rooms.sqlite3")) as database:
+        accounts = AccountStore(database)
+        SqlClassStore(SqlLogStore(database)).create_class(ClassRow("old", "ABC234"))
+        no_account, unowned = check_accounts(settings)
+        assert no_account.sentence.startswith("No teacher has an account yet.")
+        assert unowned.sentence.startswith("Classes that are in no account: 1.")
+
+        accounts.add_account(AccountRow("a1", "Grace", "hash"), "grace")
+        assert check_accounts(settings) == [unowned]
+        accounts.add_class("a1", "old")
+        assert check_accounts(settings) == []
 
 
 def test_passwords_that_everyone_can_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -39,6 +39,7 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_SITE", "quorum.example.org", "https://"),
     ("QUORUMSCOPE_SITE", "https://school.example/quorumscope?lang=de", "https://school.example/quorumscope"),
     ("QUORUMSCOPE_PROXIES", "many", "whole number from 0 to 5"),
+    ("QUORUMSCOPE_CLASS_CREATORS", "anyone", "teachers or everyone"),
     ("QUORUMSCOPE_ASYNC", "threading", "eventlet or gevent"),
     ("QUORUMSCOPE_WORKER", "ab", "one letter or digit"),
     ("QUORUMSCOPE_WORKER", "-", "one letter or digit"),

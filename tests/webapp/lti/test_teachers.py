@@ -23,6 +23,7 @@ from webapp.classroom.model.chapters import BUILT_IN, ClassChapter
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.lti import terms
+from webapp.lti.platforms import Platforms
 from webapp.lti.services import CourseServices
 from webapp.store.platform_store import PlatformStore
 
@@ -415,21 +416,28 @@ def test_replacing_the_links_ends_a_teachers_access(faculty: Faculty) -> None:
         assert "Secret" not in refused.text
 
 
-def test_the_limit_on_new_classes_applies_in_a_frame(
-    new_faculty: Callable[..., Faculty], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("webapp.server.limits.rates.NEW_CLASSES", "1/day")
-    faculty = new_faculty()
+def test_the_limit_on_new_classes_applies_in_a_frame(new_faculty: Callable[..., Faculty]) -> None:
+    faculty = new_faculty(QUORUMSCOPE_NEW_ROOMS="1/day")
     page = faculty.deep_link().submit("create")
     assert page.submit("choose").new_term().status == 429
     assert faculty.deep_link().access == page.access
 
 
-def test_a_new_class_needs_an_account_if_the_site_has_them(new_faculty: Callable[..., Faculty]) -> None:
+def test_a_link_starts_no_new_term_once_its_platform_is_gone(faculty: Faculty) -> None:
+    faculty.teach_a_term()
+    page = TeacherPage(faculty.post("/lti/teacher", {"token": faculty.token, "step": "choose"}), faculty.post)
+    faculty.site.add(Platforms(None, faculty.site[PlatformStore]))
+    assert page.new_term().status >= 400
+    assert [row.id for row in faculty.classes.store.all_classes()] == [faculty.id]
+
+
+def test_an_instructor_needs_no_account_but_can_use_one(new_faculty: Callable[..., Faculty]) -> None:
     faculty = new_faculty(QUORUMSCOPE_ACCOUNTS="password", QUORUMSCOPE_SIGN_UP="open")
     page = faculty.deep_link()
     for proof in ("", "forged"):
-        assert page.submit("create", account=proof).status >= 400
+        created = page.submit("create", account=proof)
+        assert faculty.site[Accounts].store.account_with(created.access[0]) is None
+        page = created.submit("choose")
 
     browser = faculty.campus.app.test_client()
     form = browser.get("/account/sign-up", ADDRESS).text

@@ -16,7 +16,7 @@ from webapp.classroom.registry import Classes
 from webapp.classroom.views import chapter_title, item_title
 from webapp.lti import terms
 from webapp.lti.launches import Launch
-from webapp.lti.views import connections, deep_links, pages, visits
+from webapp.lti.views import connections, deep_links, pages
 from webapp.lti.views.connections import state_of
 from webapp.lti.views.visits import Visit
 from webapp.server.http import responses
@@ -64,7 +64,6 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
         script="lti/platform_teacher",
         action=action,
         hidden=visit.credentials | {"seen": visit.seen, "account": request.form.get("account", "")},
-        creating_asks_for="account" if visits.needs_account() else "",
         problem=g.get("lti_problem", ""),
         is_unsaved=g.get("lti_is_unsaved", False),
         course_title=visit.connection.title,

@@ -22,6 +22,7 @@ from webapp.classroom.views import TOKENS_MAX, create_class
 from webapp.i18n.languages import current_language
 from webapp.lti.grades import Reconciler
 from webapp.lti.launches import Launch
+from webapp.lti.platforms import Platforms
 from webapp.lti.views import connections, deep_links, resets, students, teacher_pages, visits
 from webapp.lti.views.connections import state_of
 from webapp.lti.views.pages import blueprint, keep_opener
@@ -162,8 +163,9 @@ def _create(visit: Visit) -> Response:
     """Connect a new class. If the form names one, it's that one's next term."""
     source_id = _own_class(visit) if request.form.get("class_id") or visit.launch is None else None
     _check_choice(visit)
-    if visits.needs_account():
-        raise Refused("sign_in_first")
+    # The platform is what makes this visitor a teacher, so it must still be registered.
+    course = visit.connection.course
+    site()[Platforms].find(course.issuer, course.client_id)
     source = state_of(source_id) if source_id else ClassState()
     assignments = [_assignment(chapter_id) for chapter_id in source.coursework.assignments]
     # Without a launch, we don't know which of the course's teachers this is.

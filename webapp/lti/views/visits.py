@@ -119,7 +119,3 @@ def account() -> AccountRow | None:
     """Return the account of the form's proof, or else the one that's signed in."""
     proof = pages.read_signed("account", request.form.get("account", ""))
     return site()[Accounts].signed_in(*proof) if proof and Accounts in site() else signed_in()
-
-
-def needs_account() -> bool:
-    return Accounts in site() and account() is None

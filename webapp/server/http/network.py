@@ -1,4 +1,4 @@
-"""The address of a site that's shared with the local network, and the names of this computer."""
+"""The names and addresses of this computer: for a site that's shared with a network, and to tell who's local."""
 
 import socket
 from contextlib import suppress
@@ -22,6 +22,12 @@ _TUNNELS = (
 
 # What networks add to a computer's name. No stranger can register a name in these domains.
 _LOCAL_DOMAINS = ("local", "localdomain", "lan", "home", "home.arpa", "internal", "fritz.box")
+
+# How the names of the headers begin that proxies and tunnels add, as WSGI spells them.
+_PROXY_HEADERS = (
+    *("HTTP_FORWARDED", "HTTP_VIA", "HTTP_X_FORWARDED", "HTTP_X_ORIGINAL", "HTTP_X_REAL_IP"),
+    *("HTTP_CLIENT_IP", "HTTP_X_CLIENT_IP", "HTTP_TRUE_CLIENT_IP", "HTTP_CF_", "HTTP_CDN_LOOP", "HTTP_TAILSCALE"),
+)
 
 # Reserved for documentation (RFC 5737), so only the default route leads there.
 _FAR_AWAY = ("203.0.113.1", 9)
@@ -85,6 +91,47 @@ def is_forwarded() -> bool:
         return False
     has_other_port = url.port is not None and str(url.port) != request.environ["SERVER_PORT"]
     return has_other_port or not _is_this_computer(request.remote_addr)
+
+
+def is_local() -> bool:
+    """Return True if a request comes from someone at this computer.
+
+    The address of a proxy or a tunnel is often this computer's, too. One that only passes bytes on still shows in the
+    address that the browser has asked for. A script can forge that, unless the site's address is set.
+    """
+    if site().settings.has_proxy or any(name.startswith(_PROXY_HEADERS) for name in request.environ):
+        return False
+    # No browser uses HTTP/1.0. But nginx does unless it's told otherwise, and then it adds no header either.
+    if request.environ.get("SERVER_PROTOCOL") == "HTTP/1.0":
+        return False
+    is_direct = leads_here(request.host_url, int(request.environ["SERVER_PORT"]))
+    return is_direct and _is_own_address(request.remote_addr or "")
+
+
+def leads_here(url: str, port: int) -> bool:
+    """Return True if an http URL names this computer and this port. Like ``is_own_host``, it looks up no name."""
+    parts = urlsplit(url)
+    host = (parts.hostname or "").removesuffix(".")
+    if (parts.port or 80) != port:
+        return False
+    return _is_own_address(host) or host in _names_of(socket.gethostname())
+
+
+def _is_own_address(host: str) -> bool:
+    """Return True for localhost, and for the IP addresses of this computer's interfaces."""
+    # A socket for IPv6 writes IPv4 addresses this way.
+    address = host.removeprefix("::ffff:")
+    if _is_this_computer(address):
+        return True
+
+    # Most starts don't need this module.
+    import psutil
+
+    try:
+        interfaces = psutil.net_if_addrs()
+    except OSError:
+        return False  # A service may not be allowed to list them.
+    return any(entry.address == address for entries in interfaces.values() for entry in entries)
 
 
 def is_own_host(host: str) -> bool:

@@ -28,9 +28,7 @@ SESSION_S = 20
 PER_PRINCIPAL = "5/second;150/minute"
 
 # If an address can store no more, each class still has this many megabytes for its events, and as many for its rooms.
-# So an address can't have any number of new classes.
 STORED_PER_CLASS = "20/day"
-NEW_CLASSES = "300/day"
 
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
@@ -187,7 +185,6 @@ class Limits:
         self._created = RateLimit("too_many_rooms", settings.new_rooms, addresses)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
         self._stored_per_class = RateLimit("too_much_stored", STORED_PER_CLASS, addresses, 1_000_000)
-        self._new_classes = RateLimit("too_much_stored", NEW_CLASSES if settings.megabytes_stored else "", addresses)
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
@@ -235,10 +232,6 @@ class Limits:
     def count_created(self, address: str, realm: str | None = None) -> None:
         """Count a new room, class, or recording. A realm has its own count. Raises Refused("too_many_rooms")."""
         self._created.hit(realm or network(address))
-
-    def count_new_class(self, address: str) -> None:
-        """Raise Refused("too_much_stored") if an address has too many new classes."""
-        self._new_classes.hit(f"classes/{network(address)}")
 
     def count_stored(self, address: str, size: int, allowance: str = "") -> None:
         """Count bytes before they're written to the database. If the address has no room, the ``allowance`` may.

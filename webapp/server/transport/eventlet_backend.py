@@ -109,7 +109,8 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
             self.rfile: Any = LimitedReader(self.rfile, self._tracked)
 
         def get_environ(self) -> WSGIEnvironment:
-            return super().get_environ() | {CONNECTION: self._tracked}
+            # eventlet calls every request HTTP/1.0.
+            return super().get_environ() | {CONNECTION: self._tracked, "SERVER_PROTOCOL": self.request_version}
 
     server = eventlet.spawn(
         eventlet.wsgi.server,

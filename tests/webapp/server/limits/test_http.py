@@ -29,6 +29,7 @@ pytestmark = pytest.mark.slow
 # Short periods, so that a test can reach a limit and wait until it's over.
 LIMITS = {
     "QUORUMSCOPE_PROXIES": "1",
+    "QUORUMSCOPE_CLASS_CREATORS": "everyone",
     "QUORUMSCOPE_CONNECTIONS": "5",
     "QUORUMSCOPE_COMMANDS": "8/3 seconds",
     "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "12/3 seconds",

@@ -81,12 +81,6 @@ def test_the_allowances_of_classes_have_limits_too() -> None:
         limits.count_stored(HERE, 1, "greedy")
     limits.count_stored(HERE, 1, "innocent")
 
-    for _ in range(300):
-        limits.count_new_class(HERE)
-    with pytest.raises(Refused, match="too_much_stored"):
-        limits.count_new_class(HERE)
-    limits.count_new_class(ELSEWHERE)
-
 
 def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
     counted: list[int] = []

@@ -22,7 +22,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 @pytest.fixture(scope="package")
 def known(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     """A server with a public https address, behind a proxy."""
-    settings = {"QUORUMSCOPE_SITE": SITE, "QUORUMSCOPE_PROXIES": "1"}
+    settings = {"QUORUMSCOPE_SITE": SITE, "QUORUMSCOPE_PROXIES": "1", "QUORUMSCOPE_CLASS_CREATORS": "everyone"}
     with Server(tmp_path_factory.mktemp("data"), **settings) as server:
         yield server
         assert server.stop() == 0
