@@ -42,7 +42,7 @@ class Drill:
         self.until(lambda: all(visitor.heard for visitor in self.visitors))
 
     def _class_begins(self) -> None:
-        made = self.site.ask("POST", "classes?at=a", {"title": "Quorums"})
+        made = self.site.create_class(at="a")
         class_id, code, teacher = made["class_id"], made["code"], made["token"]
         found = self.site.ask("POST", "classes/find", {"code": code})
         assert found == {"class_id": class_id}
@@ -97,6 +97,7 @@ class Drill:
     def bring_back(self, sign: str) -> None:
         """Restart a worker. It takes over its rooms with the next request for them."""
         self.site.workers[sign].start()
+        self.site.wait_for(sign)
         self.move(sign)
 
     def route(self, *, all_to_b: bool) -> None:

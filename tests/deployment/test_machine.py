@@ -13,6 +13,7 @@ import yaml
 
 from tests.support.deployment.machine import NSPAWN, Image, Machine, debian, run, variables
 from tests.support.deployment.recipes import RECIPES, put
+from tests.support.server import until
 from tests.support.services import START_WITHIN_S, STOP_WITHIN_S
 from tools.programs import GROUPS, needs_root, program
 
@@ -102,6 +103,10 @@ def test_the_service_runs_a_class(machine: Machine) -> None:
     assert "Seccomp:\t2\n" in status
     assert "CapBnd:\t0000000000000000\n" in status
     assert room not in machine.sh("journalctl --no-pager")
+    # The watchdog replaces a server that hangs.
+    machine.sh("systemctl kill --signal=STOP --kill-whom=main quorumscope")
+    until(lambda: machine.sh("systemctl show --property=NRestarts --value quorumscope") == "1\n")
+    arrive(machine)
     machine.sh("systemctl stop quorumscope caddy")
 
 

@@ -1,20 +1,26 @@
 """Two workers, PostgreSQL, and Caddy, as in the docs' recipe. Whatever fails, people can continue."""
 
+import os
+import signal
 import time
 from collections.abc import Iterator
-from contextlib import closing
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from typing import Any
 
 import pytest
 from playwright.sync_api import Browser, expect
+from sqlalchemy import select
 
 from tests.deployment.faults import Drill
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, ITEMS, now_ms
 from tests.support.browser.pages import live
 from tests.support.classroom import chapter_of
 from tests.support.deployment.line import Line, new_room
+from tests.support.deployment.log_audit import check_rooms, writes
 from tests.support.deployment.site import ANSWER_WITHIN_S, TwoWorkers
 from tests.support.deployment.visitors import Visitor
-from tests.support.server import until
+from tests.support.server import Server, until
 from webapp.store.sql_store import SqlOwnership
 from webapp.store.tables import classes
 
@@ -82,7 +88,7 @@ def test_the_wrong_worker_refuses_a_room(site: TwoWorkers) -> None:
 
 
 def test_the_wrong_worker_refuses_a_projector(site: TwoWorkers) -> None:
-    created = site.ask("POST", "classes?at=a", {"title": "Quorums"})
+    created = site.create_class(at="a")
     class_id = created["class_id"]
     projector = site.ask("GET", f"classes/{class_id}", Authorization=f"Bearer {created['token']}")["projector"]
     with closing(Line(site, class_id)) as right, closing(Line(site, "b")) as wrong:
@@ -125,35 +131,117 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
     assert drill.end() > 9 * faults
 
 
+class Homework:
+    """A class with an assignment and ten students, on ``worker``."""
+
+    def __init__(self, site: TwoWorkers) -> None:
+        self._site = site
+        created = site.create_class()
+        self.class_id, self.code = created["class_id"], created["code"]
+        self.worker = site.workers[self.class_id[0]]
+        self._token = created["token"]
+        self.ask("POST", "/chapters", chapter_of(*ITEMS))
+        assign = {"type": "assign", "chapter": CHAPTER, "due_ms": now_ms() + 3_600_000}
+        self.ask("POST", "/commands", {"command": assign})
+        self.students = [self.ask("POST", "/members", {"code": self.code, "name": name}) for name in "ABCDEFGHIJ"]
+
+    def ask(self, method: str, path: str, body: Any = None) -> Any:
+        return self._site.ask(method, f"classes/{self.class_id}{path}", body, Authorization=f"Bearer {self._token}")
+
+    def visit(self, *, as_teacher: bool) -> Visitor:
+        """Start a teacher who writes, or a projector, and wait for their first frame."""
+        (stage,) = self.ask("GET", "/export")["rooms"]
+        token = self._token if as_teacher else self.ask("GET", "")["projector"]
+        commands = writes("teacher") if as_teacher else None
+        visitor = Visitor(self._site, stage["id"], token=token, class_id=self.class_id, commands=commands)
+        visitor.start()
+        until(lambda: visitor.heard)
+        return visitor
+
+    def hand_in(self, student: dict[str, str]) -> int:
+        path = f"classes/{self.class_id}/assignments/{CHAPTER}/{ATTACK}"
+        return self._site.call("POST", path, {"proof": BEST_ATTACK}, Authorization=f"Bearer {student['token']}")[0]
+
+    def results(self) -> list[dict[str, Any]]:
+        students = self.ask("GET", "/results")["students"][: len(self.students)]
+        return [student["results"][CHAPTER][ATTACK] for student in students]
+
+    def owner(self) -> str | None:
+        with self._site.store() as store:
+            return SqlOwnership(classes, store.database, store.owner, store.clock_ns).owner_of(self.class_id)
+
+
 def test_hand_ins_and_the_projector_work_from_the_moment_their_worker_is_killed(site: TwoWorkers) -> None:
-    created = site.create_class()
-    path, teacher = f"classes/{created['class_id']}", f"Bearer {created['token']}"
-    site.ask("POST", f"{path}/chapters", chapter_of(*ITEMS), Authorization=teacher)
-    assign = {"type": "assign", "chapter": CHAPTER, "due_ms": now_ms() + 3_600_000}
-    site.ask("POST", f"{path}/commands", {"command": assign}, Authorization=teacher)
-    students = [site.ask("POST", f"{path}/members", {"code": created["code"], "name": name}) for name in "ABCDEFGHIJ"]
-    hand_in = f"{path}/assignments/{CHAPTER}/{ATTACK}"
-    (stage,) = site.ask("GET", f"{path}/export", Authorization=teacher)["rooms"]
-    projector_token = site.ask("GET", path, Authorization=teacher)["projector"]
-    projector = Visitor(site, stage["id"], token=projector_token, class_id=created["class_id"])
-    projector.start()
-    until(lambda: projector.heard)
-    worker = site.workers[created["class_id"][0]]
-    worker.kill()
+    homework = Homework(site)
+    projector = homework.visit(as_teacher=False)
+    homework.worker.kill()
     killed_s = time.monotonic()
     try:
-        answers = [
-            site.call("POST", hand_in, {"proof": BEST_ATTACK}, Authorization=f"Bearer {student['token']}")
-            for student in students
-        ]
+        statuses = [homework.hand_in(student) for student in homework.students]
         # These have no worker in their address.
         for _ in range(10):
-            site.ask("POST", "classes/find", {"code": created["code"]})
+            site.ask("POST", "classes/find", {"code": homework.code})
         until(lambda: projector.lines > 1 and projector.heard[-1] > killed_s)
     finally:
         projector.leave()
-        worker.start()
+        homework.worker.start()
+        site.wait_for(homework.class_id[0])
     assert projector.faults == []
-    assert [status for status, _, _ in answers] == [200] * 10
-    results = site.ask("GET", f"{path}/results", Authorization=teacher)["students"]
-    assert [student["results"][CHAPTER][ATTACK]["points"] for student in results] == [1] * 10
+    assert statuses == [200] * 10
+    assert [result["points"] for result in homework.results()] == [1] * 10
+
+
+@contextmanager
+def frozen(worker: Server) -> Iterator[None]:
+    os.kill(worker.pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(worker.pid, signal.SIGCONT)
+
+
+def test_a_worker_that_is_slow_keeps_its_class(site: TwoWorkers) -> None:
+    homework = Homework(site)
+    owner = homework.owner()
+    with ThreadPoolExecutor() as threads, frozen(homework.worker):
+        status = threads.submit(homework.hand_in, homework.students[0])
+        # Longer than the time between two health checks.
+        time.sleep(1.5)
+        assert homework.owner() == owner
+    assert (status.result(), homework.owner()) == (200, owner)
+
+
+def test_a_worker_that_hangs_loses_its_class_and_changes_nothing_when_it_wakes_up(site: TwoWorkers) -> None:
+    """There's no watchdog here, so the worker keeps its WebSockets, and the commands in them."""
+    homework = Homework(site)
+    teacher = homework.visit(as_teacher=True)
+    assert homework.hand_in(homework.students[0]) == 200
+    owner = homework.owner()
+    # This stands in for a transaction of the worker: it has the same timeouts.
+    with site.store() as store, store.database.engine.connect() as hanging, frozen(homework.worker):
+        hanging.exec_driver_sql("BEGIN")
+        hanging.execute(select(classes).where(classes.c.id == homework.class_id).with_for_update())
+        with ThreadPoolExecutor(max_workers=12) as threads:
+            pages = [
+                threads.submit(site.call, "GET", path) for path in (f"class/{homework.class_id}", "static/1/icon.svg")
+            ]
+            statuses = list(threads.map(homework.hand_in, homework.students[1:]))
+        assert statuses + [page.result()[0] for page in pages] == [200] * 11
+        assert homework.owner() != owner
+        accepted = len(teacher.promises)
+        until(lambda: len(teacher.promises) > accepted + 1)
+        results, connections = homework.results(), teacher.lines
+        hanging.invalidate()
+    site.wait_for(homework.class_id[0])
+    # A change brings the class back, and the teacher follows.
+    homework.ask("POST", "/members", {"code": homework.code, "name": "Late"})
+    until(lambda: homework.owner() == owner and teacher.lines > connections)
+    assert homework.results() == results
+    assert [result["points"] for result in results] == [1] * 10
+    teacher.end_with({"type": "pause"})
+    until(lambda: not teacher.acts)
+    teacher.leave()
+    with site.store() as store:
+        check_rooms(store, [teacher])
+        commands = [entry.command for entry in store.entries(teacher.room)]
+    assert len(set(commands)) == len(commands)

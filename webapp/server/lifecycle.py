@@ -23,6 +23,9 @@ from webapp.store.log_store import StoreFailed
 # How often to check whether the server got a signal to stop.
 CHECK_EVERY_S = 0.05
 
+# How often to report to systemd. It's far less than WatchdogSec in the recipe, so only a long stall counts.
+REPORT_EVERY_S = 1.0
+
 # How long to accept connections after shutdown starts. Viewers get their last messages, and proxies switch to other
 # servers.
 LINGER_S = 0.5
@@ -71,6 +74,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     host, port = listener.getsockname()[:2]
     announce(f"{local_origin(host, port)}{settings.path}/")
     logs.emit(_log, "started", port=port, **logs.changed_settings(settings))
+    site.socketio.start_background_task(_report_forever, site.socketio.sleep)
     while not signals:
         site.socketio.sleep(CHECK_EVERY_S)
     _stop(site, stop_accepting, requests)
@@ -96,6 +100,17 @@ def _tune_garbage_collection() -> None:
     gc.freeze()
     gc.set_threshold(COLLECT_AFTER, *gc.get_threshold()[1:])
     gc.enable()
+
+
+def _report_forever(sleep: Callable[[float], object]) -> None:
+    """Tell systemd that the server has started, and that it doesn't hang.
+
+    This runs on the event loop, so it stops whenever all requests do. It waits for no lock and no queue, because a
+    restart doesn't help a server that's busy, or whose database is down.
+    """
+    while True:
+        system.notify_systemd(b"READY=1\nWATCHDOG=1")
+        sleep(REPORT_EVERY_S)
 
 
 def _stop(site: Site, stop_accepting: Callable[[], None], requests: RequestTracker) -> None:

@@ -201,6 +201,18 @@ def trim_heap() -> None:
         ctypes.CDLL(None).malloc_trim(0)
 
 
+def notify_systemd(message: bytes) -> None:
+    """Send a message to systemd, if it has asked for them (sd_notify(3)). The message may get lost."""
+    address = os.environ.get("NOTIFY_SOCKET")
+    if not address:
+        return
+    if address.startswith("@"):
+        # A socket without a file.
+        address = "\0" + address[1:]
+    with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
+        sender.sendto(message, address)
+
+
 def become_worker(lifeline: int, niceness: int) -> None:
     """Prepare a process from ``start_worker``. A ``niceness`` above 0 lowers its priority."""
     _end_with_parent(lifeline)

@@ -264,6 +264,10 @@ def trim_heap() -> None:
     """Do nothing. Windows has no glibc."""
 
 
+def notify_systemd(message: bytes) -> None:
+    """Do nothing. Windows has no systemd."""
+
+
 def become_worker(lifeline: int, niceness: int) -> None:
     for number in (signal.SIGINT, signal.SIGBREAK):
         signal.signal(number, signal.SIG_IGN)

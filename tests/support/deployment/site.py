@@ -13,12 +13,13 @@ from click.testing import CliRunner
 
 from tests.support.deployment.recipes import RECIPES, put, settings
 from tests.support.deployment.teacher import sign_up
-from tests.support.server import Server
+from tests.support.server import Server, until
 from tests.support.services import Caddy, Nginx, Postgres, free_port
 from webapp.cli import main
+from webapp.server.monitoring import SECRET, doctor_signer
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
-from webapp.store.sql_store import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 ANSWER_WITHIN_S = 60.0
 
@@ -71,8 +72,8 @@ class PublicSite:
         invited = CliRunner().invoke(main, ["accounts", "invite"], env=server.environment)
         self.teacher_cookie = sign_up(invited.output, verify=str(self.proxy.authority))
 
-    def create_class(self) -> Any:
-        return self.ask("POST", "classes", {"title": "Quorums"}, Cookie=self.teacher_cookie)
+    def create_class(self, at: str = "") -> Any:
+        return self.ask("POST", f"classes?at={at}", {"title": "Quorums"}, Cookie=self.teacher_cookie)
 
     def diagnose(self, server: Server) -> set[str]:
         """Run ``quorumscope doctor``, and return the kinds of its findings."""
@@ -125,6 +126,14 @@ class TwoWorkers(PublicSite):
             self.start_caddy(stack, self.routed())
             self.invite_teacher(self.workers["a"])
             yield self
+
+    def wait_for(self, sign: str) -> None:
+        """Wait until the proxy has noticed that a worker is back."""
+        with self.store() as store:
+            token = doctor_signer(SqlClassStore(store).secret(SECRET)).sign("doctor").decode()
+        until(
+            lambda: self.ask("GET", f"doctor?at={sign}", Authorization=f"Bearer {token}")["settings"]["worker"] == sign
+        )
 
     def routed(self, *, all_to_b: bool = False) -> str:
         """Return the Caddyfile, optionally with all rooms on worker b."""
