@@ -15,7 +15,7 @@ RUN /opt/build/bin/pip wheel --no-deps --no-build-isolation --wheel-dir /wheels 
 FROM base
 COPY --from=build /opt/quorumscope /opt/quorumscope
 RUN useradd --system --home-dir /var/lib/quorumscope --shell /usr/sbin/nologin --uid 10001 quorumscope \
-    && install --directory --owner=quorumscope --mode=0700 /var/lib/quorumscope
+    && install --directory --owner=quorumscope --mode=0700 /var/lib/quorumscope /var/backups/quorumscope
 USER 10001
 ENV PATH=/opt/quorumscope/bin:$PATH \
     HOST=0.0.0.0 \

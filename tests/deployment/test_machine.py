@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -96,7 +97,8 @@ def arrive(machine: Machine, invite: Callable[[], str]) -> str:
 
 def test_the_service_runs_a_class(machine: Machine) -> None:
     follow(machine, "A systemd service")
-    room = arrive(machine, lambda: machine.sh("quorumscope accounts invite"))
+    invite = partial(machine.sh, "quorumscope accounts invite")
+    room = arrive(machine, invite)
     assert room in machine.sh("quorumscope rooms list")
     # systemd really restricts the server.
     status = machine.sh("cat /proc/$(systemctl show --property=MainPID --value quorumscope)/status")
@@ -106,7 +108,16 @@ def test_the_service_runs_a_class(machine: Machine) -> None:
     # The watchdog replaces a server that hangs.
     machine.sh("systemctl kill --signal=STOP --kill-whom=main quorumscope")
     until(lambda: machine.sh("systemctl show --property=NRestarts --value quorumscope") == "1\n")
-    arrive(machine)
+    # The nightly backup runs, and the guide's steps restore it.
+    assert "quorumscope-backup.timer" in machine.sh("systemctl list-timers")
+    machine.sh("systemctl start quorumscope-backup")
+    later_room = arrive(machine, invite)
+    guide = (RECIPES.parent / "guides" / "operation.md").read_text()
+    steps = guide.partition("With systemd:\n\n")[2].partition("\n\n")[0]
+    machine.sh(put(steps, {"FILE": "/var/backups/quorumscope/*.gz"}))
+    rooms = machine.sh("quorumscope rooms list")
+    assert (room in rooms, later_room in rooms) == (True, False)
+    arrive(machine, invite)
     machine.sh("systemctl stop quorumscope caddy")
 
 

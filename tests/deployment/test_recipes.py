@@ -4,12 +4,15 @@ import os
 import re
 import subprocess
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.support.deployment.recipes import RECIPES, put
+from tests.support import ROOT
+from tests.support.clients import Client
+from tests.support.deployment.recipes import RECIPES, back_up_and_restore, put
 from tests.support.deployment.recipes import settings as recipe_settings
 from tests.support.http_client import fetch
 from tests.support.server import Server
@@ -69,6 +72,39 @@ def test_systemd_accepts_the_unit_and_rates_it_as_secure(unit: str, tmp_path: Pa
     assert weighed.returncode == 0, weighed.stdout[-2000:]
 
 
+@pytest.mark.release("systemd")
+def test_systemd_accepts_the_nightly_backup(tmp_path: Path) -> None:
+    for unit in RECIPES.glob("quorumscope-backup.*"):
+        (tmp_path / unit.name).write_text(unit.read_text().replace("/opt/quorumscope/bin/quorumscope", "/bin/true"))
+    command = [program("systemd-analyze"), "verify", *tmp_path.iterdir()]
+    verified = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (verified.returncode, verified.stderr) == (0, "")
+
+
+def backup_of_container() -> str:
+    """Return the container's script, for one night. It begins at 03:00:01 UTC, so it must sleep for a day."""
+    script = yaml.safe_load((RECIPES / "compose.yaml").read_text())["services"]["backup"]["command"][-1]
+    clock = "date() { echo 1799118001; }; sleep() { test $1 = 86399 && mkdir slept; }"
+    return f"{clock}; {script.replace('$$', '$')}"
+
+
+def backup_of_clone() -> str:
+    guide = (ROOT / "docs" / "guides" / "operation.md").read_text()
+    (line,) = re.findall(r"^    0 3 \* \* \* (.+)$", guide, re.M)
+    return put(line, {"cd CLONE && .venv/bin/": ""})
+
+
+# test_two_workers.py runs the systemd recipe's command.
+@pytest.mark.slow
+@pytest.mark.parametrize("script", [backup_of_container, backup_of_clone])
+def test_the_nightly_backup_of_a_running_site_can_be_restored(script: Callable[[], str], tmp_path: Path) -> None:
+    settings_file = tmp_path / "quorumscope.env"
+    settings_file.write_text(put((RECIPES / "quorumscope.env").read_text(), {"/var/lib/quorumscope": "data"}))
+    with Server(tmp_path / "data") as server, Client(server) as visitor:
+        room = visitor.ask("open", {})["room"]
+        assert room in back_up_and_restore(script(), settings_file, tmp_path)
+
+
 def test_the_dockerfile_passes_a_linter() -> None:
     hadolint = Path(sys.executable).with_name("hadolint")
     done = subprocess.run([hadolint, "--no-color", RECIPES / "Dockerfile"], capture_output=True, text=True, check=False)
@@ -94,7 +130,7 @@ def test_the_compose_file_is_valid() -> None:
     assert (file.parent / build["context"] / build["dockerfile"]).resolve() == RECIPES / "Dockerfile"
     for variable in caddy["environment"]:
         assert f"{{${variable}:" in (RECIPES / "Caddyfile").read_text()
-    for volume in site["volumes"] + caddy["volumes"]:
+    for volume in site["volumes"] + caddy["volumes"] + compose["services"]["backup"]["volumes"]:
         source = volume.split(":")[0]
         assert source in compose["volumes"] or (RECIPES / source).exists(), volume
 

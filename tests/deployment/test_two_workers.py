@@ -6,6 +6,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -18,6 +19,7 @@ from tests.support.browser.pages import live
 from tests.support.classroom import chapter_of
 from tests.support.deployment.line import Line, new_room
 from tests.support.deployment.log_audit import check_rooms, writes
+from tests.support.deployment.recipes import RECIPES, back_up_and_restore, nightly_backup
 from tests.support.deployment.site import ANSWER_WITHIN_S, TwoWorkers
 from tests.support.deployment.visitors import Visitor
 from tests.support.server import Server, until
@@ -74,6 +76,14 @@ def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) ->
 @pytest.mark.usefixtures("built_lab")
 def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:
     assert site.diagnose(site.workers["b"]) == {"OK"}
+
+
+def test_the_nightly_backup_has_the_rooms_of_both_workers(site: TwoWorkers, tmp_path: Path) -> None:
+    rooms = [new_room(site, sign, seed=1) for sign in "ab"]
+    settings_file = tmp_path / "quorumscope.env"
+    settings_file.write_text(f"{(RECIPES / 'quorumscope.env').read_text()}DATABASE_URL='{site.postgres.url}'\n")
+    restored = back_up_and_restore(nightly_backup(), settings_file, tmp_path)
+    assert [room for room in rooms if room not in restored] == []
 
 
 def test_the_wrong_worker_refuses_a_room(site: TwoWorkers) -> None:

@@ -482,15 +482,45 @@ def _room_facts(info: RoomInfo) -> Facts:
 # Backups
 
 
+_DATED_BACKUP = "quorumscope-%Y-%m-%d-%H%M%S.gz"
+_DATED_BACKUPS = "quorumscope-????-??-??-??????.gz"
+
+
 @click.command()
 @click.argument("file")
 @click.option("--force", is_flag=True, help="Replace FILE if it exists.")
-def backup(file: str, force: bool) -> None:
+@click.option(
+    "--keep",
+    metavar="NUMBER",
+    type=click.IntRange(min=1),
+    help="FILE is a folder. Add a backup with the time in its name, then delete all but the newest NUMBER.",
+)
+def backup(file: str, force: bool, keep: int | None) -> None:
     """Save the whole site in FILE. Use - for standard output.
 
     The server can be running. The backup shows the site as it is at one moment. It contains the site's secrets, so keep
     it safe.
     """
+    if keep is None:
+        _save_backup(file, force)
+        return
+    if file == "-":
+        fail("--keep needs a folder.")
+    folder = Path(file)
+    try:
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    except OSError as error:
+        fail(f"cannot create the folder {file}: {error.strerror or error}")
+    newest = folder / datetime.now(UTC).strftime(_DATED_BACKUP)
+    # If this fails, it exits, and all older backups stay.
+    _save_backup(str(newest), force)
+    # If the clock was wrong once, the new one isn't the last by name.
+    older = sorted(set(folder.glob(_DATED_BACKUPS)) - {newest}, reverse=True)
+    for backup_file in older[keep - 1 :]:
+        backup_file.unlink()
+
+
+def _save_backup(file: str, force: bool) -> None:
     if file != "-":
         _check_target(file)
     counts: dict[str, int] = {}

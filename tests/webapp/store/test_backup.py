@@ -238,6 +238,27 @@ def test_a_backup_says_what_it_saved_and_replaces_a_file_only_if_forced(whole: b
     assert {path.name for path in tmp_path.iterdir()} == {"backup.gz", "link", "site"}
 
 
+def test_old_backups_are_only_deleted_once_there_is_a_new_one(whole: bytes, tmp_path: Path) -> None:
+    place, folder = Place(tmp_path / "site", None), tmp_path / "backups"
+    folder.mkdir()
+    old = [f"quorumscope-{year}-01-01-030000.gz" for year in (2001, 2002, 2003, 2999)]
+    own = ["quorumscope-before-the-upgrade.gz"]
+    for name in old + own:
+        (folder / name).touch()
+
+    def names_after_backup(keep: int, exit_code: int) -> set[str]:
+        done = CliRunner().invoke(main, ["backup", "--force", "--keep", str(keep), str(folder)], env=place.environment)
+        assert done.exit_code == exit_code, done.output
+        return {path.name for path in folder.iterdir()}
+
+    # There's no database yet.
+    assert names_after_backup(3, exit_code=2) == {*old, *own}
+    CliRunner().invoke(main, ["restore", "-"], input=gzip.compress(whole), env=place.environment)
+    assert names_after_backup(3, exit_code=0) & {*old, *own} == {*old[2:], *own}
+    (newest,) = names_after_backup(1, exit_code=0) - {*own}
+    assert lines_of(gzip.decompress((folder / newest).read_bytes()))[1:] == lines_of(whole)[1:]
+
+
 @pytest.mark.release("server")
 def test_a_failed_backup_leaves_the_previous_one(whole: bytes, tmp_path: Path) -> None:
     place = Place(tmp_path / "site", None)

@@ -94,7 +94,7 @@ def _command(words: list[str]) -> click.Command:
 
 
 def test_every_command_in_the_docs_exists_with_its_options() -> None:
-    named = re.findall(r"quorumscope ((?:[a-z]+(?:-[a-z]+)* ?)+)([^\n`#]*)", ALL_TEXT)
+    named = re.findall(r"quorumscope (?!quorumscope)((?:[a-z]+(?:-[a-z]+)* ?)+)([^\n`#]*)", ALL_TEXT)
     assert len(named) > 12
     for words, rest in named:
         command = _command(words.split())
