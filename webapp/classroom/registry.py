@@ -42,7 +42,6 @@ from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.registry import Rooms, new_id
 from webapp.server.jobs import Answer, Job
-from webapp.server.limits.scheduling import storage_allowance
 from webapp.server.listeners import Listeners
 from webapp.server.locks import LocksByKey
 from webapp.server.memory import CLASS, Reservation, memory_full
@@ -93,6 +92,7 @@ class Classes:
         wall_ms: Returns the time of day in ms since 1970.
         unload_after_s: How long a class stays in memory after the last person has left.
         time_slice: Lets other tasks run if it's time.
+        spare_reserve: Raises Refused if this many bytes would need the disk's reserve.
 
     Attributes:
         emit: Called with an event for members, its value, and who gets it.
@@ -109,6 +109,7 @@ class Classes:
     wall_ms: Callable[[], int]
     unload_after_s: float = UNLOAD_AFTER_S
     time_slice: Callable[[], None] = lambda: None
+    spare_reserve: Callable[[int], None] = lambda _size: None
 
     def __post_init__(self) -> None:
         self.emit: Listeners[[str, Struct, str]] = Listeners()
@@ -153,6 +154,7 @@ class Classes:
             # Try join codes until one is free.
             row = ClassRow(class_id, admission.new_code())
             with suppress(CodeTaken), self.storage() as store:
+                self.spare_reserve(0)
                 store.create_class(row)
                 break
         access = Access(class_id, "teacher", token_id=new_token_id())
@@ -510,8 +512,7 @@ class Classes:
                 with self.rooms.lock:
                     self.record(access.class_id, access.actor, admission.replace_links(classroom.state, member))
             case _:
-                with storage_allowance(f"{access.class_id}/rooms"):
-                    self.live_classes.do(access, command)
+                self.live_classes.do(access, command)
                 self.record(access.class_id, "class", classroom.newly_shown())
         return None
 
@@ -556,7 +557,7 @@ class Classes:
         """Store events with their pictures, then apply them. After an error, nothing has changed.
 
         Raises:
-            Refused: chapters_full, member_full, log_full, moved if another process has the class, or a StoreFailed.
+            Refused: chapters_full, member_full, log_full, disk_low, moved (another process has it), or a StoreFailed.
         """
         if not new_events:
             return
@@ -574,9 +575,11 @@ class Classes:
                 ClassEntry(seq, wall_ms, actor, stage, at_us, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(new_events, start=state.seq + 1)
             ]
+            if _saves_chapter(new_events[0]):
+                texts = [*(entry.event for entry in entries), *pictures.values()]
+                self.spare_reserve(sum(map(len, texts)))
             try:
-                with storage_allowance("" if _saves_chapter(new_events[0]) else f"{class_id}/events"):
-                    store.append_to_class(class_id, entries, pictures)
+                store.append_to_class(class_id, entries, pictures)
             except SeqTaken:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None

@@ -222,7 +222,16 @@ def _set_up(site: Site) -> None:
         return site.pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
 
     store = site.monitored(SqlClassStore(site.store))
-    classes = Classes(store, site[Rooms], lessons.get, run_job, wall_ms, settings.unload_after_s, site.time_slice)
+    classes = Classes(
+        store,
+        site[Rooms],
+        lessons.get,
+        run_job,
+        wall_ms,
+        settings.unload_after_s,
+        site.time_slice,
+        site.storage.spare_reserve,
+    )
     site.add(classes)
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))

@@ -19,7 +19,7 @@ from sqlalchemy import select
 from engine.model.outcomes import Refused
 from webapp import system
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
-from webapp.classroom.model.events import LinkReplaced, read_event
+from webapp.classroom.model.events import ClassNamed, LinkReplaced, read_event, snake_case
 from webapp.classroom.model.state import ClassState, fold
 from webapp.classroom.people.access import TOKEN_SECRET, Tokens
 from webapp.classroom.people.admission import as_typed, new_token_id, replace_links
@@ -204,12 +204,12 @@ def classes() -> None:
 def list_classes(as_json: bool) -> None:
     """List all classes. The oldest come first.
 
-    Each line has the ID, the last activity, the number of rooms, and the join code.
+    Each line has the ID, the last activity, the size, the number of rooms, the join code, and the title.
     """
     with open_stores() as stores:
         all_facts = [_class_facts(stores.classes, row) for row in stores.classes.all_classes()]
-    line = "{id}  {last}  {rooms:>5} rooms  "
-    print_list(all_facts, as_json, lambda facts: line.format_map(facts) + (facts["code"] or "ended"))
+    line = "{id}  {last}  {megabytes:>7.1f} MB  {rooms:>5} rooms  {code:6}  {title}"
+    print_list(all_facts, as_json, lambda facts: line.format_map(facts | {"code": facts["code"] or "ended"}))
 
 
 @classes.command("show")
@@ -221,7 +221,6 @@ def show_class(class_id: str, as_json: bool) -> None:
         facts = _class_facts(stores.classes, _class_row(stores.classes, class_id))
         state = _class_state(stores.classes, class_id)
     facts |= {
-        "title": state.title,
         "members": len(state.people.members),
         "polls": len(state.lectures.polls),
         "events": state.seq,
@@ -337,13 +336,17 @@ def _class_state(store: SqlClassStore, class_id: str) -> ClassState:
 
 def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:
     extent = store.class_extent(row.id)
+    # This also works for a class that this version can't open.
+    named = store.last_event_of_type(row.id, snake_case(ClassNamed.__name__))
     return {
         "id": row.id,
+        "title": msgspec.json.decode(named).get("title", "") if named else "",
         "code": row.code,
         "made": row.created_at[:16],
         "last": format_time(extent.last_ms),
         "rooms": extent.rooms,
         "runs": extent.runs,
+        "megabytes": round(extent.stored_bytes / 1_000_000, 3),
     }
 
 

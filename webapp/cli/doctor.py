@@ -452,6 +452,12 @@ def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator
             f"The server runs with other values of {', '.join(different)}. If you have changed them, restart it."
             f" Otherwise, move them to {settings_file(os.environ)}, so that commands see them, too."
         )
+    if diagnosis.is_disk_low:
+        yield problem(
+            "Only the disk's reserve is left, so the server refuses sandboxes, chapters, and new classes. Live classes,"
+            " votes, and hand-ins still work. Free some space. For the classes' sizes, run:"
+            " quorumscope classes list"
+        )
     # -1 means that there is no limit.
     if 0 <= diagnosis.open_files < OPEN_FILES_MIN:
         yield problem(

@@ -65,6 +65,7 @@ class Rooms:
         clock: Returns wall-clock time in seconds.
         yield_control: Called repeatedly during long work, so that other rooms continue.
         yield_now: Called between two slices of work that people are waiting for.
+        admit_storage: Gets a room's realm and the bytes that it's about to store. Raises Refused.
 
     Attributes:
         lock: One lock for everything, also for the store. Work under it is short, and Python runs one thread at a time
@@ -80,6 +81,7 @@ class Rooms:
     yield_now: Callable[[], None] = never_yield
     quotas: Quotas = field(default_factory=Quotas, kw_only=True)
     lock: AbstractContextManager[object] = field(default_factory=threading.RLock, kw_only=True)
+    admit_storage: Callable[[str | None, int], None] = field(default=lambda _realm, _size: None, kw_only=True)
 
     def __post_init__(self) -> None:
         self.on_lost: Listeners[[list[str]]] = Listeners()
@@ -127,19 +129,28 @@ class Rooms:
         """Store a new room with its log. With ``run``, a replay of the log, the room is also loaded.
 
         Raises:
-            Refused: memory_full, too_many_branches, or a StoreFailed.
+            Refused: memory_full, too_many_branches, like ``admit_storage``, or a StoreFailed.
         """
         log = list(entries)
+        size = row.stored_bytes + sum(entry.stored_bytes for entry in log)
         # A branch is listed before its log is complete, but no one must load it yet.
         with self._loading[row.id]:
             with self.lock:
                 self.quotas.check(run.memory_bytes if run else 0, row.realm)
                 if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                     raise Refused("too_many_branches", max=BRANCHES_MAX)
+                self.admit_storage(row.realm, size)
                 self.store.create(row, log[:ENTRIES_PER_WRITE], claim=run is not None)
             self._store_rest(row.id, log[ENTRIES_PER_WRITE:])
             if run is not None:
-                self._add(Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm)))
+                self._add(self._room(row, run))
+
+    def _room(self, row: RoomRow, run: Run) -> Room:
+        return Room(row, run, partial(self._append, row), self.clock(), self.quotas.reservation(row.realm))
+
+    def _append(self, row: RoomRow, entry: Entry) -> None:
+        self.admit_storage(row.realm, entry.stored_bytes)
+        self.store.append(row.id, entry)
 
     def _store_rest(self, room_id: str, entries: list[Entry]) -> None:
         """Complete the log of a new room. If that fails, delete the room."""
@@ -326,7 +337,7 @@ class Rooms:
         # ``reserving_memory`` has already reserved enough for a small room.
         if run.memory_bytes > NEW_ROOM_BYTES:
             self.quotas.check(run.memory_bytes, row.realm)
-        return Room(row, run, self.store, self.clock(), self.quotas.reservation(row.realm))
+        return self._room(row, run)
 
     def _replay_with_prefix(self, row: RoomRow, entries: list[Entry]) -> Run:
         key = row.realm, row.scenario, row.seed

@@ -2,9 +2,9 @@
 
 import math
 import secrets
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
 from typing import Literal, NamedTuple, TypeAlias
 
 from msgspec import structs
@@ -21,7 +21,7 @@ from webapp.runs.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
 from webapp.runs.frames import Awaited, Frame, Stall
 from webapp.runs.run import Comparison, Run
 from webapp.server.memory import Reservation
-from webapp.store.log_store import LogStore, RoomRow
+from webapp.store.log_store import Entry, RoomRow
 
 # The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
 # private sandboxes in a lecture hall can't take anything from the lecture.
@@ -89,8 +89,10 @@ class Room(Loaded):
         stall: Why its clock can't go on, although it runs.
     """
 
-    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, reservation: Reservation) -> None:
-        """Continue from a replay of the room's log."""
+    def __init__(
+        self, row: RoomRow, run: Run, append: Callable[[Entry], None], wall_s: float, reservation: Reservation
+    ) -> None:
+        """Continue from a replay of the room's log. ``append`` stores a new entry of it."""
         self.row = row
         self.run = run
         self.reservation = reservation
@@ -104,7 +106,7 @@ class Room(Loaded):
         self.waiting = 0
         self.last_tick = 0
         self.stall: Stall | None = None
-        self._store = store
+        self._append = append
         self.anchor(wall_s)
         self._epoch = secrets.token_urlsafe(6)
         self._frame_number = 0
@@ -184,7 +186,7 @@ class Room(Loaded):
 
     def _apply(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         was_resting = self.now_us == self._rests_at_us()
-        entry = self.run.apply(actor, command, comparison, partial(self._store.append, self.row.id))
+        entry = self.run.apply(actor, command, comparison, self._append)
         if was_resting or isinstance(command, PaceCommand):
             self.anchor(wall_s)
         return Accepted(entry.seq, entry.at_us)

@@ -59,6 +59,7 @@ def _set_up(site: Site) -> None:
         yield_now=site.time_slice.yield_now,
         quotas=Quotas(site.long_work.turn, visitor_address, visitor_principal, site.memory, site.socketio.sleep),
         lock=site.lock,
+        admit_storage=site.storage.admit_to_room,
     )
     site.add(rooms)
     site.add(RoomSockets(site, rooms, feeds))

@@ -99,6 +99,7 @@ class Diagnosis(Struct):
         forwarded_for: The addresses in its X-Forwarded-For header, one for each proxy.
         open_files: How many files the server can open.
         settings: The settings that differ from their defaults, without secrets.
+        is_disk_low: Whether only the disk's reserve is left.
     """
 
     version: str
@@ -106,6 +107,7 @@ class Diagnosis(Struct):
     forwarded_for: list[str]
     open_files: int
     settings: dict[str, str]
+    is_disk_low: bool = False
 
 
 def doctor_signer(secret: bytes) -> TimestampSigner:

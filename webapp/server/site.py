@@ -103,12 +103,13 @@ class Site(Parts):
         self.health = Health(self._check_store, time.monotonic)
         self.doctor = doctor_signer(self.secret(SECRET))
         self.retention = Retention(self.socketio.sleep)
-        storage = StorageLimits(self.store.database, self.limits.count_stored, settings.disk_reserve_mb * 1_000_000)
+        reserve_bytes = settings.disk_reserve_mb * 1_000_000
+        self.storage = StorageLimits(self.store.database, self.limits.count_stored, reserve_bytes)
         pools = self.pool, self.reserved_pool
         self.metrics.gauge(
             "jobs_waiting", "Requests waiting for a child process.", lambda: sum(pool.waiting for pool in pools)
         )
-        self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", storage.free_bytes)
+        self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", self.storage.free_bytes)
         self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)
 
         self.ticks: list[Callable[[], None]] = []

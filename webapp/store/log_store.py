@@ -13,6 +13,10 @@ from engine.model.units import Us
 # student never did.
 NOBODY = "someone"
 
+# The bytes of a row's IDs and numbers, including the indexes.
+_ROOM_BYTES = 300
+ENTRY_BYTES = 70
+
 
 class RoomRow(Struct, frozen=True):
     """A room without its log. ``clock_us`` is its virtual time when it was last saved, or that of its last entry.
@@ -35,6 +39,11 @@ class RoomRow(Struct, frozen=True):
     realm: str | None = field(default=None, name="class_id")
 
     @property
+    def stored_bytes(self) -> int:
+        """About how much of the database it needs without its log."""
+        return _ROOM_BYTES + len(self.scenario.encode())
+
+    @property
     def tree_id(self) -> str:
         """The root of the room's branch tree, which may be the room itself."""
         return self.root or self.id
@@ -47,6 +56,11 @@ class Entry(Struct, frozen=True):
     at_us: Us
     actor: str
     command: str
+
+    @property
+    def stored_bytes(self) -> int:
+        """About how much of the database it needs."""
+        return ENTRY_BYTES + len(self.actor) + len(self.command.encode())
 
 
 class RoomInfo(Struct, frozen=True):

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from sqlalchemy import Connection, delete, insert, inspect, select
+from sqlalchemy import Connection, delete, func, insert, inspect, select
 
 from webapp.store.database import lock_until_commit
 from webapp.store.tables import class_pictures, pictures
@@ -30,6 +30,12 @@ def picture_digests(connection: Connection, class_id: str) -> list[str]:
     if not inspect(connection).has_table(class_pictures.name):
         return []
     return list(connection.scalars(select(class_pictures.c.digest).where(class_pictures.c["class"] == class_id)))
+
+
+def picture_bytes(connection: Connection, class_id: str) -> int:
+    if not (digests := picture_digests(connection, class_id)):
+        return 0
+    return connection.scalar(select(func.sum(func.length(pictures.c.url))).where(pictures.c.digest.in_(digests))) or 0
 
 
 def drop_pictures(class_id: str, connection: Connection, digests: list[str]) -> None:

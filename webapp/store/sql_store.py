@@ -25,6 +25,7 @@ from webapp.store import tables
 from webapp.store.database import BATCH, ConnectionBroke, Database, read_in_batches
 from webapp.store.log_store import (
     DELETED,
+    ENTRY_BYTES,
     ClassEntry,
     ClassRow,
     CodeTaken,
@@ -35,7 +36,7 @@ from webapp.store.log_store import (
     SeqTaken,
     Step,
 )
-from webapp.store.pictures import add_pictures, drop_pictures, picture_digests
+from webapp.store.pictures import add_pictures, drop_pictures, picture_bytes, picture_digests
 from webapp.store.rows import struct_of
 from webapp.store.tables import (
     SafeText,
@@ -303,11 +304,12 @@ class SqlLogStore(SqlOwnership):
 
 
 class Extent(Struct, frozen=True):
-    """When a class had its last event (ms since 1970), and how many rooms and recordings it has."""
+    """When a class had its last event (ms since 1970), its rooms and recordings, and about its size."""
 
     last_ms: int
     rooms: int
     runs: int
+    stored_bytes: int
 
 
 class SqlClassStore(SqlOwnership):
@@ -416,7 +418,20 @@ class SqlClassStore(SqlOwnership):
         last_event_ms = select(func.max(class_log.c.wall_ms)).where(class_log.c["class"] == class_id)
         counts = select(func.count().filter(rooms.c.is_recording == 0), func.count().filter(rooms.c.is_recording == 1))
         [(room_count, recording_count)] = self.database.fetch_all(counts.where(rooms.c.class_id == class_id))
-        return Extent(self.database.fetch_value(last_event_ms) or 0, room_count, recording_count)
+        last_ms = self.database.fetch_value(last_event_ms) or 0
+        return Extent(last_ms, room_count, recording_count, self._stored_bytes(class_id))
+
+    def _stored_bytes(self, class_id: str) -> int:
+        """Return about how much a class's logs and pictures need. A picture counts for each class that has it."""
+        events = select(func.sum(ENTRY_BYTES + func.length(class_log.c.event)))
+        commands = select(func.sum(ENTRY_BYTES + func.length(log.c.command))).select_from(log.join(rooms))
+        sizes = [events.where(class_log.c["class"] == class_id), commands.where(rooms.c.class_id == class_id)]
+        with self.database.connect() as connection:
+            return sum(connection.scalar(size) or 0 for size in sizes) + picture_bytes(connection, class_id)
+
+    def last_event_of_type(self, class_id: str, event_type: str) -> str | None:
+        events = select(class_log.c.event).where(class_log.c["class"] == class_id, is_of_type(event_type))
+        return self.database.fetch_value(events.order_by(class_log.c.seq.desc()).limit(1))
 
     def unused_classes(self, before_ms: int, without: Iterable[str] = ()) -> list[str]:
         """Return the classes that haven't been used since then and that no process has loaded.

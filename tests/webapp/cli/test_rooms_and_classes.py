@@ -93,9 +93,12 @@ def test_classes_are_listed_and_shown_without_names(stored: StoredSite, command:
     assert [(facts["id"], facts["code"], facts["rooms"], facts["runs"]) for facts in listed] == [
         ("klas", "ABC234", 1, 0)
     ]
-    assert "klas" in command("classes", "list").output
+    assert listed[0]["megabytes"] < 0.01
+    renamed = ClassNamed("Spring")
+    stored.classes.append_as_operator("klas", [msgspec.json.encode(renamed).decode() + " " * 2_000_000])
+    assert command("classes", "list").output.endswith("2.0 MB      1 rooms  ABC234  Spring\n")
     shown = json.loads(command("classes", "show", "klas", "--json").output)
-    assert (shown["title"], shown["members"], shown["events"]) == ("Quorums", 1, 3)
+    assert (shown["title"], shown["members"], shown["events"]) == ("Spring", 1, 4)
     assert "Zwaantje" not in command("classes", "show", "klas").output
 
 

@@ -131,7 +131,7 @@ def test_a_command_that_cannot_be_stored_is_not_applied(site: Site) -> None:
     room = site.rooms.open("five-masters", 1)
     site.rooms.join(room, lambda frame: None)
     before = site.keyframe(room).changes
-    site.rooms.owned[room]._store = Full(site.store.database)
+    site.rooms.store = Full(site.store.database)
     with pytest.raises(Refused, match="disk full"):
         site.rooms.submit(room, "t", Write("A", "x", "apple"))
     assert site.keyframe(room).changes == before

@@ -7,7 +7,7 @@ from sqlalchemy import insert, select, text
 from tests.support.store import Empty, class_entry, entry, room
 from webapp.store.backup import NotEmpty, read_backup, write_backup
 from webapp.store.database import Database
-from webapp.store.log_store import ClassRow, CodeTaken, SeqTaken, StoreFailed
+from webapp.store.log_store import ENTRY_BYTES, ClassRow, CodeTaken, SeqTaken, StoreFailed
 from webapp.store.schema import ensure_tables
 from webapp.store.sql_store import Extent, SqlClassStore, SqlLogStore
 from webapp.store.tables import BACKED_UP, account_classes, accounts, class_replays, replaced_codes, rooms
@@ -225,7 +225,10 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         account = {"id": "a1", "name": "Ada", "name_folded": "ada", "created_ms": 0}
         connection.execute(insert(accounts), account)
         connection.execute(insert(account_classes), [{"account": "a1", "class": name} for name in ("kept", "c")])
-    assert classes.class_extent("c") == Extent(90, rooms=2, runs=1)
+    texts = [entry.event for entry in classes.class_entries("c")]
+    texts += [entry.command for room in classes.class_room_ids("c") for entry in logs.entries(room)]
+    stored_bytes = sum(ENTRY_BYTES + len(text) for text in texts)
+    assert classes.class_extent("c") == Extent(90, rooms=2, runs=1, stored_bytes=stored_bytes)
     assert [len(logs.entries(room)) for room in classes.class_room_ids("c")] == [2, 2, 1]
     secret = classes.secret("class tokens")
     classes.delete_class("c")

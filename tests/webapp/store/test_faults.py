@@ -134,9 +134,9 @@ def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, t
             assert line.ask("command", {"command": {"type": "pause"}})["accepted"]
             if isinstance(disk, NoSpace):
                 disk.fill(server, leave=1_500_000)
+                assert line.ask("command", GOSSIP)["error"]["code"] == "disk_low"
                 for event, payload in (("open", {}), ("copy", {"room": name}), ("fork", {"at_us": 0})):
                     assert line.ask(event, payload)["error"]["code"] == "disk_low"
-                assert line.ask("command", GOSSIP)["accepted"], "the reserve is for existing rooms"
                 assert ready(server) == (200, [])
             before = line.ask("digest", {})["seq"]
             disk.fill(server)

@@ -75,7 +75,9 @@ def doctor() -> Response:
     addresses = [address.strip() for address in forwarded if address.strip()]
     host = request.headers.get("Host", "")
     settings = changed_settings(site().settings)
-    return JsonResponse(Diagnosis(__version__, host, addresses, system.open_files_max(), settings))
+    with site().lock:
+        is_disk_low = site().storage.needs_reserve()
+    return JsonResponse(Diagnosis(__version__, host, addresses, system.open_files_max(), settings, is_disk_low))
 
 
 class SharedOrigin(Struct, frozen=True):

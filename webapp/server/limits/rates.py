@@ -27,9 +27,6 @@ SESSION_S = 20
 # address.
 PER_PRINCIPAL = "5/second;150/minute"
 
-# If an address can store no more, each class still has this many megabytes for its events, and as many for its rooms.
-STORED_PER_CLASS = "20/day"
-
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
 
@@ -184,7 +181,7 @@ class Limits:
         self._per_principal = RateLimit("principal", PER_PRINCIPAL, addresses)
         self._created = RateLimit("too_many_rooms", settings.new_rooms, addresses)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
-        self._stored_per_class = RateLimit("too_much_stored", STORED_PER_CLASS, addresses, 1_000_000)
+        self._stored_per_class = RateLimit("class_stored_too_much", settings.megabytes_stored, addresses, 1_000_000)
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
@@ -233,22 +230,17 @@ class Limits:
         """Count a new room, class, or recording. A realm has its own count. Raises Refused("too_many_rooms")."""
         self._created.hit(realm or network(address))
 
-    def count_stored(self, address: str, size: int, allowance: str = "") -> None:
-        """Count bytes before they're written to the database. If the address has no room, the ``allowance`` may.
+    def count_stored(self, address: str, realm: str | None, size: int) -> None:
+        """Count a room's bytes before they're stored. Those of a realm never count for the address.
 
         Raises:
-            Refused: too_much_stored.
+            Refused: too_much_stored or class_stored_too_much.
         """
+        limit = self._stored_per_class if realm else self._stored
+        who = realm or network(address)
         # Check first, because a large copy that's refused must not keep others from sending their commands.
-        try:
-            self._stored.check(network(address), size)
-        except Refused:
-            if not allowance:
-                raise
-            self._stored_per_class.check(allowance, size)
-            self._stored_per_class.count(allowance, size)
-        else:
-            self._stored.count(network(address), size)
+        limit.check(who, size)
+        limit.count(who, size)
 
     def _counts_for(self, principal: str) -> bool:
         """Count a request for a principal. Return False if there's none, or if it exceeds their allowance."""

@@ -182,17 +182,6 @@ class FairQueue:
 
 # The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
 visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
-current_allowance: ContextVar[str] = ContextVar("allowance", default="")
-
-
-@contextmanager
-def storage_allowance(name: str) -> Iterator[None]:
-    """If the visitor's network can store no more, count what's stored inside for this allowance. "" means none."""
-    token = current_allowance.set(name)
-    try:
-        yield
-    finally:
-        current_allowance.reset(token)
 
 
 class FairLock:

@@ -1,79 +1,86 @@
-"""Limits for writes to the database."""
+"""Who may store how much, and what the last part of the disk is for.
+
+Without a class, a visitor can only store rooms. What else a class stores has its limits in ``webapp.classroom``.
+"""
 
 import math
 import shutil
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from sqlalchemy import event
+from sqlalchemy import event, text
 
 from engine.model.outcomes import Refused
-from webapp.server.limits.scheduling import current_allowance, visitor
+from webapp.server.limits.scheduling import visitor
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull
 
-# Rows in these tables are new things. All others belong to something that exists.
-CREATED = frozenset({"rooms", "classes"})
-
-# Only a part of the reserve is for commands. The rest is needed to delete data.
+# Only a part of the reserve is for lectures, votes, and hand-ins. The rest is needed to delete data.
 FOR_DELETING = 0.1
+
+# SQLite reuses the pages of deleted rows.
+_REUSABLE_BYTES = text("SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size")
 
 
 class StorageLimits:
-    """The limits for a database. Every insert is checked here, so new tables can't be forgotten.
+    """The limits for a database. Its methods need the database's lock.
 
     Args:
-        count: Counts the bytes that an address writes, with their ``storage_allowance``. Raises Refused.
-        reserve_bytes: If less disk space is free, nothing new is created. PostgreSQL's disk isn't visible from here.
+        count: Counts bytes for a realm, or else for an address. Raises Refused.
+        reserve_bytes: The disk space that only classes in progress can use. PostgreSQL's disk isn't visible from here.
     """
 
-    def __init__(self, database: Database, count: Callable[[str, int, str], None], reserve_bytes: int) -> None:
+    def __init__(self, database: Database, count: Callable[[str, str | None, int], None], reserve_bytes: int) -> None:
+        self._database = database
         self._folder = Path(database.url.database or "").parent if database.is_sqlite else None
         self._count = count
         self._reserve_bytes = reserve_bytes
+        # For every insert, so that a new table can't be forgotten.
         event.listen(database.engine, "before_cursor_execute", self._check_insert)
 
     def free_bytes(self) -> float:
         """Return the free disk space, or NaN if it isn't known."""
-        if self._folder is None:
-            return math.nan
-        return shutil.disk_usage(self._folder).free
+        # If the folder is gone, the database says so.
+        with suppress(OSError):
+            if self._folder is not None:
+                return shutil.disk_usage(self._folder).free
+        return math.nan
 
-    def _check_insert(self, _connection: Any, cursor: Any, _sql: str, values: Any, context: Any, _many: bool) -> None:
-        if context is None or not context.isinsert:
-            return
-        self._check_disk(cursor, context.compiled.statement.table.name)
-        # Background tasks have no visitor.
-        if (sender := visitor.get()) is not None:
-            self._count(sender.address, size(values), current_allowance.get())
+    def needs_reserve(self, size: int = 0) -> bool:
+        """Return True if only the reserve has room for this many more bytes."""
+        missing_bytes = self._reserve_bytes + size - self.free_bytes()
+        return missing_bytes > 0 and missing_bytes > self._database.fetch_value(_REUSABLE_BYTES)
 
-    def _check_disk(self, cursor: Any, table: str) -> None:
-        """Raise DiskFull if there's no space for any row, or Refused("disk_low") if there's none for new things."""
-        free_bytes = self.free_bytes()
-        if math.isnan(free_bytes) or free_bytes >= self._reserve_bytes:
-            return
-        if free_bytes < FOR_DELETING * self._reserve_bytes:
-            raise DiskFull("the disk is full")
+    def spare_reserve(self, size: int) -> None:
+        """Refuse bytes that can wait, such as a chapter, if they would need the reserve.
 
-        # SQLite reuses the pages of deleted rows.
-        (free_pages,) = cursor.connection.execute("PRAGMA freelist_count").fetchone()
-        (page_bytes,) = cursor.connection.execute("PRAGMA page_size").fetchone()
-        if table in CREATED and free_bytes + free_pages * page_bytes < self._reserve_bytes:
+        Raises:
+            Refused: disk_low or disk_full.
+        """
+        if self.needs_reserve(size):
+            self._check_full()
             raise Refused("disk_low")
 
+    def admit_to_room(self, realm: str | None, size: int) -> None:
+        """Count the bytes of a new room or of a command. Only a realm's rooms can use the reserve.
 
-def size(values: Any) -> int:
-    """Return about how many bytes the values of one or many rows need."""
-    rows = values if isinstance(values, list) else [values]
-    total = 0
-    for row in rows:
-        row_values = row.values() if isinstance(row, dict) else row
-        total += sum(_size(value) for value in row_values)
-    return total
+        Raises:
+            Refused: Like ``spare_reserve`` and ``count``.
+        """
+        sender = visitor.get()
+        # The server's own commands only pause or slow down a room.
+        if sender is None:
+            return
+        if realm is None:
+            self.spare_reserve(size)
+        self._count(sender.address, realm, size)
 
+    def _check_insert(self, _connection: Any, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:
+        if context is not None and context.isinsert:
+            self._check_full()
 
-def _size(value: object) -> int:
-    if isinstance(value, str):
-        return len(value) if value.isascii() else len(value.encode())
-    return len(value) if isinstance(value, bytes) else 8
+    def _check_full(self) -> None:
+        if self.free_bytes() < FOR_DELETING * self._reserve_bytes:
+            raise DiskFull("the disk is full")

@@ -19,7 +19,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT, SOCKETS
 from webapp.server.limits.rates import Limits, network
-from webapp.server.limits.scheduling import RequestPacer, Sender, storage_allowance, visitor
+from webapp.server.limits.scheduling import RequestPacer, Sender, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Handler, Policy
@@ -250,8 +250,7 @@ class Sockets:
         handle = self._handlers[type(parsed)]
         if connection.realm is None:
             return handle(connection, parsed)
-        with storage_allowance(f"{connection.realm}/rooms"):
-            return self._policy.answer(connection, event, parsed, handle)
+        return self._policy.answer(connection, event, parsed, handle)
 
     def _principal(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
         """Return whose rate limit an unchecked event counts for. If its request has a ``token``, that decides."""

@@ -19,8 +19,6 @@ from webapp.classroom.model.events import ChapterSaved
 from webapp.classroom.own_chapters.own_lessons import ParsedLessons
 from webapp.cli.upgrade import upgrade_effects
 from webapp.lessons.lesson import LessonFiles
-from webapp.server.limits.scheduling import Sender, visitor
-from webapp.server.limits.storage import StorageLimits
 
 
 def url(number: int) -> str:
@@ -69,22 +67,25 @@ def test_each_picture_counts_once_toward_the_limit(hall: Hall, monkeypatch: pyte
     assert hall.site.count("pictures") == 10
 
 
-def test_only_new_pictures_count_as_storage_and_a_refused_save_leaves_nothing(hall: Hall) -> None:
-    def allow_small_writes(_address: str, size: int, *_: object) -> None:
+def test_a_copy_stores_no_picture_again_and_a_refused_save_leaves_nothing(hall: Hall) -> None:
+    def allow_small_writes(size: int) -> None:
         if size > 10_000:
-            raise Refused("too_much_stored")
+            raise Refused("disk_low")
 
     hall.save(question(1))
     log = hall.log
-    StorageLimits(hall.site.store.database, allow_small_writes, 0)
-    token = visitor.set(Sender("campus"))
-    try:
-        hall.classes.create("Next term", chapters=hall.classes.chapter_files(hall.id))
-        with pytest.raises(Refused, match="too_much_stored"):
-            hall.save(question(2))
-    finally:
-        visitor.reset(token)
+    hall.classes.create("Next term", chapters=hall.classes.chapter_files(hall.id))
+    hall.classes.spare_reserve = allow_small_writes
+    with pytest.raises(Refused, match="disk_low"):
+        hall.save(question(2))
     assert (hall.log, hall.site.count("pictures")) == (log, 1)
+
+
+def test_the_size_of_a_class_includes_its_pictures(hall: Hall) -> None:
+    before = hall.classes.store.class_extent(hall.id).stored_bytes
+    hall.save(question(1))
+    added = hall.classes.store.class_extent(hall.id).stored_bytes - before
+    assert added == pytest.approx(len(json.dumps(question(1))), rel=0.02)
 
 
 def test_a_reference_is_not_a_picture(hall: Hall) -> None:

@@ -190,7 +190,7 @@ def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
 
 def test_copies_of_a_long_log_cost_what_they_store(network: Callable[[], Network]) -> None:
     here = network().line()
-    room = here.ask("unpack", {"packed": log(*[{"type": "pause"}, {"type": "run"}] * 2_500)})["room"]
+    room = here.ask("unpack", {"packed": log(*[{"type": "pause"}, {"type": "run"}] * 1_500)})["room"]
     assert [here.ask("copy", {"room": room})["accepted"] for _ in range(2)] == [True, True]
     assert here.ask("copy", {"room": room})["error"]["code"] == "too_much_stored"
     assert here.ask("digest", {})["accepted"]

@@ -1,16 +1,22 @@
-"""What one address can store: the real size of everything that's written counts."""
+"""What one address can store, and what one class can. The real size of their rooms counts."""
 
+import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
 from engine.model.commands import Gossip, Write
 from engine.model.outcomes import Refused
 from tests.support.assignments import EXERCISE, Assigned
-from tests.support.classroom import Person, chapter_of, new_class, post
+from tests.support.classroom import Person, chapter_of, post
+from tests.support.clients import Raw
+from tests.support.http_client import fetch
+from tests.support.links import log
 from tests.support.rooms import Site
-from tests.support.server import Server
+from tests.support.server import UNLIMITED, Server
+from webapp.cli import main
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.scheduling import Sender, visitor
 from webapp.server.limits.storage import StorageLimits
@@ -18,13 +24,15 @@ from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 
 HERE, ELSEWHERE = "192.0.2.1", "192.0.2.2"
+EXERCISE_ITEM = {"kind": "exercise", "name": "one-node"}
 GOSSIP = '{"type":"gossip"}'
 
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
     site = Site(tmp_path)
-    StorageLimits(site.store.database, Limits(ServerSettings(megabytes_stored="2/hour")).count_stored, 0)
+    limits = Limits(ServerSettings(megabytes_stored="3/hour"))
+    site.rooms.admit_storage = StorageLimits(site.store.database, limits.count_stored, 0).admit_to_room
     yield site
     visitor.set(None)
     site.rooms.close()
@@ -50,41 +58,79 @@ def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
 
 @pytest.mark.server
 def test_a_class_goes_on_when_its_address_can_store_no_more(tmp_path: Path) -> None:
-    limits = {"QUORUMSCOPE_MEGABYTES_STORED": "1/hour", "QUORUMSCOPE_NEW_ROOMS": "60/hour"}
-    with Server(tmp_path, **limits) as server:
-        innocent = Assigned(server, [{"kind": "exercise", "name": "one-node"}])
-        greedy = new_class(server)
-        for count, size in ((10, 20_000), (2, 10_000), (1, 3_000), (1, 1)):
-            chapter = chapter_of(*[{"kind": "question", "title": "Why?", "packed": "x" * size}] * count)
-            while "error" not in (answer := greedy.ask("POST", "chapters", chapter)):
+    with Server(tmp_path, **UNLIMITED | {"QUORUMSCOPE_MEGABYTES_STORED": "1/hour"}) as server, Raw(server) as stranger:
+        for pauses in (2_000, 200, 20, 0):
+            packed = log(*[{"type": "pause"}, {"type": "run"}] * pauses)
+            while (answer := stranger.ask("unpack", {"packed": packed}))["accepted"]:
                 pass
             assert answer["error"]["code"] == "too_much_stored"
-        for number in range(5):
-            greedy.do("rename_class", title=str(number))
-        while (code := post(server, "classes", {"title": "More"})["error"]["code"]) != "too_many_rooms":
-            assert code == "too_much_stored"
+        while (answer := stranger.ask("command", {"command": {"type": "gossip"}}))["accepted"]:
+            pass
+        assert answer["error"]["code"] == "too_much_stored"
 
-        token = innocent.known.join("Mia")
-        assert innocent.hand_in(token, EXERCISE, {"type": "code", "source": "x" * 20_000, "passes": True})["receipt"]
-        innocent.known.go_live()
-        with Person(server, innocent.known.token) as teacher, Person(server, token) as mia:
-            teacher.mode("solo")
-            mia.takes_place()
-            mia.do("write", client="A", key="x", value="x" * 60)
+        teach(Assigned(server, [EXERCISE_ITEM]))
 
 
-def test_the_allowances_of_classes_have_limits_too() -> None:
+def teach(assigned: Assigned) -> None:
+    """Let a student join, hand in, vote, and work in their own copy."""
+    token = assigned.known.join("Mia")
+    assert assigned.hand_in(token, EXERCISE, {"type": "code", "source": "x" * 20_000, "passes": True})["receipt"]
+    assigned.known.go_live()
+    with Person(assigned.known.server, assigned.known.token) as teacher, Person(assigned.known.server, token) as mia:
+        teacher.does("ask_question", text="Which?")
+        mia.does("vote", number=1, choice=0)
+        teacher.mode("solo")
+        mia.takes_place()
+        mia.do("write", client="A", key="x", value="x" * 60)
+
+
+@pytest.mark.slow
+@pytest.mark.server
+def test_the_reserve_is_for_lectures_votes_joins_and_hand_ins(tmp_path: Path) -> None:
+    server = Server(tmp_path)
+    with server, Raw(server) as stranger:
+        assigned = Assigned(server, [EXERCISE_ITEM])
+        sandbox = stranger.ask("open", {})["room"]
+        assert stranger.ask("command", {"command": {"type": "pause"}})["accepted"]
+        assert "disk's reserve" not in CliRunner().invoke(main, ["doctor"], env=server.environment).output
+
+    # All that's free is reserved now.
+    reserve_mb = 2 * shutil.disk_usage(tmp_path).free // 1_000_000
+    if reserve_mb > 1_000_000:
+        pytest.skip("this disk is larger than any reserve")
+    with Server(tmp_path, QUORUMSCOPE_DISK_RESERVE=str(reserve_mb)) as server, Raw(server) as stranger:
+        known = assigned.known
+        known.server = server
+        assert stranger.ask("join", {"room": sandbox})["accepted"]
+        answers = [
+            stranger.ask("command", {"command": {"type": "gossip"}}),
+            stranger.ask("copy", {"room": sandbox}),
+            stranger.ask("open", {}),
+            known.ask("POST", "chapters", chapter_of(EXERCISE_ITEM)),
+            post(server, "classes", {"title": "Empty"}),
+            post(server, "classes", {"title": "Next term", "copy_of": known.token}),
+        ]
+        assert [answer["error"]["code"] for answer in answers] == ["disk_low"] * 6
+
+        teach(assigned)
+        # A proxy would take the server out.
+        assert fetch(server, "readyz").status == 200
+        assert "refused code=disk_low" in server.errors
+        assert "Only the disk's reserve is left" in CliRunner().invoke(main, ["doctor"], env=server.environment).output
+
+
+def test_each_class_has_its_own_limit() -> None:
     limits = Limits(ServerSettings(megabytes_stored="1/hour"))
-    for _ in range(21):
-        limits.count_stored(HERE, 1_000_000, "greedy")
-    with pytest.raises(Refused, match="too_much_stored"):
-        limits.count_stored(HERE, 1, "greedy")
-    limits.count_stored(HERE, 1, "innocent")
+    limits.count_stored(HERE, "greedy", 1_000_000)
+    with pytest.raises(Refused, match="class_stored_too_much"):
+        limits.count_stored(ELSEWHERE, "greedy", 1)
+    limits.count_stored(HERE, "innocent", 1_000_000)
+    limits.count_stored(HERE, None, 1_000_000)
 
 
 def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
     counted: list[int] = []
-    StorageLimits(site.store.database, lambda _address, size, _allowance: counted.append(size), 0)
+    site.rooms.admit_storage = lambda _realm, size: counted.append(size)
     visitor.set(Sender(HERE))
     row = site.rooms.row(site.rooms.open("five-masters", 1))
     site.store.database.erase_deleted()

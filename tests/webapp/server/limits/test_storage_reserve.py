@@ -1,7 +1,7 @@
-"""As the disk fills up, new things are refused first, then all rows. The ballast leaves room to delete some."""
+"""As the disk fills up, strangers are refused first, then all rows. The ballast leaves room to delete some."""
 
 import shutil
-from contextlib import nullcontext
+from contextlib import closing
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -9,41 +9,45 @@ import pytest
 from sqlalchemy import column, table
 
 from engine.model.outcomes import Refused
-from webapp.server.limits.storage import StorageLimits, size
+from webapp.server.limits.scheduling import Sender, visitor
+from webapp.server.limits.storage import StorageLimits
 from webapp.store import ballast
 from webapp.store.database import Database
-from webapp.store.log_store import DiskFull
 
 RESERVE = 100_000
 PAGE = 4_096
+SIZE = 20_000
 
 
 @pytest.mark.parametrize(
-    ("name", "free", "error"),
+    ("realm", "free", "code"),
     [
-        ("rooms", RESERVE - PAGE, None),
-        ("rooms", RESERVE - PAGE - 1, Refused),
-        ("log", 10_000, None),
-        ("log", 9_999, DiskFull),
+        (None, RESERVE + SIZE - PAGE, None),
+        (None, RESERVE + SIZE - PAGE - 1, "disk_low"),
+        (None, 9_999, "disk_full"),
+        ("class", 10_000, None),
+        ("class", 9_999, "disk_full"),
     ],
 )
 def test_what_can_be_stored_in_the_reserve(
-    monkeypatch: pytest.MonkeyPatch, name: str, free: int, error: type[Exception] | None
+    monkeypatch: pytest.MonkeyPatch, realm: str | None, free: int, code: str | None
 ) -> None:
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=free))
     database = Database("sqlite:///:memory:")
-    StorageLimits(database, print, RESERVE)
-    with database.engine.connect() as connection:
-        for statement in (f"CREATE TABLE {name} (id)", "CREATE TABLE free_page (id)", "DROP TABLE free_page"):
+    limits = StorageLimits(database, print, RESERVE)
+    token = visitor.set(Sender("campus"))
+    with closing(database), database.engine.connect() as connection:
+        for statement in ("CREATE TABLE log (id)", "CREATE TABLE free_page (id)", "DROP TABLE free_page"):
             connection.exec_driver_sql(statement)
-        with pytest.raises(error) if error else nullcontext():
-            connection.execute(table(name, column("id")).insert().values(id=1))
-    database.engine.dispose()
-
-
-def test_rows_count_with_their_bytes() -> None:
-    assert size(("abc", "é", b"1", None)) == 14
-    assert size([{"name": "ab"}, {"name": 1}]) == 10
+        refusal = None
+        try:
+            limits.admit_to_room(realm, SIZE)
+            connection.execute(table("log", column("id")).insert().values(id=1))
+        except Refused as refused:
+            refusal = refused.code
+        finally:
+            visitor.reset(token)
+    assert refusal == code
 
 
 @pytest.mark.parametrize(("free", "kept"), [(10, 10), (9, 0)])
