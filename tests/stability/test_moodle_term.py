@@ -110,7 +110,7 @@ def test_the_term_goes_on(upgraded: Server, moodle: Moodle) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("upgraded", ["database with the recipe"], indirect=True)
-def test_only_next_term_needs_an_invitation(upgraded: Server) -> None:
+def test_only_next_term_needs_an_invitation(upgraded: Server, moodle: Moodle) -> None:
     def run(*arguments: str) -> str:
         return CliRunner().invoke(main, arguments, env=upgraded.environment).output
 
@@ -121,6 +121,8 @@ def test_only_next_term_needs_an_invitation(upgraded: Server) -> None:
 
     cookie = sign_up(run("accounts", "invite"))
     assert requests.post(f"{upgraded.address}classes", json=next_term, headers={"Cookie": cookie}).ok
+    # The server mustn't stop while it sends the waiting grade.
+    until(lambda: grades(moodle, "Ben Test")["scale"] == 1)
 
 
 def class_of(server: Server, stored: dict[str, Any]) -> Class:

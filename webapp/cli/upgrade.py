@@ -23,6 +23,7 @@ from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Library, built_in
 from webapp.runs.replay import replay_strictly, unpack
 from webapp.runs.scenarios import is_from_other_engine
+from webapp.store.opening import megabytes_missing_for_upgrade
 from webapp.store.schema import REVISION, revision_of
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -32,7 +33,12 @@ def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str
     with logs.database.connect() as connection:
         revision = revision_of(connection)
     if revision != REVISION:
-        yield "The server will add tables when it starts. After that, the old version needs a backup from before."
+        yield "The server will change tables when it starts. After that, the old version needs a backup from before."
+    if missing_mb := megabytes_missing_for_upgrade(logs.database):
+        yield (
+            f"The disk needs {missing_mb:,} MB more free space to rebuild the logs' tables. The server works without"
+            " that, but large chapters slow down other classes. It tries again at each start."
+        )
 
     library = Library(own_lessons, base=built_in())
     lessons = {lesson.slug for lesson in library}

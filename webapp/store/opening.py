@@ -1,7 +1,9 @@
 """Open the database that the settings name, and create its tables if it's new."""
 
 import logging
+import math
 import os
+import shutil
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -9,11 +11,15 @@ from webapp import system
 from webapp.settings import ServerSettings
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
-from webapp.store.schema import NoDatabase, ensure_tables, upgrade
+from webapp.store.schema import REVISION, SLOWER_REVISION, NoDatabase, ensure_tables, revision_of, upgrade
 
 # The permissions of other users of the machine.
 _OTHERS = 0o077
 _OTHERS_WRITE = 0o002
+
+# An upgrade needs this many times the database's size. At worst, all of it is one log. Then the write-ahead log has the
+# old and the new table, the file grows by the new one, and that has an index.
+UPGRADE_SPACE = 5
 
 _log = logging.getLogger(__name__)
 
@@ -55,12 +61,31 @@ def open_upgraded(settings: ServerSettings) -> Database:
     """Open the database for a server, which needs the latest tables. Raises StoreFailed."""
     database = open_database(settings)
     try:
-        with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:
-            upgrade(connection)
+        missing_mb = megabytes_missing_for_upgrade(database)
+        if missing_mb:
+            _log.warning("upgrade_postponed", extra={"facts": {"missing_mb": missing_mb}})
+        with closing(Database(database.url, long_timeouts=True)) as slow:
+            with slow.transaction() as connection:
+                was_current = revision_of(connection) == REVISION
+                upgrade(connection, SLOWER_REVISION if missing_mb else REVISION)
+            if not was_current:
+                # The write-ahead log would stay as large as the tables that were rebuilt.
+                slow.erase_deleted()
     except BaseException:
         database.close()
         raise
     return database
+
+
+def megabytes_missing_for_upgrade(database: Database) -> int:
+    """Return how much more free space the disk needs to rebuild the tables of an earlier revision, or 0."""
+    with database.connect() as connection:
+        if not database.is_sqlite or revision_of(connection) == REVISION:
+            return 0
+        size = connection.exec_driver_sql("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size")
+        needed_bytes = UPGRADE_SPACE * size.scalar_one()
+        free_bytes = shutil.disk_usage(Path(database.url.database or "").parent).free
+    return max(0, math.ceil((needed_bytes - free_bytes) / 1_000_000))
 
 
 def open_file(path: Path, *, create: bool = True) -> Database:

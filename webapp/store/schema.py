@@ -1,7 +1,7 @@
 """Create or upgrade the tables of a database, and refuse a database that has an unknown revision of them.
 
 A change to ``tables.py`` needs a new ``REVISION``, and an Alembic migration in ``migrations/versions``. A test upgrades
-a database of each revision, and compares it with ``tables.py``. Restoring assumes that revisions only add tables.
+a database of each revision, and compares it with ``tables.py``. Restoring assumes that no revision changes a column.
 """
 
 from contextlib import closing
@@ -13,7 +13,9 @@ from webapp.store.database import Database, lock_until_commit
 from webapp.store.log_store import StoreFailed
 from webapp.store.tables import BACKED_UP, class_pictures, metadata, pictures, platform_classes, platforms, spent_values
 
-REVISION = "0011"
+REVISION = "0012"
+# It has the same tables. They're only slower, so a server can use it while there's no space to rebuild them.
+SLOWER_REVISION = "0011"
 
 _SINCE_0011 = (platforms, platform_classes, spent_values)
 _SINCE_0010 = (pictures, class_pictures, *_SINCE_0011)
@@ -22,6 +24,7 @@ _SINCE_0010 = (pictures, class_pictures, *_SINCE_0011)
 TABLES: dict[str, tuple[Table, ...]] = {
     "0009": tuple(table for table in BACKED_UP if table not in _SINCE_0010),
     "0010": tuple(table for table in BACKED_UP if table not in _SINCE_0011),
+    SLOWER_REVISION: BACKED_UP,
     REVISION: BACKED_UP,
 }
 
@@ -73,17 +76,18 @@ def revision_of(connection: Connection) -> str:
 
 
 def is_upgraded(database: Database) -> bool:
+    """Return True if the database has all tables."""
     with database.connect() as connection:
-        return revision_of(connection) == REVISION
+        return revision_of(connection) >= SLOWER_REVISION
 
 
-def upgrade(connection: Connection) -> None:
+def upgrade(connection: Connection, revision: str = REVISION) -> None:
     """Run the migrations that a database lacks. Call this inside a transaction.
 
     The earlier version then refuses the database. So only a server and ``restore`` do this, and no other command.
     """
     lock_until_commit(connection, _CREATION_LOCK)
-    if revision_of(connection) == REVISION:
+    if revision_of(connection) >= revision:
         return
 
     # Alembic is slow to import, and most starts don't need it.
@@ -93,7 +97,7 @@ def upgrade(connection: Connection) -> None:
     config = Config(attributes={"connection": connection})
     # In an option, % starts a variable.
     config.set_main_option("script_location", str(Path(__file__).with_name("migrations")).replace("%", "%%"))
-    command.upgrade(config, REVISION)
+    command.upgrade(config, revision)
 
 
 def ensure_tables(database: Database, *, create: bool = True) -> None:

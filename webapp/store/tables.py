@@ -1,6 +1,8 @@
 """The tables of every database. To change one, see ``schema.py``.
 
 Times ``…_ms`` are in ms since 1970. ``created_ns`` is in ns, and sorts rows by their creation.
+
+Only a table of nothing but IDs may do without a rowid. SQLite then reads each whole row that a search passes.
 """
 
 from typing import Any
@@ -66,7 +68,6 @@ log = _table(
     Column("at_us", Int64, nullable=False),
     Column("actor", SafeText, nullable=False),
     Column("command", SafeText, nullable=False),
-    sqlite_with_rowid=False,
 )
 
 classes = _table(
@@ -97,7 +98,6 @@ class_log = _table(
     Column("room", SafeText, nullable=False),
     Column("at_us", Int64, nullable=False),
     Column("event", SafeText, nullable=False),
-    sqlite_with_rowid=False,
 )
 
 pictures = _table(

@@ -30,7 +30,7 @@ def test_doctor_lists_the_effects_and_changes_nothing(tmp_path: Path) -> None:
     later.replace("webapp/content/challenges.py", '"slow_mail"', '"late_mail"')
     notes = doctors_notes(tmp_path, later)
     expected = [
-        "The server will add tables",
+        "The server will change tables",
         "item 8 of the chapter c1 no longer applies",
         "item 9 of the chapter c1 no longer applies",
         f"{TERM_SITE['class']} has assigned items that this site no longer has: challenge slow_mail.",

@@ -133,6 +133,6 @@ def test_doctor_and_backup_change_no_byte_of_an_old_database(tmp_path: Path) -> 
         make_old(database)
     before = file.read_bytes()
     runner = CliRunner(env={"QUORUMSCOPE_DATA": str(tmp_path), "PORT": "0"})
-    assert "The server will add tables" in runner.invoke(main, ["doctor"]).output
+    assert "The server will change tables" in runner.invoke(main, ["doctor"]).output
     assert runner.invoke(main, ["backup", str(tmp_path / "backup.gz")]).exit_code == 0
     assert file.read_bytes() == before

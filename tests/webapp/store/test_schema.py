@@ -95,6 +95,7 @@ def structure(database: Database) -> dict[str, object]:
                 sorted(map(str, found.get_foreign_keys(name))),
                 sorted(map(str, found.get_unique_constraints(name))),
                 [(index["name"], index["column_names"], index["unique"]) for index in found.get_indexes(name)],
+                found.get_table_options(name) if database.is_sqlite else {},
             )
             for name in metadata.tables
         }
