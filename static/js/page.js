@@ -62,7 +62,8 @@ export function openPage(boot, where, onRoom) {
       document.dispatchEvent(new CustomEvent("branches"));
     },
     onRefused(refusal) {
-      toast(refusal.sentence);
+      if (refusal.code === "page_outdated") document.dispatchEvent(new Event("outdated"));
+      else toast(refusal.sentence);
       if (app.joined !== null) return;
       // There's no run to show. Keep the reason on screen.
       showLink("none");

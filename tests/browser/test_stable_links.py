@@ -98,5 +98,32 @@ def test_a_page_that_stays_open_during_an_upgrade_asks_for_a_reload(
     later = NextVersion(tmp_path / "later").replace("webapp/__init__.py", __version__, "99.0.0")
     own_server(PORT=str(urlsplit(server.address).port), **later.settings)
     expect(shown_text(page, "This site has been updated").first).to_be_visible()
-    page.reload()
+    check_accessible(page)
+    page.click("#outdated-reload")
+    expect(page.locator("#outdated")).to_be_hidden()
     expect(page.locator("[data-switch=n5]")).not_to_be_checked()
+
+
+def test_pages_without_a_socket_ask_for_a_reload_if_only_their_scripts_are_new(
+    tmp_path: Path, own_server: StartServer, open_page: Open
+) -> None:
+    server = own_server()
+    page = open_page(server.address + "es/join", ready=bool)
+    come_back = "document.dispatchEvent(new Event('visibilitychange'))"
+    with page.expect_response("**/healthz*") as health:
+        page.evaluate(come_back)
+    assert health.value.status == 200
+    server.stop()
+    expect(page.locator("#outdated")).to_be_hidden()
+    later = NextVersion(tmp_path / "later").with_own_scripts(can_bundle=False)
+    later.bundles.rename(later.bundles.with_name("other"))
+    own_server(PORT=str(urlsplit(server.address).port), **later.settings)
+    page.evaluate(come_back)
+    page.click("#outdated-dismiss")
+    expect(page.locator("#outdated")).to_be_hidden()
+    # Any request finds out, too.
+    page.fill("#join-code", "ABCDEF")
+    page.check("#join-remember")
+    page.fill("#join-name", "Ana")
+    page.keyboard.press("Enter")
+    expect(page.locator("#outdated")).to_be_visible()

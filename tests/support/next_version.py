@@ -5,6 +5,8 @@ from pathlib import Path
 
 from engine import ENGINE_VERSION
 from tests.support import ROOT
+from webapp.bundles import ESBUILD, LIGHTNING_CSS, bundles_of
+from webapp.paths import STATIC
 
 
 class NextVersion:
@@ -36,6 +38,17 @@ class NextVersion:
         text = file.read_text()
         assert text.count(old) == 1, f"{path} has {old!r} {text.count(old)} times"
         file.write_text(text.replace(old, new))
+        return self
+
+    def with_own_scripts(self, *, can_bundle: bool) -> "NextVersion":
+        """Stop sharing the scripts and their bundles with the checkout. Without a bundler, the copy is like a wheel."""
+        for name in ("dist", "static"):
+            (self.folder / name).unlink()
+        shutil.copytree(STATIC, self.folder / "static")
+        bundles = bundles_of(STATIC)
+        self.bundles = shutil.copytree(bundles, self.folder / bundles.relative_to(ROOT))
+        for tool in (ESBUILD, LIGHTNING_CSS) if can_bundle else ():
+            (self.folder / tool.relative_to(ROOT)).symlink_to(tool)
         return self
 
     def with_new_engine(self) -> "NextVersion":

@@ -439,7 +439,9 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
 
 def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator[Finding]:
     """Check what the running server says about itself: its version, its settings, and its limit of open files."""
-    if diagnosis.version != __version__:
+    if diagnosis.needs_restart:
+        yield problem("The server's files have changed since it started, so some requests may fail. Restart it.")
+    elif diagnosis.version != __version__:
         yield note(f"The server runs version {diagnosis.version}. To use {__version__}, upgrade and restart it.")
     our_settings = changed_settings(settings)
     different = [

@@ -7,6 +7,7 @@ from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Blueprint, Flask, Response, request
 from flask.typing import ResponseReturnValue
+from jinja2 import BaseLoader, Environment, FileSystemLoader, FunctionLoader
 from werkzeug.exceptions import HTTPException
 
 from engine.model.outcomes import Refused
@@ -86,14 +87,15 @@ class Application(Flask):
         async_mode: str,
     ) -> None:
         """Raises StoreFailed or BadTranslation."""
-        super().__init__("webapp", static_folder=None, template_folder=str(TEMPLATES))
+        super().__init__("webapp", static_folder=None, template_folder=None)
+        self.jinja_loader = _read_now(FileSystemLoader(TEMPLATES), self.jinja_env)
         self.jinja_env.policies["json.dumps_kwargs"] = {"separators": (",", ":"), "sort_keys": True}
         self.pages = PageCache()
         guard_pages(self, settings)
         serve_assets(self)
         languages = Languages(TRANSLATIONS, settings.translations)
         add_languages(self, languages)
-        self.extensions["site"] = self.site = Site(self, policy, connection, settings, async_mode)
+        self.extensions["site"] = self.site = Site(self, policy, connection, settings, async_mode, assets.page_version)
         guarded = StaticCache(guard_all(self, limit_requests(self, self.site), settings), assets)
         self._entrance = languages.route(guarded, excluded=(*MONITORING, DOCTOR, SOCKETS.rstrip("/")))
         self.register_error_handler(HTTPException, responses.failed_page)
@@ -118,6 +120,12 @@ class Application(Flask):
         if isinstance(e, Refused):
             self.site.metrics.refused(e.code)
         return super().handle_user_exception(e)
+
+
+def _read_now(loader: BaseLoader, environment: Environment) -> BaseLoader:
+    """Return a loader with the templates as they are now. After an upgrade, the files don't fit the running code."""
+    names = [name for name in loader.list_templates() if "/." not in f"/{name}"]
+    return FunctionLoader({name: loader.get_source(environment, name) for name in names}.get)
 
 
 def _forget_routing_error(_error: BaseException | None) -> None:

@@ -14,6 +14,7 @@ from webapp import system
 from webapp.server import logs
 from webapp.server.feature import CreateApp
 from webapp.server.http.connections import Connections, RequestTracker, below_path
+from webapp.server.installation import installation
 from webapp.server.site import Site
 from webapp.server.transport.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
 from webapp.settings import ServerSettings, local_origin
@@ -52,6 +53,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     # Each viewer needs a file, and the default limit is often just 1,024.
     open_files_max = system.raise_file_limit(CONNECTIONS_MAX)
     listener = _listen(settings)
+    installation.remember()
     try:
         with spare_space(settings.data_dir):
             app, site = create_app(settings, settings.async_mode)
@@ -63,6 +65,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     if not settings.database_url:
         keep_ballast(settings.data_dir)
     site.start()
+    site.socketio.start_background_task(installation.check_forever, site.socketio.sleep)
     _tune_garbage_collection()
     system.return_large_blocks()
 

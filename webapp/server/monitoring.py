@@ -100,6 +100,7 @@ class Diagnosis(Struct):
         open_files: How many files the server can open.
         settings: The settings that differ from their defaults, without secrets.
         is_disk_low: Whether only the disk's reserve is left.
+        needs_restart: Whether its files have been replaced. Versions before 4.0 don't say.
     """
 
     version: str
@@ -108,6 +109,7 @@ class Diagnosis(Struct):
     open_files: int
     settings: dict[str, str]
     is_disk_low: bool = False
+    needs_restart: bool = False
 
 
 def doctor_signer(secret: bytes) -> TimestampSigner:

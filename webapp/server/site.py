@@ -56,6 +56,7 @@ class Site(Parts):
     Args:
         policy: Creates the site's policy, before there are any parts.
         connection: The type of the sockets' connections.
+        page_version: Returns the version that a page needs in order to connect.
 
     Attributes:
         ticks: Called about 30 times a second.
@@ -78,6 +79,7 @@ class Site(Parts):
         connection: type[C],
         settings: ServerSettings,
         async_mode: str,
+        page_version: Callable[[], str],
     ) -> None:
         """Create the server's parts, but don't start the background tasks yet. Raises StoreFailed."""
         super().__init__()
@@ -93,7 +95,9 @@ class Site(Parts):
         self.limits = Limits(settings)
         self.memory = Memory(settings.memory_mb, system.trim_heap)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
-        self.sockets = Sockets(app, async_mode, self.policy, connection, self.limits, self.metrics, settings.worker)
+        self.sockets = Sockets(
+            app, async_mode, self.policy, connection, self.limits, self.metrics, settings.worker, page_version
+        )
         self.socketio = self.sockets.socketio
         self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
         self.long_work = LongWork(self.time_slice, memory=self.memory)

@@ -44,8 +44,15 @@ export function fetchFrom(path, request) {
   const url = new URL(urlOf(path));
   // A teacher's page is in English, whatever language its address has.
   url.searchParams.set("lang", document.documentElement.lang);
-  if (token === null) return fetch(url.href, request);
-  return fetch(url.href, { ...request, headers: { Authorization: `Bearer ${token}`, ...request?.headers } });
+  const headers = { Authorization: `Bearer ${token}`, ...request?.headers };
+  return fetch(url.href, token === null ? request : { ...request, headers }).then(checkVersion);
+}
+
+/** Pass a response on, and notice if the site has been updated (outdated.js). @param {Response} response */
+export function checkVersion(response) {
+  const version = response.headers.get("Quorumscope-Version");
+  if (version && version !== document.documentElement.dataset.version) document.dispatchEvent(new Event("outdated"));
+  return response;
 }
 
 /**

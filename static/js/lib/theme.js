@@ -4,6 +4,7 @@ import { readBoot } from "./boot.js";
 import { startPops } from "./dialogs.js";
 import { byId, isRendered } from "./dom.js";
 import { startLanguages } from "./languages.js";
+import { watchForUpdates } from "./outdated.js";
 import { startSearch } from "./search.js";
 import { CLASSES, EXPECTED_ACCOUNT, readList, readStored, writeStored } from "./storage.js";
 import { t } from "./words.js";
@@ -46,6 +47,7 @@ export function startHeader() {
   startThemes();
   startSearch();
   startLanguages();
+  watchForUpdates();
   document.getElementById("skip")?.addEventListener("click", skip);
   document.querySelector("#more > summary")?.addEventListener("click", offerSignOut);
 }

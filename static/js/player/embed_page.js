@@ -10,6 +10,7 @@
 import { startAnnouncer } from "../lib/announcer.js";
 import { readBoot } from "../lib/boot.js";
 import { byId, setText } from "../lib/dom.js";
+import { watchForUpdates } from "../lib/outdated.js";
 import { t } from "../lib/words.js";
 import { CONSOLE, onFirstView } from "../rooms/on_demand.js";
 import { showRunNotes } from "../rooms/run_notes.js";
@@ -25,6 +26,7 @@ const boot = readBoot();
 followColors(givenOptions(boot).theme);
 addEventListener("hashchange", () => location.reload());
 startAnnouncer();
+watchForUpdates();
 const remote = new PlayerRemote();
 const main = byId("embed", HTMLElement);
 

@@ -198,7 +198,8 @@ class FakeBrowser {
     const status = answer.status ?? (answer.error ? 400 : 200);
     // Node's own Response takes an unknown number of turns to read, so `settle` couldn't wait for it.
     const read = async () => structuredClone(answer);
-    return { status, ok: status === 200, json: read, text: read, blob: async () => new Blob([answer]) };
+    const blob = async () => new Blob([answer]);
+    return { status, ok: status === 200, headers: new Map(), json: read, text: read, blob };
   }
 
   /** As the real server does: the ending of a token is enough to keep its cookie. */

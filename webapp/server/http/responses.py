@@ -9,6 +9,7 @@ from typing import Any, Generic, TypeVar, cast
 
 import msgspec
 from flask import Response, copy_current_request_context, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from markupsafe import escape
 from werkzeug.exceptions import BadHost, HTTPException
 
@@ -21,6 +22,7 @@ from webapp.server.endpoints import NDJSON, error_body, translated
 from webapp.server.http.network import is_forwarded, shared_origin
 from webapp.server.http.security import shared_address
 from webapp.server.http.static_files import assets
+from webapp.server.installation import RETRY_S, installation, restart_needed
 from webapp.server.jobs import first
 from webapp.server.jobs.plugins import described_protocols
 from webapp.server.pieces import json_pieces
@@ -70,8 +72,8 @@ def page(
         f"{name}.html",
         boot=boot,
         words=all_words(language),
-        version=__version__,
         modules=assets.modules(f"js/{script}_page.js"),
+        version=assets.page_version(),
         texts_url=texts_url(suffix="js"),
         later_texts_url=texts.later and texts_url(suffix="json", version=later_version),
         serverless=serverless,
@@ -136,14 +138,18 @@ def _needed_prefixes(spelled: frozenset[str]) -> tuple[str, ...]:
     return needed
 
 
-def failed_page(error: HTTPException) -> tuple[str, int]:
+def failed_page(error: HTTPException) -> ResponseReturnValue:
     code = error.code or 500
+    if code == 500 and installation.check():
+        return _restart_page()
     own_text = current_language().words.get(f"page.{code}")
     return message_page(own_text or sentence("page.other", {"code": code}, current_language()), code)
 
 
-def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
+def refused_page(refused: Refused) -> ResponseReturnValue:
     """Show an error page, for example if a URL doesn't exist or has invalid parameters."""
+    if installation.explained(refused).code == "restart_needed":
+        return _restart_page()
     key = "page.404" if refused.code == "unknown_room" else f"page.{refused.code}"
     if key not in current_language().words:
         key = f"refused.{refused.code}"
@@ -151,11 +157,22 @@ def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
     return *message_page(text, http_status(refused.code)), retry_after(refused)
 
 
+def _restart_page() -> Response:
+    """Say that the server needs a restart. The page uses no other files, because those may be gone."""
+    if "text/html" not in request.headers.get("Accept", ""):
+        return refusal(restart_needed())
+    return Response(render_template("server/restart.html"), 503, {"Refresh": str(RETRY_S)})
+
+
 def message_page(text: str, status: int) -> tuple[str, int]:
     # With an invalid host, Flask can't build the page's links.
     if isinstance(request.routing_exception, BadHost):
         return escape(text), status
-    return render_template("server/error.html", words=current_language().words, text=text, modules=()), status
+    try:
+        return render_template("server/error.html", words=current_language().words, text=text, modules=()), status
+    except Refused:
+        # Its style sheet is gone until the server is restarted.
+        return escape(text), status
 
 
 def refusal(refused: Refused, language: Language | None = None) -> Response:
@@ -164,6 +181,7 @@ def refusal(refused: Refused, language: Language | None = None) -> Response:
     Args:
         language: By default, the language of the current request.
     """
+    refused = installation.explained(refused)
     content = error_body(refused, language or current_language())
     return Response(content, http_status(refused.code), retry_after(refused), mimetype="application/json")
 

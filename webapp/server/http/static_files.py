@@ -10,18 +10,22 @@ import posixpath
 import re
 import time
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from typing import cast
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, Response, abort, send_file
+from flask import Flask, Response, abort, request, send_file
 from flask_compress import Compress
 from markupsafe import Markup
 from werkzeug.http import parse_accept_header
 
+from engine.model.outcomes import Refused
+from webapp import __version__
 from webapp.bundles import ELEMENT, OLDEST_BROWSERS, PREFIX_OF_CODE, CannotBundle, bundles_of
 from webapp.paths import BUNDLES, STATIC
+from webapp.server.installation import installation, restart_needed
 
 # Matches what a bundle imports at its start, and also what it loads on demand.
 _IMPORT = re.compile(r'\b(?:from|import)"(\.[^"]+)"')
@@ -74,9 +78,16 @@ class Assets:
         self._code_prefixes: dict[tuple[str, bool], frozenset[str]] = {}
 
     def version(self) -> str:
-        """Return a hash of all files. Like all methods, it raises CannotBundle."""
+        """Return a hash of all files. Like most methods, it raises CannotBundle, or Refused("restart_needed")."""
         self._refresh()
         return self._version
+
+    def page_version(self) -> str:
+        """Return the version of the pages that were served last. An open page with another one needs a reload."""
+        if not self._version:
+            with suppress(CannotBundle, Refused):
+                self._refresh()
+        return f"{__version__}-{self._version}"
 
     def files(self) -> dict[str, Path]:
         """Return all files by the path that they're served at."""
@@ -109,29 +120,41 @@ class Assets:
         return self._code_prefixes[entry, at_start]
 
     def _refresh(self) -> None:
-        """Bundle the files again if any has changed. After a failure, raise the same error until the next change."""
+        """Bundle the files again if any has changed."""
         if time.monotonic() - self._refreshed_s < self._refresh_every_s:
             return
-        stamps = dict(_stamps(str(self._folder), ""))
+        if not installation.is_replaced:
+            stamps = dict(_stamps(str(self._folder), ""))
+            has_changed = stamps != self._stamps or not self._has_bundles()
+            # After an upgrade, the new scripts don't fit the running code, so the old bundles stay.
+            if has_changed and not installation.check():
+                self._bundle(stamps)
+        if not self._has_bundles():
+            raise restart_needed()
+        self._refreshed_s = time.monotonic()
+
+    def _has_bundles(self) -> bool:
+        return bool(self._version) and (self._bundles / self._version).is_dir()
+
+    def _bundle(self, stamps: dict[str, tuple[int, int]]) -> None:
+        """Bundle these files. After a failure, raise the same error until the next change."""
         if self._failure:
             failed_stamps, reason = self._failure
             if stamps == failed_stamps:
                 raise CannotBundle(reason)
-        if stamps != self._stamps or not (self._bundles / self._version).is_dir():
-            try:
-                bundles = bundles_of(self._folder, self._bundles)
-            except CannotBundle as error:
-                self._failure = stamps, str(error)
-                raise
-            sources = {name: self._folder / name for name in stamps}
-            # In one assignment, because another request may read them at any time.
-            self._files = sources | {BUNDLED + name: bundles / name for name, _ in _stamps(str(bundles), "")}
-            self._stamps = stamps
-            self._failure = None
-            self._version = bundles.name
-            self._modules = {}
-            self._code_prefixes = {}
-        self._refreshed_s = time.monotonic()
+        try:
+            bundles = bundles_of(self._folder, self._bundles)
+        except CannotBundle as error:
+            self._failure = stamps, str(error)
+            raise
+        sources = {name: self._folder / name for name in stamps}
+        # In one assignment, because another request may read them at any time.
+        self._files = sources | {BUNDLED + name: bundles / name for name, _ in _stamps(str(bundles), "")}
+        self._stamps = stamps
+        self._failure = None
+        self._version = bundles.name
+        self._modules = {}
+        self._code_prefixes = {}
 
 
 def _stamps(folder: str, prefix: str) -> Iterator[tuple[str, tuple[int, int]]]:
@@ -162,6 +185,14 @@ def serve_assets(app: Flask) -> None:
         response.close()
         response.set_data(file.read_bytes())
         response.headers["Cache-Control"] = FOREVER if version == assets.version() else "no-cache"
+        return response
+
+    @app.after_request
+    def add_page_version(response: Response) -> Response:
+        """Let a page without a socket notice an upgrade. Its requests name their language."""
+        # An answer from a cache would have an old version.
+        if "lang" in request.args and not response.cache_control.max_age:
+            response.headers["Quorumscope-Version"] = assets.page_version()
         return response
 
     @app.errorhandler(CannotBundle)

@@ -17,6 +17,7 @@ from webapp.server.http import responses
 from webapp.server.http.network import shared_origin
 from webapp.server.http.responses import JsonResponse
 from webapp.server.http.static_files import BUNDLED, FOREVER, assets
+from webapp.server.installation import installation
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import PREFIX, VALID_S, Diagnosis
 from webapp.server.site import bearer_token, site
@@ -77,7 +78,9 @@ def doctor() -> Response:
     settings = changed_settings(site().settings)
     with site().lock:
         is_disk_low = site().storage.needs_reserve()
-    return JsonResponse(Diagnosis(__version__, host, addresses, system.open_files_max(), settings, is_disk_low))
+    open_files = system.open_files_max()
+    needs_restart = installation.check()
+    return JsonResponse(Diagnosis(__version__, host, addresses, open_files, settings, is_disk_low, needs_restart))
 
 
 class SharedOrigin(Struct, frozen=True):

@@ -14,10 +14,10 @@ from flask import Flask, request
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp import __version__
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT, SOCKETS
+from webapp.server.installation import installation
 from webapp.server.limits.rates import Limits, network
 from webapp.server.limits.scheduling import RequestPacer, Sender, visitor
 from webapp.server.listeners import Listeners
@@ -91,6 +91,7 @@ class Sockets:
         limits: Limits,
         metrics: Metrics,
         worker: str,
+        page_version: Callable[[], str],
     ) -> None:
         self.connections: dict[str, Any] = {}
         self.requests: dict[str, type[SocketRequest]] = {}
@@ -102,6 +103,7 @@ class Sockets:
         self._limits = limits
         self._metrics = metrics
         self._worker = worker
+        self._page_version = page_version
         self.socketio = socketio = flask_socketio.SocketIO(
             app,
             async_mode=async_mode,
@@ -163,7 +165,7 @@ class Sockets:
         sid = _sid()
         session = self._sessions[self.socketio.server.manager.eio_sid_from_sid(sid, "/")]
         try:
-            _check_page_version()
+            _check_page_version(self._page_version)
             self._admit(session, address)
         except Refused as refused:
             self._metrics.refused(refused.code)
@@ -213,6 +215,7 @@ class Sockets:
             return self._reject(event, sid, Refused("internal"))
 
     def _reject(self, event: str, sid: str, refused: Refused) -> Rejected:
+        refused = installation.explained(refused)
         self._metrics.refused(refused.code)
         connection = self.connections.get(sid)
         if connection is not None and connection.socket.floods:
@@ -260,13 +263,13 @@ class Sockets:
         return connection.socket.principal
 
 
-def _check_page_version() -> None:
+def _check_page_version(page_version: Callable[[], str]) -> None:
     """Raise Refused if a page was opened before an upgrade, because it would misread the frames.
 
     Pages of 2.0 name their language, but no version. A script needs none.
     """
     is_page = request.user_agent.string.startswith("Mozilla/") and "lang" in request.args
-    if is_page and request.args.get("version") != __version__:
+    if is_page and request.args.get("version") != page_version():
         raise Refused("page_outdated", retry_s=_REMIND_TO_RELOAD_S)
 
 
