@@ -27,6 +27,14 @@ _OURS = "QUORUMSCOPE_"
 # Kubernetes sets variables such as QUORUMSCOPE_PORT_8000_TCP for a service that's called quorumscope.
 _KUBERNETES = re.compile(r"_PORT(_|$)|_SERVICE_")
 
+# Settings of earlier versions, and why they're gone.
+_REMOVED = {
+    "REDIS_URL": "each worker counts its rate limits alone",
+    "QUORUMSCOPE_CONNECTIONS": "QUORUMSCOPE_MEMORY limits the connections of an address",
+    "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "addresses take turns by the time that they have used",
+    "QUORUMSCOPE_REQUESTS": "addresses take turns by the time that they have used",
+}
+
 # A line of the settings file. These values mean the same to systemd and to docker compose.
 _LINE = re.compile(
     r"""\s*(?P<name>[A-Za-z_]\w*)=[\ \t]*
@@ -162,18 +170,13 @@ class ServerSettings(Struct, frozen=True):
     lti: Annotated[Path | None, Variable("QUORUMSCOPE_LTI", _parser(os.path.isfile, "an existing file", Path))] = None
     log_style: Annotated[LogStyle, Variable("QUORUMSCOPE_LOG", _one_of(LogStyle))] = "plain"
     metrics: Annotated[Switch, Variable("QUORUMSCOPE_METRICS", _one_of(Switch))] = "off"
-    connections: Annotated[int, Variable("QUORUMSCOPE_CONNECTIONS", _integer(0, 100_000))] = 3_000
     request_timeout_s: Annotated[int, Variable("QUORUMSCOPE_REQUEST_TIMEOUT", _integer(0, 86_400))] = 75
     new_rooms: Annotated[str, Variable("QUORUMSCOPE_NEW_ROOMS", _RATE)] = "3000/minute;20000/hour"
     megabytes_stored: Annotated[str, Variable("QUORUMSCOPE_MEGABYTES_STORED", _RATE)] = "500/hour;2000/day"
     disk_reserve_mb: Annotated[int, Variable("QUORUMSCOPE_DISK_RESERVE", _integer(0, 1_000_000))] = 200
     memory_mb: Annotated[int, Variable("QUORUMSCOPE_MEMORY", _integer(0, 1_000_000))] = 400
     commands: Annotated[str, Variable("QUORUMSCOPE_COMMANDS", _RATE)] = "60/second;3000/minute"
-    commands_per_address: Annotated[str, Variable("QUORUMSCOPE_COMMANDS_PER_ADDRESS", _RATE)] = (
-        "2000/second;36000/minute"
-    )
     kilobytes: Annotated[str, Variable("QUORUMSCOPE_KILOBYTES", _RATE)] = "2000/minute"
-    requests: Annotated[str, Variable("QUORUMSCOPE_REQUESTS", _RATE)] = "9000/minute"
     wrong_codes: Annotated[str, Variable("QUORUMSCOPE_WRONG_CODES", _RATE)] = "600/minute;3000/hour;6000/day"
 
     @property
@@ -227,9 +230,8 @@ def read_settings(environ: Mapping[str, str]) -> ServerSettings:
 def leftover_warnings(environ: Mapping[str, str]) -> list[str]:
     """Return a warning for each setting of an earlier version that has no effect anymore. Raises SettingError."""
     variables = _read_file(environ) | dict(environ)
-    if variables.get("REDIS_URL"):
-        return ["REDIS_URL has no effect since version 4.0: each worker counts its rate limits alone. Remove it."]
-    return []
+    leftovers = [name for name in _REMOVED if variables.get(name)]
+    return [f"{name} has no effect since version 4.0: {_REMOVED[name]}. Remove it." for name in leftovers]
 
 
 def settings_file(environ: Mapping[str, str]) -> Path:
@@ -300,7 +302,7 @@ def _refuse_misspelled(names: Iterable[str]) -> None:
     """Raise SettingError for a variable that looks like one of ours, but isn't."""
     variables = {SETTINGS_VARIABLE, *(setting.variable for setting in SETTINGS.values())}
     for name in names:
-        if name.startswith(_OURS) and name not in variables and not _KUBERNETES.search(name):
+        if name.startswith(_OURS) and name not in {*variables, *_REMOVED} and not _KUBERNETES.search(name):
             # Most starts don't need this module.
             from difflib import get_close_matches
 

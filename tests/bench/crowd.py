@@ -133,11 +133,17 @@ class Crowd:
         self.waits = 0
         self.refused: Counter[str] = Counter()
 
-    async def line(self, *, socket_factory: Callable[[Any], socket.socket] | None = None) -> "Line":
-        """Open a connection, and wait until the server accepts it."""
+    async def line(self, *, socket_factory: Callable[[Any], socket.socket] | None = None, token: str = "") -> "Line":
+        """Open a connection, and wait until the server accepts it. A ``token`` does what a browser's cookie does."""
         line = Line(self)
         url = self.address.replace("http://", "ws://") + "socket.io/?EIO=4&transport=websocket"
-        await ws_connect(lambda: line, url, socket_factory=socket_factory, websocket_handshake_timeout=ANSWER_WITHIN_S)
+        await ws_connect(
+            lambda: line,
+            url,
+            socket_factory=socket_factory,
+            websocket_handshake_timeout=ANSWER_WITHIN_S,
+            extra_headers={"Authorization": f"Bearer {token}"} if token else None,
+        )
         line.send("40")
         async with asyncio.timeout(ANSWER_WITHIN_S):
             await line.is_connected.wait()
@@ -145,7 +151,7 @@ class Crowd:
 
     async def member(self, token: str) -> "Line":
         """Join a class and wait for the class cluster's keyframe."""
-        line = await self.line()
+        line = await self.line(token=token)
         await line.come(token)
         return line
 

@@ -8,7 +8,18 @@ import pytest
 from tests.support import ROOT
 from tools import chromium, programs
 
-WITHOUT_A_BROWSER = ("engine", "checker", "search", "lab", "large_class", "load", "long_runs", "votes", "goal")
+WITHOUT_A_BROWSER = (
+    "engine",
+    "checker",
+    "search",
+    "lab",
+    "large_class",
+    "load",
+    "long_runs",
+    "votes",
+    "goal",
+    "strangers",
+)
 WITH_A_BROWSER = ("lab_start", "browser", "first_click", "hints", "running")
 
 

@@ -31,12 +31,9 @@ GROWS_MB_MAX = 200
 
 # The limits have their own tests. Here, as many messages as possible should get through.
 WITHOUT_LIMITS = {
-    "QUORUMSCOPE_CONNECTIONS": "0",
     "QUORUMSCOPE_NEW_ROOMS": "0",
     "QUORUMSCOPE_COMMANDS": "0",
-    "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "0",
     "QUORUMSCOPE_KILOBYTES": "0",
-    "QUORUMSCOPE_REQUESTS": "0",
     "QUORUMSCOPE_WRONG_CODES": "0",
     "QUORUMSCOPE_UNLOAD_AFTER": "1",
 }

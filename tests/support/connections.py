@@ -1,9 +1,11 @@
 """Stand-ins for what's around a server's connection: its socket, and the clock."""
 
-from collections import Counter
-
+from webapp.server.limits.meter import Meter
+from webapp.server.limits.scheduling import HALF_LIFE_S, Processor
 from webapp.server.limits.tcp import TcpConnection
+from webapp.server.limits.usage import Usage
 from webapp.server.memory import Memory
+from webapp.server.monitoring import Metrics
 
 
 class NotingSocket:
@@ -34,5 +36,11 @@ class ManualTime:
         self.sleeps.append(seconds)
 
 
-def new_connection(memory: Memory | None = None) -> TcpConnection:
-    return TcpConnection(NotingSocket(), memory or Memory(), "here", Counter())
+def idle_processor() -> Processor:
+    """Return a processor whose turns end immediately."""
+    usage = Usage(HALF_LIFE_S)
+    return Processor(usage, Meter(usage, Metrics()), lambda function, *arguments: function(*arguments))
+
+
+def new_connection(memory: Memory | None = None, network: str = "here") -> TcpConnection:
+    return TcpConnection(NotingSocket(), memory or Memory(), network, idle_processor())

@@ -40,9 +40,7 @@ ANSWER_WITHIN_S = 60.0
 # For tests that send faster than the rate limits allow.
 UNLIMITED = {
     "QUORUMSCOPE_COMMANDS": "0",
-    "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "0",
     "QUORUMSCOPE_KILOBYTES": "0",
-    "QUORUMSCOPE_REQUESTS": "0",
     "QUORUMSCOPE_NEW_ROOMS": "0",
     "QUORUMSCOPE_MEGABYTES_STORED": "0",
 }
@@ -88,8 +86,8 @@ class Server:
 
     @property
     def complaints(self) -> str:
-        """The errors without the usual messages about starting and stopping."""
-        return "".join(line for line in self._errors if not re.match(r"\S+Z info ", line))
+        """The errors without the messages about starting and stopping. Stalls depend on the machine's speed."""
+        return "".join(line for line in self._errors if not re.match(r"\S+Z (info|warning stalled) ", line))
 
     def wait_for_log(self, word: str) -> None:
         """Wait for this text in the log since the last start."""

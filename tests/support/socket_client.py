@@ -1,6 +1,5 @@
 """Flask-SocketIO's test client, for tests that step into the server while it answers."""
 
-from collections import Counter
 from functools import partial
 from typing import Any
 from wsgiref.types import WSGIEnvironment
@@ -21,7 +20,7 @@ def socket_client(site: Site) -> SocketIOTestClient:
         session: Any = engineio.socket.Socket(server.eio, eio_sid)
         session.send = partial(server._send_eio_packet, eio_sid)
         server.eio.sockets[eio_sid] = session
-        environ[CONNECTION] = TcpConnection(None, site.memory, "", Counter())
+        environ[CONNECTION] = TcpConnection(None, site.memory, "", site.processor)
         server.eio.handlers["connect"](eio_sid, environ)
 
     server._handle_eio_connect = connect

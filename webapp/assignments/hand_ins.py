@@ -4,6 +4,7 @@ A student sends a *proof*, which the server judges. After a merge, ``access.acto
 ``access.author`` is the student whose token was used.
 """
 
+import hashlib
 import hmac
 import secrets
 from collections.abc import Callable
@@ -30,6 +31,7 @@ from webapp.course.on_call import STREAK, Lines, TicketView, WorkTicket
 from webapp.lessons.puzzle import puzzle_of
 from webapp.lessons.solutions import as_proof
 from webapp.server.jobs import Answer, Job
+from webapp.server.locks import LocksByKey
 
 # In characters.
 LOG_MAX = 100_000
@@ -42,6 +44,10 @@ RECEIPT_LENGTH = 8
 
 # How many tickets a student gets in an assignment. More would help guessers, and fewer would punish slips.
 TICKETS_MAX = 9
+
+
+# How many posed questions stay in memory. Each takes a few kilobytes.
+QUESTIONS_KEPT = 200
 
 
 class _Proof(Struct, frozen=True, forbid_unknown_fields=True, tag_field="type"):
@@ -95,6 +101,11 @@ class HandIns:
     run: Callable[[Job], Answer]
     secret: bytes
 
+    def __post_init__(self) -> None:
+        # By the digest of their job, the least recently used first.
+        self._questions: dict[bytes, Answer] = {}
+        self._posing = LocksByKey()
+
     def item(self, access: Access, chapter: str, key: str) -> Item:
         """Return an item of an assignment. Raises Refused("not_assigned")."""
         items = self.classes.state(access.class_id).coursework.assigned(chapter)
@@ -121,7 +132,18 @@ class HandIns:
             seed = earlier[0].seed
         else:
             seed = self._seed(access, chapter, key, length=4)
-        return self.run(PoseQuestion(item, seed)), seed
+        # A question about a sandbox is the same for everyone, and can take seconds to work out.
+        job = PoseQuestion(item, seed if item.operation is None else 0)
+        return self._posed(job), seed
+
+    def _posed(self, job: PoseQuestion) -> Answer:
+        digest = hashlib.sha256(job.encode()).digest()
+        with self._posing[digest]:
+            question = self._questions.pop(digest, None) or self.run(job)
+            self._questions[digest] = question
+        if len(self._questions) > QUESTIONS_KEPT:
+            del self._questions[next(iter(self._questions))]
+        return question
 
     def _seed(self, access: Access, chapter: str, key: str, length: int) -> int:
         """Return a student's secret seed for an item. Its ``length`` is in bytes."""

@@ -32,8 +32,6 @@ from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
 from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
-from webapp.server.jobs import Answer, Job
-from webapp.server.limits.scheduling import visitor
 from webapp.server.pieces import lazy
 from webapp.server.requests import register_status
 from webapp.server.site import Site, arguments, body, site
@@ -56,11 +54,7 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
 
 @feature.setup
 def _set_up(site: Site) -> None:
-    def run(job: Job) -> Answer:
-        """Only students can start these jobs. They have their own processes, so that no one else can delay them."""
-        return site.reserved_pool.result(lambda: job, visitor.get(), is_short=True)
-
-    site.add(HandIns(site[Classes], run, site.secret("questions")))
+    site.add(HandIns(site[Classes], site[Classes].run_job, site.secret("questions")))
 
 
 # Students

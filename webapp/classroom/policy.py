@@ -1,5 +1,6 @@
 """The site's policy: each class is a realm, and the table in ``permissions`` says who may do what in it."""
 
+from collections.abc import Callable
 from contextlib import suppress
 
 from flask import url_for
@@ -7,7 +8,9 @@ from msgspec import Struct
 
 from engine.model.commands import OperationCommand, Traffic
 from engine.model.outcomes import Refused
+from webapp.classroom.model.commands import TOKEN_MAX
 from webapp.classroom.people.access import Access
+from webapp.classroom.people.cookies import priority_cookie
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, InClass
 from webapp.classroom.sockets import ClassSockets
@@ -75,7 +78,17 @@ class ClassPolicy:
         return url_for("classroom.attend", class_id=realm)
 
     def principal(self, token: object) -> str:
-        return self._site[Classes].tokens.principal(token)
+        return self._principal(self._site[Classes].tokens.read, str(token))
+
+    def principal_of_cookies(self, header: str) -> str:
+        cookie = priority_cookie(header)
+        return self._principal(self._site[Classes].tokens.read_priority, cookie) if cookie else ""
+
+    def _principal(self, read: Callable[[str], Access], signed: str) -> str:
+        try:
+            return self._site[Classes].principal(read(signed[:TOKEN_MAX]))
+        except Refused:
+            return ""
 
 
 def request_access(classes: Classes, token: str) -> Access:

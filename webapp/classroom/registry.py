@@ -8,8 +8,6 @@ Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, ``_
 """
 
 import logging
-import statistics
-import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -68,11 +66,6 @@ TEACHING_BYTES = 3_000_000
 
 # A class that no one is in becomes evictable this long after a request has used it.
 IN_USE_S = 5
-# The classes of a network can always have this part of its share of memory, whatever else it holds.
-SHARE_MIN = 0.2
-# A whole term needs less memory than this.
-BYTES_PER_STUDENT = 100_000
-BYTES_PER_EVENT = 1_000
 
 # How long an export or an erasure waits for the one before it.
 SCAN_WAIT_S = 20
@@ -127,8 +120,6 @@ class Classes:
         self._creating: set[str] = set()
         self._preloading = LocksByKey()
         self._scanning = LocksByKey()
-        # However much long work there is, a hand-in waits for one step of it.
-        self._stepping = threading.Lock()
         self.live_classes = LiveClasses(
             self.rooms,
             lambda class_id: self._own(class_id).state,
@@ -206,6 +197,15 @@ class Classes:
         access = self.tokens.read(token)
         return current(access, self.preload(access.class_id).state)
 
+    def principal(self, access: Access) -> str:
+        """Return whose allowance an access uses, or "" if it has ended. This loads no class, and never waits."""
+        if classroom := self.loaded.get(access.class_id):
+            try:
+                current(access, classroom.state)
+            except Refused:
+                return ""
+        return access.principal
+
     # Load and unload
 
     @contextmanager
@@ -217,10 +217,9 @@ class Classes:
     @contextmanager
     def step(self) -> Iterator["SqlClassStore"]:
         """Use the store for one short step of long work, and then let others run. Call it without the lock."""
-        with self._stepping:
-            with self.storage() as store:
-                yield store
-            self.time_slice()
+        with self.storage() as store:
+            yield store
+        self.time_slice()
 
     @contextmanager
     def scanning(self, class_id: str) -> Iterator[None]:
@@ -301,8 +300,7 @@ class Classes:
         classroom.idle_since_s = now_s
         classroom.reservation.keep()
         self._count_growth(classroom)
-        is_complete = class_id in self._cached and classroom.state.seq >= length
-        return classroom if is_complete else None
+        return classroom if classroom.state.seq >= length else None
 
     def _uncache(self, class_id: str) -> None:
         if classroom := self._cached.pop(class_id, None):
@@ -313,28 +311,11 @@ class Classes:
         return [classroom for class_id, classroom in classrooms.items() if class_id not in self._creating]
 
     def _count_growth(self, classroom: Classroom) -> None:
-        """Count a class's memory. If its network has too much, unload the classes that need the most per event.
-
-        A class that's really taught has many small events, so a stranger's large ones go first. Needs the lock.
-        """
+        """Count a class's memory as in use. Needs the lock."""
         reservation = classroom.reservation
-        reservation.move(reservation.network, reservation.network if _is_mostly_work(classroom) else "")
-        if reservation.size == classroom.memory_bytes:
-            return
-        reservation.record(classroom.memory_bytes)
-        memory = self.rooms.quotas.memory
-        bytes_min = SHARE_MIN * memory.full_share
-        while not reservation.fits(reservation.size):
-            neighbors = [other for other in self._in_memory() if other.reservation.network == reservation.network]
-            in_use = [other for other in neighbors if other.reservation.counts_for_network]
-            # However large a class is, there has to be a way to open it.
-            is_almost_alone = memory.in_use(reservation.network) - reservation.size <= bytes_min
-            if is_almost_alone or sum(other.reservation.size for other in in_use) <= bytes_min:
-                return
-            # Unloading a small class would gain little.
-            average_bytes = statistics.mean(other.reservation.size for other in in_use)
-            large = [other for other in in_use if other.reservation.size >= average_bytes / 2]
-            self._unload(max(large, key=_bytes_per_event))
+        reservation.move(reservation.network, classroom.row.id)
+        if reservation.size != classroom.memory_bytes:
+            reservation.record(classroom.memory_bytes)
 
     def _unload(self, classroom: Classroom) -> None:
         self._uncache(classroom.row.id)
@@ -348,7 +329,6 @@ class Classes:
             reservation = classroom.reservation
             if reservation.is_evicted:
                 self._unload(classroom)
-            # One before it may have taken its memory.
             if reservation.size == 0 or not reservation.is_in_use:
                 continue
             is_idle = classroom.is_unused and classroom.idle_since_s < wall_s - IN_USE_S
@@ -594,17 +574,6 @@ class Classes:
                 check(access, classroom.state)
             except Refused as refused:
                 self.on_access_ended(sid, access, refused)
-
-
-def _bytes_per_event(classroom: Classroom) -> float:
-    """Return its memory for each event of its whole log, even if that's still being read."""
-    return classroom.memory_bytes / max(1, classroom.stored_seq, classroom.state.seq)
-
-
-def _is_mostly_work(classroom: Classroom) -> bool:
-    """Return True if the students' work explains a class's size. Then it uses their allowance."""
-    is_explained = classroom.memory_bytes <= BYTES_PER_STUDENT * len(classroom.state.people.members)
-    return is_explained and _bytes_per_event(classroom) <= BYTES_PER_EVENT
 
 
 def _saves_chapter(event: Event) -> bool:

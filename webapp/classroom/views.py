@@ -3,10 +3,8 @@
 Pages don't check access, because only scripts have the access token. Requests need it (``Authorization: Bearer``).
 """
 
-import threading
-import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from functools import partial
 from io import BytesIO
 from itertools import islice
@@ -76,7 +74,7 @@ from webapp.server.http.security import shared_address
 from webapp.server.jobs import Answer, Job
 from webapp.server.limits.rates import Counters, RateLimit, network
 from webapp.server.limits.retention import DAY_MS, RetentionRule, wall_ms
-from webapp.server.limits.scheduling import visitor
+from webapp.server.limits.usage import visitor
 from webapp.server.pieces import lazy
 from webapp.server.requests import Done, ErrorAnswer, http_status, rejected
 from webapp.server.site import Site, arguments, bearer_token, body, site
@@ -91,12 +89,6 @@ feature = Feature("classroom", requests=CLASS_REQUESTS)
 
 # Show at most this much of a code in the URL, which can contain anything.
 CODE_SHOWN_MAX = 12
-
-# If an address sends many join codes that don't work, each answer takes longer. Bots then wait, instead of keeping the
-# server busy.
-PROMPT_REFUSALS = 30
-REFUSAL_MAX_S = 8.0
-JOIN_PAUSE_S = 0.002
 
 # An open door lets in this many students from one network in a day, or since it was opened. That's half of a class.
 JOINS_PER_NETWORK = 500
@@ -160,11 +152,10 @@ class JoinLimits:
         joins: Counts the students of each class by their network.
     """
 
-    def __init__(self, wrong_codes: str, counters: Counters) -> None:
+    def __init__(self, wrong_codes: str, counters: Counters, lock: AbstractContextManager[object]) -> None:
         self._wrong_codes = RateLimit("too_many_guesses", wrong_codes, counters)
-        self._refusals = Counters(counters.clock)
         self.joins = self._codes_in_use = counters
-        self._lock = threading.Lock()
+        self._lock = lock
 
     def note_use(self, address: str, code: str) -> None:
         """Remember for a day that a teacher or a student on this network has the code."""
@@ -177,20 +168,14 @@ class JoinLimits:
 
     @contextmanager
     def attempt(self, address: str) -> Iterator[None]:
-        """Let people join one after another, with pauses for everyone else. So hundreds of bots don't delay a class."""
-        source = network(address)
-        try:
-            with self._lock:
-                try:
-                    yield
-                finally:
-                    time.sleep(JOIN_PAUSE_S)
-        except (Refused, MustWait) as error:
-            if isinstance(error, Refused) and http_status(error.code) == 404:
-                self._wrong_codes.count(source)
-            extra_refusals = max(0, self._refusals.incr(source, expiry=60) - PROMPT_REFUSALS)
-            time.sleep(min(REFUSAL_MAX_S, extra_refusals / PROMPT_REFUSALS))
-            raise
+        """Let people try one after another, so that each wrong code counts before the next attempt."""
+        with self._lock:
+            try:
+                yield
+            except Refused as error:
+                if http_status(error.code) == 404:
+                    self._wrong_codes.count(network(address))
+                raise
 
 
 class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
@@ -219,7 +204,9 @@ def _set_up(site: Site) -> None:
     lessons = site[Library]
 
     def run_job(job: Job) -> Answer:
-        return site.pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
+        if isinstance(job, CheckLesson):
+            return site.pool.result(lambda: job, visitor.get())
+        return site.reserved_pool.quick_result(job, visitor.get())
 
     store = site.monitored(SqlClassStore(site.store))
     classes = Classes(
@@ -229,13 +216,13 @@ def _set_up(site: Site) -> None:
         run_job,
         wall_ms,
         settings.unload_after_s,
-        site.time_slice,
+        site.processor.time_slice,
         site.storage.spare_reserve,
     )
     site.add(classes)
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))
-    site.add(JoinLimits(settings.wrong_codes, site.limits.addresses))
+    site.add(JoinLimits(settings.wrong_codes, site.limits.addresses, site.lock))
     site.picked_texts["editor.right"] = ["question.choice.", "question.why."]
     if Accounts in site:
         classes.on_account_removed.append(site[Accounts].store.remove_class)
@@ -637,7 +624,6 @@ def live_item(class_id: str) -> JsonResponse[answers.LiveItem]:
 
 
 @feature.post("/classes/find")
-@costs(Cost.OWN_LIMIT)
 def find() -> JsonResponse[answers.FoundClass]:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
     limits = site()[JoinLimits]
@@ -656,7 +642,6 @@ def _class_with(code: str) -> str:
 
 
 @feature.post("/classes/<class_id>/members")
-@costs(Cost.OWN_LIMIT)
 def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.AwaitingAdmission]:
     """Join the class. If the student has to wait, the error handler ``waiting`` answers instead."""
     limits = site()[JoinLimits]

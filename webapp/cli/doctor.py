@@ -362,6 +362,9 @@ def check_platforms(path: Path | None, store: PlatformStore | None = None) -> It
 
 WITHIN_S = 10
 CLOCK_S_MAX = 60
+# Earlier refusals are only in the log.
+REFUSED_WITHIN_S = 3_600
+
 OPEN_FILES_MIN = 4_096
 
 # Workers have different values of these settings.
@@ -438,7 +441,7 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
 
 
 def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator[Finding]:
-    """Check what the running server says about itself: its version, its settings, and its limit of open files."""
+    """Check what the running server says about itself: its version, its settings, refusals, and its open files."""
     if diagnosis.needs_restart:
         yield problem("The server's files have changed since it started, so some requests may fail. Restart it.")
     elif diagnosis.version != __version__:
@@ -459,6 +462,11 @@ def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator
             "Only the disk's reserve is left, so the server refuses sandboxes, chapters, and new classes. Live classes,"
             " votes, and hand-ins still work. Free some space. For the classes' sizes, run:"
             " quorumscope classes list"
+        )
+    if recent := {code: ago_s for code, ago_s in diagnosis.refused.items() if ago_s < REFUSED_WITHIN_S}:
+        yield problem(
+            f"The server has refused people within the last hour: {', '.join(sorted(recent))}. The last time was"
+            f" {min(recent.values())} s ago. Its log says how often. See /docs/reference/limits/ on your site."
         )
     # -1 means that there is no limit.
     if 0 <= diagnosis.open_files < OPEN_FILES_MIN:

@@ -1,18 +1,19 @@
 """The clock of all rooms. Each tick advances them to the wall-clock time, and publishes what has changed.
 
-A *moment* is everything that happens at one virtual time. A *tenant* is the network whose share of time a room uses.
+A *moment* is everything that happens at one virtual time.
 """
 
 import logging
 import math
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from engine.model.outcomes import Refused
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.registry import Rooms
-from webapp.rooms.room import Room, Tenant
+from webapp.rooms.room import Room
 from webapp.runs.frames import Stall
+from webapp.server.limits.usage import Turns
 from webapp.store.log_store import SeqTaken
 
 # Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
@@ -24,8 +25,8 @@ MOMENT_MAX = 4 * CHANGES_PER_TICK
 # During a tick, publish a frame after this many changes.
 CHANGES_PER_FRAME = 300
 
-# Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
-CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
+# After this long, a tick ends, and requests get their turn. The other rooms wait for the next one.
+TICK_WORK_S = 0.03
 
 # If a network's rooms have no memory left, this many of them can still finish what they do.
 FINISHING_MAX = 3
@@ -42,6 +43,7 @@ class RoomTicker:
 
     _rooms: Rooms
     unload_after_s: float = UNLOAD_AFTER_S
+    _turns: Turns = field(default_factory=Turns)
     _ticks: int = 0
 
     def tick(self) -> None:
@@ -50,25 +52,26 @@ class RoomTicker:
         self._clean_up()
 
     def _advance_all(self) -> None:
-        """Advance each room that's due, until its tenant has had its share. Start with the longest wait."""
+        """Advance the rooms that are due, for as long as a tick may take. Those that miss it catch up later."""
         rooms = self._rooms
-        cost_by_tenant: Counter[Tenant] = Counter()
+        turns = self._turns
         self._ticks += 1
         without_memory = self._without_memory()
         self._free_memory_of_traffic(without_memory)
         starved = self._starved(without_memory)
-        for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
+        began_s = rooms.clock()
+        due = [room for room in rooms.loaded if room.idle_until_s <= began_s]
+        for room in sorted(due, key=lambda room: (turns.rank(room.payer), room.last_tick)):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
-            if room.idle_until_s > wall_s:
-                continue
             if room in starved:
                 self._wait_for_memory(room, wall_s)
-            elif cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
+            elif wall_s - began_s < TICK_WORK_S and turns.comes_first(room.payer):
                 room.last_tick = self._ticks
-                cost_by_tenant[room.tenant] += self._advance(room, wall_s)
-                with rooms.lock:
-                    rooms.count_memory(room)
+                with turns.charging(room.payer, "tick of a room"):
+                    self._advance(room, wall_s)
+                    with rooms.lock:
+                        rooms.count_memory(room)
                 rooms.yield_now()
 
     def _without_memory(self) -> list[Room]:
@@ -151,20 +154,20 @@ class RoomTicker:
         if is_check_due:
             rooms.unload_lost()
 
-    def _advance(self, room: Room, wall_s: float) -> int:
-        """Advance a room in slices, and let other tasks run in between. Return the cost."""
+    def _advance(self, room: Room, wall_s: float) -> None:
+        """Advance a room in slices, and let other tasks run in between."""
         spent = spent_at_last_frame = 0
         while True:
             with self._rooms.lock:
                 if room.is_outdated:
-                    return spent
+                    return
                 try:
                     # Too late for this tick? Then stop at the end of the moment, unless that's very far away.
                     is_late = spent >= CHANGES_PER_TICK
                     cost = room.advance(room.now_us if is_late else room.due_us(wall_s))
                     spent += cost or 0
                     has_arrived = cost is None
-                    is_done = has_arrived or spent >= MOMENT_MAX
+                    is_done = has_arrived or spent >= MOMENT_MAX or not self._turns.comes_first(room.payer)
                     if is_done and is_late:
                         room.anchor(wall_s)  # It runs in slow motion instead of catching up.
                     room.stall = _submit_due(room, wall_s) if has_arrived else None
@@ -174,15 +177,15 @@ class RoomTicker:
                         self._rooms.publish_changes(room)
                     if room.stall:
                         room.idle_until_s = wall_s + RETRY_PAUSE_S
-                        return spent
+                        return
                     if is_done:
                         room.skip()
-                        return spent
+                        return
                 except Exception:
                     # An error in one room must not stop the others. Unload it; its log brings it back.
                     _log.exception("a room failed, and was unloaded")
                     self._rooms.owned.unload([room.row.id])
-                    return spent
+                    return
             self._rooms.yield_now()
 
 

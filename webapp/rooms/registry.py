@@ -452,6 +452,7 @@ class Rooms:
                 room.anchor(self.clock())  # The clock didn't run without viewers.
                 room.principal = self.quotas.principal()
                 room.reservation.move(self.quotas.address(), room.principal)
+                room.payer = msgspec.structs.replace(room.payer, address=self.quotas.address())
             room.viewers += 1
             return joined
 

@@ -5,7 +5,7 @@ import secrets
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from msgspec import structs
 
@@ -20,12 +20,9 @@ from webapp.rooms.summary import Summary
 from webapp.runs.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
 from webapp.runs.frames import Awaited, Frame, Stall
 from webapp.runs.run import Comparison, Run
+from webapp.server.limits.usage import Sender
 from webapp.server.memory import Reservation
 from webapp.store.log_store import Entry, RoomRow
-
-# The account that a room's time counts for: the network that has loaded it, and whether it belongs to a realm. So
-# private sandboxes in a lecture hall can't take anything from the lecture.
-Tenant: TypeAlias = tuple[str, bool]
 
 # Limit for changes per frame in the history of a comparison cluster.
 COMPARISON_CHANGES_MAX = 2_000
@@ -81,6 +78,7 @@ class Room(Loaded):
 
     Attributes:
         principal: The allowance that it uses while it's watched.
+        payer: Who is charged for the time of its ticks.
         saved_us: The time that this process has last saved in the store.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
@@ -97,7 +95,7 @@ class Room(Loaded):
         self.run = run
         self.reservation = reservation
         self.principal = reservation.principal
-        self.tenant: Tenant = reservation.network, row.realm is not None
+        self.payer = Sender(reservation.network, "rooms", principal=row.realm or "")
         self.viewers = 0
         self.idle_since_s = wall_s
         self.needs_owner = not row.is_recording

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.rooms import requests
@@ -10,16 +10,10 @@ from webapp.rooms.answers import Joined
 from webapp.rooms.broadcast import Broadcaster, EncodedEvent, Viewer
 from webapp.rooms.registry import Rooms
 from webapp.runs.frames import Frame
-from webapp.server.limits.scheduling import WAITING_MAX, FairQueue, Sender, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.policy import Policy
 from webapp.server.requests import Done
 from webapp.server.site import Site
-
-# A keyframe is encoded and sent in one piece. So those with more entities than this take turns, and each further
-# entity first leaves others a few times as long as it costs.
-SMALL_KEYFRAME_MAX = 500
-WAIT_PER_ENTITY_S = 0.000_015
 
 
 class RoomSockets(requests.RoomRequests[Viewer]):
@@ -32,7 +26,6 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         self.on_move: Listeners[[Viewer, str, bool]] = Listeners()
         self._policy: Policy[Viewer] = site.policy
         self._site = site
-        self._large_keyframes = FairQueue(places=1, waiting_max=WAITING_MAX)
         self._accepted = site.metrics.counter("requests_accepted", "Accepted Socket.IO requests.")
         site.metrics.gauge("viewers", "Connections that watch a room.", self._count_viewers)
         for request in requests.ROOM_REQUESTS.values():
@@ -42,7 +35,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         rooms.on_lost.append(self._on_lost)
 
     def answer(self, viewer: Viewer, request: Struct) -> requests.RoomAnswer:
-        """Answer a request, with what only a server needs: access checks, limits, and turns for large keyframes."""
+        """Answer a request, with what only a server needs: access checks and limits."""
         # The policy has seen the requests from inside a realm. Others can name one of its rooms, too.
         if viewer.realm is None and isinstance(request, requests.Join | requests.Peek | requests.Copy):
             row = self.rooms.row(request.room)
@@ -52,31 +45,13 @@ class RoomSockets(requests.RoomRequests[Viewer]):
             self.count_created(viewer)
         if isinstance(request, requests.Join):
             viewer.check_shard(request.room)
-            if self.rooms.is_loaded(request.room) or not self.rooms.row(request.room).is_recording:
-                self._wait_for_keyframe(request.room)
-        if isinstance(request, requests.Resync) and viewer.room is not None:
-            self._wait_for_keyframe(viewer.room)
         answer = super().answer(viewer, request)
-        # Only afterward, because a peek must not take a room from another process.
-        if isinstance(request, requests.Peek) and self.rooms.is_loaded(request.room):
-            self._wait_for_keyframe(request.room)
         if isinstance(request, requests.SendCommand):
             self._accepted.inc()
         return answer
 
     def count_created(self, viewer: Viewer) -> None:
         self._site.limits.count_created(viewer.address, viewer.realm)
-
-    def _wait_for_keyframe(self, room: str) -> None:
-        """Load a room, and wait until the server has time to send its keyframe. Raises Refused."""
-        entities = sum(cluster.simulation.counts()["entities"] for cluster in self.rooms.current_run(room).clusters)
-        if entities <= SMALL_KEYFRAME_MAX:
-            return
-        turn = self._large_keyframes.wait(structs.replace(visitor.get() or Sender(), group=room))
-        try:
-            self._site.socketio.sleep((entities - SMALL_KEYFRAME_MAX) * WAIT_PER_ENTITY_S)
-        finally:
-            self._large_keyframes.end(turn)
 
     def send(self, rooms: list[str], event: str, value: Struct) -> None:
         message = EncodedEvent(event, value)

@@ -33,7 +33,7 @@ from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import SERVERLESS, page
 from webapp.server.limits.retention import RetentionRule
-from webapp.server.limits.scheduling import visitor_address, visitor_principal
+from webapp.server.limits.usage import visitor_address, visitor_principal
 from webapp.server.site import Site, arguments, site
 from webapp.settings import ServerSettings
 from webapp.store.sql_store import SqlLogStore
@@ -56,7 +56,7 @@ def _set_up(site: Site) -> None:
         publish=feeds.publish,
         clock=time.monotonic,
         yield_control=site.long_work.yield_control,
-        yield_now=site.time_slice.yield_now,
+        yield_now=site.processor.urgent_time_slice,
         quotas=Quotas(site.long_work.turn, visitor_address, visitor_principal, site.memory, site.socketio.sleep),
         lock=site.lock,
         admit_storage=site.storage.admit_to_room,
@@ -64,7 +64,7 @@ def _set_up(site: Site) -> None:
     site.add(rooms)
     site.add(RoomSockets(site, rooms, feeds))
 
-    ticker = RoomTicker(rooms, settings.unload_after_s)
+    ticker = RoomTicker(rooms, settings.unload_after_s, site.processor)
     site.ticks.append(ticker.tick)
     site.closing.callback(rooms.close)
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))

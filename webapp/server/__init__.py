@@ -1,7 +1,7 @@
 """What serves the features: pages, sockets, jobs, limits, and monitoring. It knows none of the features.
 
 ``feature`` says what they can register. ``endpoints``, ``listeners``, ``locks``, ``memory``, ``policy``, ``requests``,
-``jobs``, and ``jobs.plugins`` also run in a browser.
+``limits.usage``, ``jobs``, and ``jobs.plugins`` also run in a browser.
 """
 
 # The URL of Socket.IO, and those for monitoring, which has no rate limit and may not know the site's address.

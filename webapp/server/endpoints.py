@@ -49,7 +49,6 @@ class Cost(Flag):
 
     CREATES = auto()  # It stores something new, such as a room.
     LONG = auto()  # It can keep the server's own process busy, so visitors take turns.
-    OWN_LIMIT = auto()  # Its feature limits it, so it doesn't count as a request of the address.
 
 
 def costs(cost: Cost) -> Callable[[F], F]:

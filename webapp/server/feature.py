@@ -22,7 +22,7 @@ from webapp.server.http.request_limits import limit_requests
 from webapp.server.http.security import guard_all, guard_pages
 from webapp.server.http.static_files import StaticCache, assets, serve_assets
 from webapp.server.jobs import Answer
-from webapp.server.limits.scheduling import visitor
+from webapp.server.limits.usage import visitor
 from webapp.server.policy import Policy
 from webapp.server.requests import SocketRequest
 from webapp.server.site import C, Site, bearer_token, site
@@ -96,7 +96,8 @@ class Application(Flask):
         languages = Languages(TRANSLATIONS, settings.translations)
         add_languages(self, languages)
         self.extensions["site"] = self.site = Site(self, policy, connection, settings, async_mode, assets.page_version)
-        guarded = StaticCache(guard_all(self, limit_requests(self, self.site), settings), assets)
+        limit_requests(self, self.site)
+        guarded = StaticCache(guard_all(self, self.wsgi_app, settings), assets)
         self._entrance = languages.route(guarded, excluded=(*MONITORING, DOCTOR, SOCKETS.rstrip("/")))
         self.register_error_handler(HTTPException, responses.failed_page)
         self.register_error_handler(Refused, responses.refused_page)

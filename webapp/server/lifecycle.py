@@ -70,14 +70,16 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     system.return_large_blocks()
 
     signals = _receive_signals()
-    connections = Connections(settings, min(CONNECTIONS_MAX, open_files_max) - OTHER_FILES, site.memory)
+    connections_max = min(CONNECTIONS_MAX, open_files_max) - OTHER_FILES
+    connections = Connections(connections_max, settings.request_timeout_s, site.memory, site.processor)
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
-    requests = RequestTracker(app, connections, settings.proxies, site.sockets.principal_of)
+    requests = RequestTracker(app, connections, settings.proxies, site.sockets.principal_of, site.metrics)
     stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)
     host, port = listener.getsockname()[:2]
     announce(f"{local_origin(host, port)}{settings.path}/")
     logs.emit(_log, "started", port=port, **logs.changed_settings(settings))
     site.socketio.start_background_task(_report_forever, site.socketio.sleep)
+    site.processor.meter.start()
     while not signals:
         site.socketio.sleep(CHECK_EVERY_S)
     _stop(site, stop_accepting, requests)

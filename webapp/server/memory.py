@@ -5,11 +5,8 @@ connection, an unread answer, or a room that its log can bring back. If a networ
 things go. Only if that isn't enough, something new is refused.
 
 Strangers must not push out a class at the same address. So each *principal*, the person whom an access token
-identifies, has an allowance, as with the rate limits.
-
-Allowances make the network's share smaller, and can go a little beyond it. They can't go further, because anyone
-can create a class and make up its students. Only the work of classes comes on top, with its own limits: a real lecture
-hall needs more for that than the whole share.
+identifies, has an allowance, which isn't part of any network's share. A class's students have a limit together, and so
+do its teachers, because anyone who has the join code can make up students.
 """
 
 import gc
@@ -17,7 +14,6 @@ import math
 import time
 from collections import Counter, OrderedDict
 from collections.abc import Callable
-from typing import TypeAlias
 
 from msgspec import Struct, field
 
@@ -27,17 +23,13 @@ from engine.model.outcomes import Refused
 # the work of the moment, and for the allocator's gaps. With those, a network can add up to a quarter of the limit.
 COUNTED = 0.8
 SHARE = 0.14
-SHARE_WITH_ALLOWANCES = 0.18
-FOR_CLASS_ROOMS = 0.22
 
 # Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
 # from. The second is for memory that was evicted or released, but isn't free yet.
 EVICTABLE_MIN = 0.08
 NOT_YET_FREE = 0.12
-# What a network can still have while the server is full, or while allowances have taken its share.
+# What a network can still have while the server is full. The same goes for a class while classes fill it.
 SHARE_IF_FULL = 0.25
-# How far the reserves of all groups can go above a ceiling.
-FOR_RESERVES = 0.18
 # What idle rooms may keep when another room grows. Python keeps the memory of an evicted room for other small objects,
 # so the buffers of new sockets come on top of it.
 IDLE_ROOMS_MAX = 0.6
@@ -61,35 +53,33 @@ class Purpose(Struct, frozen=True, eq=False):
         ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each principal has for this.
-        reserve: How many bytes each group of principals can have in use, even if others have taken the allowances.
+        of_group: The part of the server's limit that the allowances of a group, such as a class's students, can take.
         leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
         has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
 
     ceiling: float
-    allowance: int = 0
-    reserve: int = 0
+    allowance: float = 0
+    of_group: float = 0.0
     leaves_garbage: bool = True
     has_cycles: bool = True
     is_transfer: bool = False
 
 
 ROOM = Purpose(0.74)
-# These never use the share. Their ceiling is a part of FOR_CLASS_ROOMS, and only applies above a principal's allowance.
+# These never use the share. Their ceiling is a part of their group's limit, and only applies above an allowance.
 # A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
-CLASS_ROOM = Purpose(0.5, allowance=3_000_000, reserve=3_000_000, has_cycles=False)
-# The classes of a network that many students work in share one allowance. It's enough for the largest term.
-CLASS = Purpose(0.74, allowance=70_000_000)
-SOCKET = Purpose(0.8, allowance=200_000)
-UNREAD_PACKETS = Purpose(0.9, allowance=200_000, leaves_garbage=False)
-LONG_WORK = Purpose(0.85, leaves_garbage=False)
-BODY = Purpose(0.9, allowance=500_000, reserve=200_000, is_transfer=True)
-MESSAGE = Purpose(0.9, allowance=200_000, leaves_garbage=False, is_transfer=True)
-REQUEST = Purpose(0.9, allowance=300_000, reserve=120_000, leaves_garbage=False, is_transfer=True)
-
-# A network, and whether this is about the allowances of its principals.
-_AccountKey: TypeAlias = tuple[str, bool]
+CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22, has_cycles=False)
+# A class's own state refuses no hand-in, so it has no limit here. Its principal is the class.
+CLASS = Purpose(0.74, allowance=math.inf, of_group=math.inf)
+# Enough for seven tabs, and for the largest class.
+SOCKET = Purpose(0.8, allowance=500_000, of_group=0.25)
+UNREAD_PACKETS = Purpose(0.9, allowance=4_000_000, of_group=0.1, leaves_garbage=False)
+LONG_WORK = Purpose(0.85, allowance=20_000_000, of_group=0.1, leaves_garbage=False)
+BODY = Purpose(0.9, allowance=10_000_000, of_group=0.05, is_transfer=True)
+MESSAGE = Purpose(0.9, allowance=200_000, of_group=0.05, leaves_garbage=False, is_transfer=True)
+REQUEST = Purpose(0.9, allowance=500_000, of_group=0.15, leaves_garbage=False, is_transfer=True)
 
 
 class _MemoryAccount(Struct):
@@ -116,9 +106,10 @@ class Memory:
         self._limit = megabytes * 1_000_000 or math.inf
         self._held_max = COUNTED * self._limit
         self.full_share = SHARE * self._limit
-        self._accounts: dict[_AccountKey, _MemoryAccount] = {}
-        # By principal, by group, and by network.
+        self._accounts: dict[str, _MemoryAccount] = {}
+        # By principal, and by group.
         self._allowances_used: Counter[tuple[str, Purpose]] = Counter()
+        self._in_allowances = 0
         self._in_use = 0
         self._evictable = 0
         self._garbage: Counter[str] = Counter()
@@ -132,74 +123,70 @@ class Memory:
 
     def share(self, network: str) -> float:
         """Return how many bytes a network can have now, outside of allowances."""
-        share_min = SHARE_IF_FULL * self.full_share
-        return share_min if self.is_full else max(share_min, self.full_share - self._in_allowances(network))
+        return self.full_share * (SHARE_IF_FULL if self.is_full else 1)
 
     def in_use(self, network: str) -> int:
         """Return the bytes that count for a network, and can't be evicted."""
-        return self._account((network, False)).in_use
+        return self._account(network).in_use
 
-    def _account(self, key: _AccountKey) -> _MemoryAccount:
-        return self._accounts.get(key) or _MemoryAccount()
+    def _account(self, network: str) -> _MemoryAccount:
+        return self._accounts.get(network) or _MemoryAccount()
 
-    def _in_allowances(self, network: str) -> int:
-        on_top = self._allowances_used[network, CLASS] + self._allowances_used[network, CLASS_ROOM]
-        return self._account((network, True)).in_use - on_top
-
-    def _fits_allowance(self, reservation: "Reservation", size: int, *, is_in_use: bool, margin: float = 0.0) -> bool:
+    def _fits_allowance(self, reservation: "Reservation", size: int, margin: float = 0.0) -> bool:
         if not reservation.principal or not reservation.purpose.allowance:
             return False
-        network = reservation.network
         purpose = reservation.purpose
         growth = size - reservation.size if reservation.uses_allowance else size
         is_within_own = self._allowances_used[reservation.principal, purpose] + growth <= purpose.allowance
-        if self.is_full and self._account((network, True)).in_use > self.full_share:
+        if not is_within_own and purpose is not CLASS_ROOM:
             return False
-        if is_in_use and self._allowances_used[reservation.group, purpose] + growth <= purpose.reserve:
-            margin -= FOR_RESERVES
-        if purpose is CLASS_ROOM:
-            ceiling = 1 if is_within_own else purpose.ceiling
-            all_rooms = self._allowances_used[network, purpose] + growth
-            return all_rooms <= (ceiling - margin) * FOR_CLASS_ROOMS * self._limit
-        if purpose is CLASS or not is_within_own:
-            return is_within_own
-        in_use = self.in_use(network) + self._in_allowances(network)
-        others = in_use - reservation.size if reservation.is_in_use else in_use
-        return others + size <= (purpose.ceiling - margin) * SHARE_WITH_ALLOWANCES * self._limit
+        ceiling = 1 if is_within_own else purpose.ceiling
+        if self._in_allowances > self._held_max:
+            ceiling *= SHARE_IF_FULL
+        of_group = self._allowances_used[reservation.group, purpose] + growth
+        return of_group <= (ceiling - margin) * purpose.of_group * self._limit
 
     def _book(self, reservation: "Reservation", sign: int) -> None:
         """Add a reservation to all totals (1), or take it out (-1)."""
         change = sign * reservation.size
         if change == 0:
             return
-        key = reservation.network, reservation.uses_allowance
-        account = self._accounts[key] = self._account(key)
-        account.held += change
         self.held += change
         if reservation.is_in_use:
-            account.in_use += change
             self._in_use += change
+        if reservation.uses_allowance:
+            self._book_allowance(reservation, change)
+        else:
+            self._book_share(reservation, change)
+
+    def _book_allowance(self, reservation: "Reservation", change: int) -> None:
+        self._in_allowances += change
+        for name in {reservation.principal, reservation.group}:
+            allowance = name, reservation.purpose
+            self._allowances_used[allowance] += change
+            if self._allowances_used[allowance] == 0:
+                del self._allowances_used[allowance]
+
+    def _book_share(self, reservation: "Reservation", change: int) -> None:
+        account = self._accounts[reservation.network] = self._account(reservation.network)
+        account.held += change
+        if reservation.is_in_use:
+            account.in_use += change
         elif not reservation.is_evicted:
             account.evictable += change
             self._evictable += change
             if reservation.purpose is ROOM:
                 account.idle_rooms += change
-            if sign > 0:
+            if change > 0:
                 account.oldest_first[reservation] = None
             else:
                 del account.oldest_first[reservation]
         if account.held == 0:
-            del self._accounts[key]
-        if reservation.uses_allowance:
-            for name in {reservation.principal, reservation.group, reservation.network}:
-                allowance = name, reservation.purpose
-                self._allowances_used[allowance] += change
-                if self._allowances_used[allowance] == 0:
-                    del self._allowances_used[allowance]
+            del self._accounts[reservation.network]
 
     def _evict_for(self, newcomer: "Reservation") -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
-        account = self._account((newcomer.network, False))
+        account = self._account(newcomer.network)
         while newcomer.purpose is ROOM and account.idle_rooms > IDLE_ROOMS_MAX * self.full_share:
             if not _evict_oldest(account, newcomer, only=ROOM):
                 break
@@ -218,16 +205,16 @@ class Memory:
             self._all_garbage += size
             self._garbage_has_cycles |= purpose.has_cycles
 
-    def _spare_bytes(self, network: str) -> float:
+    def spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
-        account = self._account((network, False))
+        account = self._account(network)
         bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self.full_share
         return bytes_max - account.held - self._garbage[network]
 
     def _collect_garbage_of(self, network: str) -> None:
         """Collect garbage if this network's is in the way, or if all of them together have left much."""
         is_worth_it = self._garbage[network] > NOT_YET_FREE * self.full_share / 2
-        is_needed = (is_worth_it and self._spare_bytes(network) < 0) or self._all_garbage > self.full_share
+        is_needed = (is_worth_it and self.spare_bytes(network) < 0) or self._all_garbage > self.full_share
         if not is_needed or time.monotonic() < self._next_collection_s:
             return
         began_s = time.process_time()
@@ -273,7 +260,7 @@ class Reservation:
 
     @property
     def group(self) -> str:
-        """The name of its reserve. For example, the students of a class share one."""
+        """The name of the limit that its allowance shares with others, such as the students of a class."""
         return self.principal.partition("/")[0]
 
     @property
@@ -293,7 +280,7 @@ class Reservation:
     def fits(self, size: int, margin: float = 0.0) -> bool:
         """Return True if this many bytes can be in use, and a ``margin`` of the share is still left for others."""
         memory = self._memory
-        if size <= TINY_BYTES or memory._fits_allowance(self, size, is_in_use=True, margin=margin):
+        if size <= TINY_BYTES or memory._fits_allowance(self, size, margin):
             return True
         if self._needs_allowance:
             return False
@@ -309,13 +296,13 @@ class Reservation:
             Refused: memory_full. The reservation stays as it was.
         """
         memory = self._memory
-        if size > TINY_BYTES and not memory._fits_allowance(self, size, is_in_use=on_evict is None):
+        if size > TINY_BYTES and not memory._fits_allowance(self, size):
             is_large = size > SMALL_BYTES
             fits = size <= memory.share(self.network) if on_evict else self.fits(size)
             if not fits or (is_large and self.purpose.is_transfer and memory.is_full):
                 raise memory_full()
             memory._collect_garbage_of(self.network)
-            if is_large and size > self.size and memory._spare_bytes(self.network) < 0:
+            if is_large and size > self.size and memory.spare_bytes(self.network) < 0:
                 raise memory_full()
         self.record(size, on_evict)
 
@@ -366,7 +353,7 @@ class Reservation:
 
     def _update(self, size: int, on_evict: Callable[[], object] | None) -> None:
         memory = self._memory
-        uses_allowance = self._needs_allowance or memory._fits_allowance(self, size, is_in_use=on_evict is None)
+        uses_allowance = self._needs_allowance or memory._fits_allowance(self, size)
         memory._book(self, -1)
         self.size = size
         self._on_evict = on_evict

@@ -35,7 +35,7 @@ SECRET = "class tokens"
 PREFIX = "quorumscope_"
 
 # Refusals because of a limit that visitors share, in addition to those with the status 429.
-LIMITS = frozenset({"busy", "disk_low"})
+LIMITS = frozenset({"busy", "disk_low", "memory_full"})
 
 # These are logged, as those for limits are: a limit may be too low, or a proxy configured incorrectly.
 LOGGED = frozenset({"cross_site", "other_host", "unknown_host"})
@@ -101,6 +101,7 @@ class Diagnosis(Struct):
         settings: The settings that differ from their defaults, without secrets.
         is_disk_low: Whether only the disk's reserve is left.
         needs_restart: Whether its files have been replaced. Versions before 4.0 don't say.
+        refused: How many seconds ago each limit has last refused someone, by error code.
     """
 
     version: str
@@ -110,6 +111,7 @@ class Diagnosis(Struct):
     settings: dict[str, str]
     is_disk_low: bool = False
     needs_restart: bool = False
+    refused: dict[str, int] = {}
 
 
 def doctor_signer(secret: bytes) -> TimestampSigner:
@@ -131,6 +133,7 @@ class Metrics:
         self._refused = self.counter("requests_refused", "Refused requests, by error code.", "code")
         self._limited = self.counter("limits_hit", "Requests over a limit, by error code.", "code")
         self._refusal_log = Throttled(_log, "refused")
+        self._limited_s: dict[str, float] = {}
 
     def gauge(self, name: str, meaning: str, measure: Callable[[], float]) -> None:
         prometheus.Gauge(PREFIX + name, meaning, registry=self.registry).set_function(measure)
@@ -145,8 +148,13 @@ class Metrics:
         self._refused.labels(code).inc()
         if is_limit(code):
             self._limited.labels(code).inc()
+            self._limited_s[code] = time.monotonic()
         if is_limit(code) or code in LOGGED:
             self._refusal_log.count(code)
+
+    def limits_hit(self) -> dict[str, int]:
+        """Return how many seconds ago each limit has last refused someone."""
+        return {code: int(time.monotonic() - at_s) for code, at_s in self._limited_s.items()}
 
 
 def is_limit(code: str) -> bool:

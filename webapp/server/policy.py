@@ -1,4 +1,4 @@
-"""The rules for who may do what, and whose rate limit counts. ``webapp.app`` chooses the site's policy.
+"""The rules for who may do what, and whose work goes first. ``webapp.app`` chooses the site's policy.
 
 Rooms and connections can belong to a *realm*. The policy is only asked about realms and access tokens. All other rooms
 are open to anyone who knows their ID.
@@ -37,7 +37,11 @@ class Policy(Protocol[C_contra]):
         return None
 
     def principal(self, token: object) -> str:
-        """Return who has an access token, and so their own rate limit. Return "" if the token is invalid."""
+        """Return who has an access token, as "realm role/person". Return "" if the token is invalid."""
+        return ""
+
+    def principal_of_cookies(self, header: str) -> str:
+        """Return the same for a Cookie header. Browsers send no token with a page, its files, or a new socket."""
         return ""
 
 

@@ -29,8 +29,7 @@ def http_status(code: str) -> int:
 
 register_status(403, "cross_site")
 register_status(404, "unknown_node")
-register_status(429, "too_fast", "too_fast_together", "too_much", "too_much_stored", "class_stored_too_much")
-register_status(429, "too_many_connections", "too_many_requests", "too_many_rooms")
+register_status(429, "too_fast", "too_much", "too_much_stored", "class_stored_too_much", "too_many_rooms")
 register_status(500, "internal")
 register_status(503, "restart_needed")
 register_status(503, "not_stored", "disk_full", "disk_low", "busy", "memory_full", "took_too_long", "too_much_memory")

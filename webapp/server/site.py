@@ -13,11 +13,12 @@ from engine.model.outcomes import Refused
 from webapp import system
 from webapp.server import CONNECTION
 from webapp.server.endpoints import Parts, parse_json, parse_query
-from webapp.server.jobs.pool import RESERVED_WAITING_MAX, JobLimits, Pool
+from webapp.server.jobs.pool import JobLimits, Pool
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.retention import Retention
-from webapp.server.limits.scheduling import FairLock, LongWork, TimeSlice
+from webapp.server.limits.scheduling import HALF_LIFE_S, WAITING_MAX, FairLock, LongWork
 from webapp.server.limits.storage import StorageLimits
+from webapp.server.limits.usage import SERVER, Usage
 from webapp.server.memory import Memory
 from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.policy import Policy
@@ -66,7 +67,7 @@ class Site(Parts):
         picked_texts: The prefixes of the codes of sentences that the server picks. A page gets these texts if its
             script spells out a code that starts with their key.
         texts: The pages' texts by the codes that they spell out and by language, once they're encoded.
-        reserved_pool: For short jobs with a deadline. Never let a request without an access token use it.
+        reserved_pool: For the jobs of classes, with ``quick_result``. Never let a stranger's request use it.
         public_pages: The paths that search engines may list, without the first slash. All other pages are ``noindex``.
         unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
         moved: The paths that no longer have a page, and where they redirect to, both without the first slash.
@@ -88,22 +89,23 @@ class Site(Parts):
         self.policy: Policy[Any] = policy(self)
         self.metrics = Metrics()
         self.store = SqlLogStore(open_upgraded(settings))
+        usage = Usage(HALF_LIFE_S)
         # Only one thread at a time may use the database.
-        self.lock = FairLock()
+        self.lock = FairLock(usage)
         self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
         self.memory = Memory(settings.memory_mb, system.trim_heap)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(
-            app, async_mode, self.policy, connection, self.limits, self.metrics, settings.worker, page_version
+            app, async_mode, self.policy, connection, self.limits, usage, self.metrics, settings.worker, page_version
         )
         self.socketio = self.sockets.socketio
-        self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
-        self.long_work = LongWork(self.time_slice, memory=self.memory)
+        self.processor = self.sockets.processor
+        self.long_work = LongWork(usage, self.processor.time_slice, memory=self.memory)
         self.pool = Pool()
         # With a lower priority, these jobs would take ten times as long whenever they share a core with long work.
-        self.reserved_pool = Pool(children=1, waiting_max=RESERVED_WAITING_MAX, limits=JobLimits(niceness=0))
+        self.reserved_pool = Pool(children=1, waiting_max=WAITING_MAX, limits=JobLimits(niceness=0))
         self.health = Health(self._check_store, time.monotonic)
         self.doctor = doctor_signer(self.secret(SECRET))
         self.retention = Retention(self.socketio.sleep)
@@ -116,7 +118,7 @@ class Site(Parts):
         self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", self.storage.free_bytes)
         self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)
 
-        self.ticks: list[Callable[[], None]] = []
+        self.ticks: list[Callable[[], None]] = [self.processor.meter.report]
         self.tasks: list[Callable[[], None]] = [
             self._tick_forever,
             self._warm_pool,
@@ -155,10 +157,12 @@ class Site(Parts):
         self.closing.close()
 
     def _tick_forever(self) -> None:
+        self.processor.meter.work_for(SERVER, "tick")
         due_s = time.monotonic()
         while True:
             now_s = time.monotonic()
             self._late.observe(max(0.0, now_s - due_s))
+            self.processor.wait_for_turn(SERVER)
             try:
                 for tick in self.ticks:
                     tick()

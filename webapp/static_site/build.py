@@ -67,7 +67,7 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
     docs = _docs()
     site_settings = {name: getattr(settings, name) for name in ("lessons", "translations", "contact")}
     with tempfile.TemporaryDirectory(prefix="quorumscope-site-") as data:
-        app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **site_settings), "threading")
+        app, site = create_app(ServerSettings(data_dir=Path(data), **site_settings), "threading")
         with closing(site):
             languages = list(app.extensions["languages"])
             content, translations = prepare_content(site[Library], languages)

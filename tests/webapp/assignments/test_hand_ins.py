@@ -4,6 +4,8 @@ import csv
 import io
 import re
 from base64 import b64decode
+from contextlib import closing
+from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 from zipfile import ZipFile
@@ -28,14 +30,20 @@ from tests.support.assignments import (
     now_ms,
     puzzle,
 )
+from tests.support.school import School
 from tests.support.server import UNLIMITED, Server
+from webapp.assignments.hand_ins import HandIns
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.classroom.model.chapters import ClassChapter, QuestionItem
+from webapp.classroom.model.commands import Assign
+from webapp.classroom.people.admission import JoinRequest
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 from webapp.lessons.lesson import built_in
 from webapp.lessons.puzzle import puzzle_of
 from webapp.runs.replay import pack
 from webapp.runs.scenarios import row_of, with_settings
+from webapp.server.jobs import Answer, Job, last_line
 from webapp.store.log_file import read_log
 
 SETTINGS = UNLIMITED
@@ -214,3 +222,22 @@ def test_students_get_the_par_of_a_challenge_but_not_its_solution(server: Server
         known.do("go_to_item", chapter=CHAPTER, place=place)
         sent.append(known.ask("GET", "item", token=ada)["challenge"])
     assert all(challenge["par"] > 0 and "best" not in challenge for challenge in sent)
+
+
+def test_a_question_about_a_sandbox_is_only_worked_out_once(tmp_path: Path) -> None:
+    jobs = []
+
+    def run(job: Job) -> Answer:
+        jobs.append(job)
+        return last_line(job.encode(), print)
+
+    read = {"type": "read", "client": "A", "key": "x"}
+    item = QuestionItem(packed=pack(row_of("five-nodes", 1, 0), []), operation=read)
+    with closing(School(tmp_path)) as school:
+        row, token = school.classes.create("Quorums", chapters=[(CHAPTER, ClassChapter(1, "Mine", (item,)))])
+        school.classes.do(school.classes.access(token), Assign(CHAPTER, 2**50))
+        hand_ins = HandIns(school.classes, run, b"secret")
+        students = [school.classes.access(school.classes.join(row.id, JoinRequest(name))) for name in ("Ada", "Ben")]
+        first, second = (hand_ins.question(student, CHAPTER, item.key)[0] for student in students)
+    assert first["card"] == second["card"]
+    assert len(jobs) == 1

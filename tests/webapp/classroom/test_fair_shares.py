@@ -1,12 +1,11 @@
-"""Classes count toward the memory of the network that loads them, and large ones make room for the others."""
+"""A class that's in use takes nothing from the memory of its network. An idle one makes room for others."""
 
 from collections.abc import Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
-from engine.model.outcomes import Refused
 from tests.support.school import School
 from webapp.classroom.model.chapters import ClassChapter, QuestionItem
 from webapp.classroom.model.events import ClassNamed, HandedIn
@@ -33,7 +32,7 @@ def stored(school: School, megabytes: int, students: int = 0) -> str:
 
 
 def restart(school: School) -> Memory:
-    """Start a process in which a network's classes can have about 7 MB."""
+    """Start a process in which a network can have about 10 MB."""
     school.restart()
     school.site.rooms.quotas.memory = memory = Memory(megabytes=68)
     school.site.rooms.quotas.address = lambda: "here"
@@ -43,39 +42,6 @@ def restart(school: School) -> Memory:
 def enter(school: School, class_id: str, sid: str) -> None:
     school.classes.preload(class_id)
     school.classes.arrive(Access(class_id, "viewer"), sid)
-
-
-def test_a_strangers_classes_make_room_for_one_with_students(school: School) -> None:
-    empty = [stored(school, 2) for _ in range(5)]
-    larger = stored(school, 5)
-    taught = stored(school, 3, students=5)
-    memory = restart(school)
-    sent_away: list[str] = []
-    school.classes.on_lost.append(sent_away.extend)
-    for class_id in empty[:3]:
-        enter(school, class_id, "stranger")
-    enter(school, taught, "student")
-    assert sent_away == ["stranger"] * 2
-    for class_id in empty[3:]:
-        with suppress(Refused):
-            enter(school, class_id, "stranger")
-    with pytest.raises(Refused, match="memory_full"):
-        school.classes.preload(larger)
-    assert "student" not in sent_away
-    assert 3_000_000 < memory.held < 7_100_000
-
-
-def test_a_new_class_stays_however_many_events_the_large_ones_have(school: School) -> None:
-    padded = [stored(school, 4) for _ in range(2)]
-    for class_id in padded:
-        school.classes.record(class_id, "teacher", [ClassNamed("Padding")] * 1_000)
-    new = stored(school, 0)
-    restart(school)
-    for class_id in (new, *padded):
-        with suppress(Refused):
-            enter(school, class_id, "teacher")
-    assert len(school.classes.loaded) == 2
-    assert new in school.classes.loaded
 
 
 def test_a_class_that_is_larger_than_a_share_still_opens(school: School) -> None:

@@ -15,6 +15,7 @@ from typing import get_args
 import pytest
 from click.testing import CliRunner
 
+from tests.support.classroom import call
 from tests.support.http_client import fetch
 from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.support.services import free_port
@@ -206,6 +207,14 @@ def test_faults_of_the_files(doctor: Callable[..., list[str]], server: Server, p
         os.chown(server.data_dir, 65534, 65534)
         assert all(re.search(r"belongs to root, but its folder to \w+\..* Run: chown \w+ /", line) for line in doctor())
         os.chown(server.data_dir, 0, 0)
+
+
+def test_refusals_are_a_problem(tmp_path: Path) -> None:
+    with Server(tmp_path, QUORUMSCOPE_WRONG_CODES="1/hour") as server:
+        for has_refused in (False, True):
+            call(server, "POST", "classes/find", {"code": "XXXXXX"})
+            output = CliRunner().invoke(main, ["doctor"], env=server.environment).output
+            assert bool(re.search("PROBLEM +The server has refused people .*: too_many_guesses", output)) == has_refused
 
 
 def test_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -23,9 +23,7 @@ RATES = [
         "NEW_ROOMS",
         "MEGABYTES_STORED",
         "COMMANDS",
-        "COMMANDS_PER_ADDRESS",
         "KILOBYTES",
-        "REQUESTS",
         "WRONG_CODES",
     )
 ]
@@ -61,7 +59,7 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_DISK_RESERVE", "2 GB", "whole number"),
     ("QUORUMSCOPE_LOG", "xml", "plain or json"),
     ("QUORUMSCOPE_METRICS", "true", "off or on"),
-    ("QUORUMSCOPE_CONNECTIONS", "all", "whole number"),
+    ("QUORUMSCOPE_MEMORY", "all", "whole number"),
     ("QUORUMSCOPE_REQUEST_TIMEOUT", "1.5", "whole number"),
     *[(variable, "often", '"0" (no limit)') for variable in RATES],
 ]

@@ -3,6 +3,8 @@
 import gc
 import itertools
 import tracemalloc
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import pytest
 from msgspec import json
@@ -13,11 +15,12 @@ from engine.model.commands import AddClient, AddNode, Command, Configure, Read, 
 from engine.model.outcomes import Refused
 from tests.support.clients import fold, lasting
 from tests.support.rooms import Site
-from webapp.rooms.clock import CHANGES_PER_TENANT
+from webapp.rooms.clock import TICK_WORK_S, RoomTicker
 from webapp.runs.commands import Pause, SetSpeed
 from webapp.runs.replay import replay
 from webapp.runs.run import GuardedSimulation
 from webapp.runs.scenarios import entries_of, text_of
+from webapp.server.limits.usage import Sender, Turns, Usage
 from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -45,12 +48,54 @@ def work(site: Site, rooms: list[str]) -> list[int]:
     return [site.rooms.current_run(room).work for room in rooms]
 
 
+class SlowTurns(Turns):
+    """Each room takes a little more than half of a tick."""
+
+    def __init__(self, site: Site) -> None:
+        self._site = site
+        self._usage = Usage(0.5, lambda: site.wall_s)
+        self.waiting: Sender | None = None
+        site.ticker = RoomTicker(site.rooms, _turns=self)
+
+    def rank(self, payer: Sender, /) -> tuple[bool, float]:
+        return self._usage.rank(payer)
+
+    def comes_first(self, payer: Sender, /) -> bool:
+        return self.waiting is None or self.rank(payer) <= self.rank(self.waiting)
+
+    @contextmanager
+    def charging(self, payer: Sender, _cause: str, /) -> Iterator[None]:
+        yield
+        self._site.wall_s += 0.6 * TICK_WORK_S
+        self._usage.charge(payer, 0.6 * TICK_WORK_S)
+
+
 def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
-    many, modest = busy_rooms(site, "greedy", 10), busy_rooms(site, "modest", 1)
-    site.pass_time(0.25)
-    assert sum(work(site, many)) < 5 * 1.5 * CHANGES_PER_TENANT
-    assert 1_000 < min(work(site, many)) < max(work(site, many)) * 1.5
-    assert work(site, modest)[0] > 5_000
+    SlowTurns(site)
+    many, modest = busy_rooms(site, "greedy", 5), busy_rooms(site, "modest", 1)
+    for _ in range(15):
+        site.ticker.tick()
+    assert 1_000 < min(work(site, many)) < max(work(site, many)) < 2 * min(work(site, many))
+    assert sum(work(site, many)) < 2.5 * work(site, modest)[0]
+
+
+def test_the_rooms_of_a_class_go_first_and_others_wait_for_its_requests(site: Site, realm: str) -> None:
+    turns = SlowTurns(site)
+    strangers = [room for address in "abc" for room in busy_rooms(site, address, 1)]
+    lecture = busy_rooms(site, "a", 2, realm)
+    for _ in range(10):
+        site.ticker.tick()
+    assert 0 < sum(work(site, strangers)) < sum(work(site, lecture)) / 2
+
+    turns.waiting = Sender("a", "vote", principal=f"{realm} student/Mia")
+    site.wall_s += 0.1
+    for room in strangers:
+        turns._usage.charge(site.rooms.owned[room].payer, 1)
+    before = work(site, strangers + lecture)
+    for _ in range(3):
+        site.ticker.tick()
+    has_moved = [now > then for now, then in zip(work(site, strangers + lecture), before, strict=True)]
+    assert has_moved == [False, False, False, True, True]
 
 
 def test_only_the_address_with_too_much_memory_waits(site: Site, realm: str) -> None:

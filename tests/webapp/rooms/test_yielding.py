@@ -1,7 +1,6 @@
 """Long tasks yield often. The tests count changes between two yields, not seconds."""
 
 from itertools import pairwise
-from pathlib import Path
 
 import pytest
 
@@ -19,7 +18,6 @@ from webapp.runs import replay as replays
 from webapp.runs.commands import Compare, Pause, SetSpeed, Step
 from webapp.runs.run import Run
 from webapp.runs.scenarios import text_of
-from webapp.server.limits.scheduling import STRETCH_S, TimeSlice
 from webapp.store.log_store import RoomRow
 
 # One event in a cluster of 50 nodes can send a message to each node, with notes.
@@ -145,19 +143,3 @@ def test_messages_in_flight_are_limited(site: Site, dense: str) -> None:
     site.rooms.submit(dense, "t", Thaw("n2"))
     row, entries = site.rooms.log(dense)
     assert replays.replay(row, entries).digest() == site.rooms.digest(dense).digest
-
-
-def test_long_tasks_take_turns_and_yield_only_after_some_work(tmp_path: Path) -> None:
-    now_s, slept = [0.0], []
-    turns = TimeSlice(slept.append, lambda: now_s[0])
-    turns()
-    turns.yield_now()
-    assert slept == []
-    now_s[0] += STRETCH_S * 1.5
-    turns()
-    turns()
-    assert slept == [0]
-    now_s[0] += STRETCH_S * 1.5
-    turns.yield_now()
-    turns.yield_now()
-    assert slept == [0, 0]

@@ -16,7 +16,7 @@ from webapp.settings import ServerSettings
 
 @pytest.fixture(scope="module")
 def visitor(tmp_path_factory: pytest.TempPathFactory) -> Iterator[FlaskClient]:
-    app, site = create_app(ServerSettings(data_dir=tmp_path_factory.mktemp("data"), requests=""), "threading")
+    app, site = create_app(ServerSettings(data_dir=tmp_path_factory.mktemp("data")), "threading")
     with closing(site):
         yield app.test_client()
 

@@ -23,7 +23,8 @@ STATUSES = {
     "GET /lessons/unknown": 404,
     "GET /static/old/unknown.js": 404,
     "GET /classes/unknown": 403,
-    "POST /classes": 400,
+    "POST /classes": 403,
+    "POST /classes/find": 400,
 }
 
 

@@ -1,21 +1,21 @@
 """The outermost WSGI app counts each request's memory, and refuses what doesn't fit."""
 
 import io
+from contextlib import ExitStack
 from typing import Any
 
 import pytest
 
-from tests.support.connections import NotingSocket, new_connection
+from tests.support.connections import NotingSocket, idle_processor, new_connection
 from webapp.server import CONNECTION, HAS_LEFT, SOCKETS
 from webapp.server.http import connections
 from webapp.server.http.connections import PIECE_BYTES, Connections, RequestTracker
 from webapp.server.limits import tcp
 from webapp.server.memory import ROOM, Memory, Reservation
-from webapp.settings import ServerSettings
+from webapp.server.monitoring import Metrics
 
 IDLE = tcp._CONNECTION_BYTES
 BUSY = IDLE + tcp._REQUEST_BYTES
-SETTINGS = ServerSettings()
 TOO_LARGE = bytes(600_000)
 
 
@@ -27,9 +27,12 @@ class TrackedExchange:
             start_response("200 OK", [])
             return parts
 
+        self.metrics = Metrics()
         self.memory = Memory(megabytes=4)
         self.connection = new_connection(self.memory)
-        self.tracker = RequestTracker(app, Connections(SETTINGS, 10, self.memory), proxies, lambda _: principal)
+        self.tracker = RequestTracker(
+            app, Connections(10, 0, self.memory, idle_processor()), proxies, lambda _: principal, self.metrics
+        )
         self.environ: dict[str, Any] = {"REMOTE_ADDR": "10.0.0.1", "REMOTE_PORT": "1", CONNECTION: self.connection}
         self.status = ""
         self.headers: dict[str, str] = {}
@@ -61,20 +64,19 @@ def test_a_body_counts_until_the_response_is_closed(
     assert exchange.environ["wsgi.input"].getvalue() == b""
 
 
-@pytest.mark.parametrize(
-    ("principal", "size", "pauses_while_evictable"),
-    [("Mia", 100_000, 0), ("Mia", 8 * PIECE_BYTES, 2), ("", 2 * PIECE_BYTES, 3)],
-)
-def test_a_hand_in_is_admitted_before_others_get_a_turn(
-    monkeypatch: pytest.MonkeyPatch, principal: str, size: int, pauses_while_evictable: int
+@pytest.mark.parametrize(("principal", "is_closed"), [("class/Mia", False), ("", True)])
+def test_a_flood_cannot_push_out_a_hand_in_while_it_arrives(
+    monkeypatch: pytest.MonkeyPatch, principal: str, is_closed: bool
 ) -> None:
     exchange = TrackedExchange(principal=principal)
-    held_in_pauses: list[int] = []
-    monkeypatch.setattr(exchange.connection, "yield_control", lambda: held_in_pauses.append(exchange.memory.held))
-    exchange.start(bytes(size))
-    held_once_admitted = BUSY + 2 * size
-    assert exchange.memory.held == held_once_admitted
-    assert sum(held < held_once_admitted for held in held_in_pauses) == pauses_while_evictable
+
+    def flood(_group: str = "") -> None:
+        for _ in range(100):
+            new_connection(exchange.memory, "10.0.0.1").reserve_while_idle()
+
+    monkeypatch.setattr(exchange.connection, "yield_control", flood)
+    exchange.start(bytes(4 * PIECE_BYTES))
+    assert exchange.connection.is_closed == is_closed
 
 
 def test_reading_stops_just_above_the_largest_body(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -111,13 +113,25 @@ def test_a_later_part_that_does_not_fit_cuts_the_response_off() -> None:
     assert (list(exchange.start()), exchange.status, exchange.connection.is_closed) == ([b"hello"], "200 OK", True)
 
 
-def test_a_request_that_does_not_fit_is_refused() -> None:
+def test_a_request_that_does_not_fit_is_answered_unless_newer_ones_push_it_out() -> None:
+    exchange = TrackedExchange(b"hello")
+    Reservation(exchange.memory, ROOM, "10.0.0.1").record(500_000)
+    exchange.start()
+    assert (exchange.status, exchange.connection.is_closed) == ("200 OK", False)
+    new_connection(exchange.memory, "10.0.0.1").reserve_while_idle()
+    assert exchange.connection.is_closed
+
+
+def test_a_request_is_refused_while_evicted_ones_have_not_ended() -> None:
     exchange = TrackedExchange()
     Reservation(exchange.memory, ROOM, "10.0.0.1").record(500_000)
+    for _ in range(10):
+        new_connection(exchange.memory, "10.0.0.1").reserve_while_idle()
     response = exchange.start()
     assert b"memory_full" in b"".join(response)
     response.close()
     assert (exchange.headers["Connection"], exchange.connection.is_closed) == ("close", True)
+    assert exchange.metrics.limits_hit() == {"memory_full": 0}
 
 
 def test_a_closed_connection_gets_a_timeout() -> None:
@@ -154,7 +168,7 @@ def test_a_websocket_needs_a_version_and_gets_no_compression(version: dict[str, 
 
 def test_the_connection_that_has_been_idle_longest_makes_room() -> None:
     memory = Memory()
-    tracked = Connections(SETTINGS, 2, memory)
+    tracked = Connections(2, 0, memory, idle_processor())
     # The first round must leave nothing behind.
     for address in ("10.0.0.1", "10.0.0.2"):
         with tracked.open((address, 1), NotingSocket()) as busy, tracked.open((address, 2), NotingSocket()) as idle:
@@ -163,3 +177,14 @@ def test_the_connection_that_has_been_idle_longest_makes_room() -> None:
                 assert [busy.is_closed, idle.is_closed, new.is_closed] == [False, True, False]
                 assert (memory.held, new.network) == (3 * IDLE, address)
         assert memory.held == 0
+
+
+def test_if_all_connections_are_busy_the_oldest_of_a_stranger_makes_room() -> None:
+    tracked = Connections(20, 0, Memory(), idle_processor())
+    with ExitStack() as stack:
+        opened = []
+        for port in range(21):
+            opened.append(stack.enter_context(tracked.open(("10.0.0.1", port), NotingSocket())))
+            opened[0].move("10.0.0.1", "class/Mia")
+            tracked.busy(("10.0.0.1", str(port)))
+        assert [port for port, connection in enumerate(opened) if connection.is_closed] == [1]

@@ -93,7 +93,7 @@ def test_other_pages_stay_out_of_search_engines(site: Site, path: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("address", [ADDRESS, None])
 def test_a_static_site_has_full_urls_only_if_it_knows_its_address(tmp_path: Path, address: str | None) -> None:
-    _, site = create_app(ServerSettings(data_dir=tmp_path, requests=""), "threading")
+    _, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
     with closing(site):
         languages = site.app.extensions["languages"] if address else [ENGLISH]
         files = ChainMap(*(render_pages(site, language, "python/", address) for language in languages))

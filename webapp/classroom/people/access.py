@@ -10,7 +10,6 @@ from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
-from webapp.classroom.model.commands import TOKEN_MAX
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.permissions import YES, Hold, Role, Situation, Where, why_not
 from webapp.rooms.registry import Rooms
@@ -94,12 +93,16 @@ class Tokens:
             raise Refused("bad_token", "token") from None
         return self._serializer.make_signer().sign(payload).decode(), flags
 
-    def principal(self, token: object) -> str:
-        """Return who has a token, even if it's been revoked, or "" if it's invalid."""
+    def sign_priority(self, token: str) -> str:
+        """Return a cookie's value that says whose valid token this is. It gives no access."""
+        return str(self._serializer.dumps(structs.astuple(self.read(token)), salt="priority"))
+
+    def read_priority(self, cookie: str) -> Access:
+        """Return whose cookie from ``sign_priority`` this is. Raises Refused("bad_token")."""
         try:
-            return self.read(str(token)[:TOKEN_MAX]).principal
-        except Refused:
-            return ""
+            return Access(*self._serializer.loads(cookie, salt="priority"))
+        except (BadData, UnicodeError):
+            raise Refused("bad_token", "token") from None
 
 
 def current(access: Access, state: ClassState) -> Access:

@@ -4,6 +4,8 @@ Only a cookie is shared by all tabs and ends with the browser's session. And Saf
 after a week without a visit, but not a cookie that the server has set.
 
 Browsers send a cookie to every port of its host. So these go to one path only, and none of them works as a token.
+
+One more goes to all paths. It only tells the server that a request is from a class, and so comes before strangers'.
 """
 
 import re
@@ -22,6 +24,7 @@ from webapp.classroom.people.permissions import Role
 
 PATH = "/classes/cookies"
 PREFIX = "quorumscope_sign_in."
+PRIORITY = "quorumscope_priority"
 # The cookies of version 3.0 are the tokens themselves, and have the path of the whole site.
 OLD_PREFIX = "quorumscope_class."
 
@@ -32,6 +35,7 @@ COOKIES_MAX = 20
 ENDING_LENGTH = 6
 
 _PLAIN = re.compile(r"[\w.-]+", re.ASCII)
+_PRIORITY = re.compile(rf"(?:^|; ?){PRIORITY}=([\w.-]+)", re.ASCII)
 
 
 class WantedCookie(Struct, frozen=True, forbid_unknown_fields=True):
@@ -72,6 +76,7 @@ def exchange(
     is_secure: bool,
 ) -> tuple[list[KeptToken], list[str]]:
     """Replace the cookies that a browser has ``sent``. Return the tokens that it keeps, and the Set-Cookie headers."""
+    sent = list(sent)
     received = _received(tokens, sent)
     kept = {_name(cookie.token): cookie for _, cookie in received}
     if wanted is not None:
@@ -89,7 +94,23 @@ def exchange(
         headers.append(
             dump_cookie(name, value, lifetime, path=path, secure=is_secure, httponly=True, samesite="Strict")
         )
+    if latest := [cookie for cookie in kept.values() if cookie.is_current][-1:]:
+        value = tokens.sign_priority(latest[0].token)
+        lifetime = LIFETIME if latest[0].is_remembered else None
+        # Lax, so that it also comes with a link from a learning platform.
+        path = f"{site_path}/"
+        headers.append(
+            dump_cookie(PRIORITY, value, lifetime, path=path, secure=is_secure, httponly=True, samesite="Lax")
+        )
+    elif PRIORITY in dict(sent):
+        headers.append(dump_cookie(PRIORITY, expires=0, path=f"{site_path}/"))
     return list(kept.values()), headers
+
+
+def priority_cookie(header: str) -> str:
+    """Return the value of the cookie ``PRIORITY`` in a Cookie header, or "". That's faster than parsing all of it."""
+    found = _PRIORITY.search(header)
+    return found[1] if found else ""
 
 
 def _name(token: str) -> str:

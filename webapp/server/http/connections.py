@@ -1,16 +1,15 @@
 """Track connections and requests. Close connections that stay idle for too long, or that are too many.
 
 A connection is *idle* while the server waits for a request on it: before the first one, during a slow one, and between
-two. WebSockets and requests that are being answered aren't idle, and ``webapp.server.limits.rates`` counts them.
+two. WebSockets and requests that are being answered aren't idle. Only its memory limits how many a network has.
 """
 
 import io
 import sys
 import time
-from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager
-from itertools import islice, takewhile
+from itertools import islice
 from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
@@ -24,10 +23,11 @@ from webapp.i18n.catalog import ENGLISH
 from webapp.server import CONNECTION, DOCTOR, HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
+from webapp.server.limits.scheduling import Processor
 from webapp.server.limits.tcp import TcpConnection
-from webapp.server.memory import BODY, Memory
+from webapp.server.memory import Memory
+from webapp.server.monitoring import Metrics
 from webapp.server.transport.codec import PACKET_BYTES_MAX
-from webapp.settings import ServerSettings
 
 # IP address and port of the client.
 Peer: TypeAlias = tuple[str, str]
@@ -38,38 +38,39 @@ Peer: TypeAlias = tuple[str, str]
 CLOSE_EVERY_S = 0.1
 CLOSE_AT_ONCE = 15
 
+# A new connection is idle until it has said who it's from. So this part of all connections is always left to idle ones.
+IDLE_MIN = 0.1
+
 # Bodies are read and written in pieces of this size, because the servers copy each piece several times.
 PIECE_BYTES = 16_384
-# Until its body is whole, a connection is evictable, and a flood can push it out during one pause. So the server only
-# pauses in a principal's body once that and its copy can't fit into the reserve of their class anymore.
-_UNPAUSED_BYTES = BODY.reserve // 2
 _REFUSAL_S = 0.001
 
 
 class Connections:
-    """All TCP connections of a server. If there are too many, those that have been idle longest are closed.
+    """All TCP connections of a server. If there are too many, strangers' go first, beginning with the idle ones.
 
     So there's always room for a new client, even if one address has all the other connections.
+
+    Args:
+        most: The limit for all addresses together.
+        timeout_s: How long a connection can be idle. 0 means forever.
     """
 
-    def __init__(self, settings: ServerSettings, most: int, memory: Memory) -> None:
-        """``most`` is the limit for all addresses together."""
+    def __init__(self, most: int, timeout_s: int, memory: Memory, processor: Processor) -> None:
         self._most = most
+        self._timeout_s = timeout_s
         self._memory = memory
-        self._eager: Counter[str] = Counter()
-        # Behind a proxy, everyone has the proxy's address.
-        self._most_per_network = 0 if settings.proxies else settings.connections
-        self._timeout_s = settings.request_timeout_s
+        self._processor = processor
+        # Those that the server hasn't closed, the oldest first.
         self._open: dict[Peer, TcpConnection] = {}
         # Since when they've been idle, the longest first.
         self._idle: dict[Peer, float] = {}
-        self._idle_by_network: defaultdict[str, dict[Peer, None]] = defaultdict(dict)
 
     @contextmanager
     def open(self, address: tuple[Any, ...], socket: Any) -> Iterator[TcpConnection]:
         """Track a connection from ``address`` while the server handles it."""
         peer = (str(address[0]), str(address[1]))
-        connection = self._open[peer] = TcpConnection(socket, self._memory, network(peer[0]), self._eager)
+        connection = self._open[peer] = TcpConnection(socket, self._memory, network(peer[0]), self._processor)
         try:
             self.idle(peer)
             connection.reserve_while_idle()
@@ -86,39 +87,31 @@ class Connections:
         if peer not in self._open:
             return
         self._idle[peer] = time.monotonic()
-        self._idle_by_network[network(peer[0])][peer] = None
         if len(self._open) > self._most:
-            idle_longest = next(iter(self._idle))
-            self._close(idle_longest)
+            self._close(self._least_needed())
+
+    def _least_needed(self) -> Peer:
+        idle_longest = next(iter(self._idle))
+        if len(self._idle) > IDLE_MIN * self._most:
+            return idle_longest
+        return next((peer for peer, connection in self._open.items() if not connection.principal), idle_longest)
 
     def busy(self, peer: Peer) -> None:
         """Note that the client has sent a whole request, or has disconnected."""
-        if self._idle.pop(peer, None) is None:
-            return
-        neighbors = self._idle_by_network[network(peer[0])]
-        del neighbors[peer]
-        if not neighbors:
-            del self._idle_by_network[network(peer[0])]
+        self._idle.pop(peer, None)
 
     def close_forever(self, sleep: Callable[[float], object]) -> None:
-        """Close connections that have been idle for too long, and those beyond the limit of their address."""
-        while True:
+        """Close connections that have been idle for too long."""
+        while self._timeout_s:
             sleep(CLOSE_EVERY_S)
-            for peer in list(islice(self._surplus(), CLOSE_AT_ONCE)):
-                self._close(peer)
-
-    def _surplus(self) -> Iterator[Peer]:
-        """Yield the connections that have timed out, and then the oldest idle ones of each network with too many."""
-        if self._timeout_s:
             since_s = time.monotonic() - self._timeout_s
-            yield from takewhile(lambda peer: self._idle[peer] < since_s, self._idle)
-        if self._most_per_network:
-            for neighbors in self._idle_by_network.values():
-                yield from islice(neighbors, max(0, len(neighbors) - self._most_per_network))
+            for peer, idle_since_s in list(islice(self._idle.items(), CLOSE_AT_ONCE)):
+                if idle_since_s < since_s:
+                    self._close(peer)
 
     def _close(self, peer: Peer) -> None:
         self.busy(peer)
-        self._open[peer].close()
+        self._open.pop(peer).close()
 
 
 class RequestTracker:
@@ -137,7 +130,9 @@ class RequestTracker:
         connections: Connections,
         proxies: int,
         principal_of: Callable[[WSGIEnvironment], str],
+        metrics: Metrics,
     ) -> None:
+        self._metrics = metrics
         self._app = app
         self._proxies = proxies
         self._principal_of = principal_of
@@ -180,14 +175,13 @@ class RequestTracker:
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
         connection: TcpConnection = environ[CONNECTION]
-        # A stranger is evictable while waiting for the turn. A principal is admitted first, and waits afterward.
-        if not connection.principal:
-            connection.yield_control()
+        connection.wait_to_begin()
         try:
             # The connection stays idle while the client sends the body.
             _read_body(environ, connection)
             connection.begin_request()
         except Refused as refused:
+            self._metrics.refused(refused.code)
             # Reading the rest of the body would take memory, too.
             refusal = responses.refusal(refused, ENGLISH)
             refusal.headers["Connection"] = "close"
@@ -197,10 +191,9 @@ class RequestTracker:
             start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
             return []
         self._connections.busy(peer)
-        if connection.principal:
-            connection.yield_control()
         response = self._app(environ, start_response)
-        return ClosingIterator(_counted(response, environ, start_response), getattr(response, "close", None))
+        parts = _counted(response, environ, start_response, self._metrics)
+        return ClosingIterator(parts, getattr(response, "close", None))
 
     def _address(self, environ: WSGIEnvironment) -> str:
         """Return the client's address. Behind proxies, the app only restores it after the body has been read."""
@@ -217,7 +210,6 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
         # Hundreds of buffers that grow in turn would leave large gaps in memory.
         pieces = []
         size = 0
-        pauses_after = _UNPAUSED_BYTES if connection.principal else 0
         # No endpoint accepts more than this.
         while not connection.is_closed and size <= PACKET_BYTES_MAX:
             connection.reserve_for_upload(size)
@@ -225,7 +217,7 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
                 break
             pieces.append(piece)
             size += len(piece)
-            if len(piece) == PIECE_BYTES and size > pauses_after:
+            if len(piece) == PIECE_BYTES:
                 connection.yield_control()
         body = b"" if connection.is_closed else b"".join(pieces)
         if environ["PATH_INFO"].startswith(SOCKETS):
@@ -237,7 +229,9 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
         raise ConnectionAbortedError
 
 
-def _counted(response: Iterable[bytes], environ: WSGIEnvironment, start_response: StartResponse) -> Iterator[bytes]:
+def _counted(
+    response: Iterable[bytes], environ: WSGIEnvironment, start_response: StartResponse, metrics: Metrics
+) -> Iterator[bytes]:
     """Yield a response, and count each of its parts until the client has read it."""
     connection: TcpConnection = environ[CONNECTION]
     for number, part in enumerate(response):
@@ -246,6 +240,7 @@ def _counted(response: Iterable[bytes], environ: WSGIEnvironment, start_response
         try:
             connection.reserve_for_response(size + 2 * min(size, PIECE_BYTES))
         except Refused as refused:
+            metrics.refused(refused.code)
             if number == 0:
                 refusal = responses.refusal(refused, ENGLISH)
                 start_response(refusal.status, [*refusal.headers, ("Connection", "close")], sys.exc_info())

@@ -1,81 +1,52 @@
-"""Rate limits for HTTP requests, by IP address. Above the limit, the answer is 429 with ``Retry-After``."""
+"""Make HTTP requests take turns, and count what they create."""
 
-from collections.abc import Iterable
 from contextlib import ExitStack
-from urllib.parse import parse_qs
-from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, g, request
-from werkzeug.wsgi import ClosingIterator
+from flask import Flask, Response, g, request
 
-from engine.model.outcomes import Refused
-from webapp.i18n.catalog import ENGLISH
-from webapp.server import HAS_LEFT, MONITORING, SOCKETS
+from webapp.server import CONNECTION, MONITORING
 from webapp.server.endpoints import Cost
-from webapp.server.http import responses
 from webapp.server.limits.rates import network
-from webapp.server.limits.scheduling import RequestPacer, Sender, visitor
+from webapp.server.limits.usage import Sender, visitor
 from webapp.server.site import Site
 
-
-def limit_requests(app: Flask, site: Site) -> WSGIApplication:
-    """Return an app behind its limits. Views say with ``costs`` which ones apply to them.
-
-    Its sockets must already be in place. Behind a proxy, the client's address must be restored before this runs.
-    """
-    _apply_costs(app, site)
-    return _limit_open_requests(app.wsgi_app, site)
+# No body is larger, whatever its header says.
+_SIZE_CLASS_MAX = 7
 
 
-def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
-    """Limit open requests, including WebSockets, and new sessions of clients that use long polling."""
-
-    def limit_open(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        path = environ.get("PATH_INFO")
-        address = environ.get("REMOTE_ADDR") or ""
-        if path in MONITORING:
-            return inner(environ, start_response)
-        is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
-        limit = site.limits.principals_requests if site.sockets.principal_of(environ) else site.limits.requests
-        try:
-            if is_polling and "sid" not in parse_qs(environ.get("QUERY_STRING", "")):
-                site.limits.count_polling(address)
-            limit.acquire(address)
-        except Refused as refused:
-            return responses.refusal(refused, ENGLISH)(environ, start_response)
-        with ExitStack() as cleanup:
-            cleanup.callback(limit.release, address)
-            return ClosingIterator(inner(environ, start_response), cleanup.pop_all().close)
-
-    return limit_open
-
-
-def _apply_costs(app: Flask, site: Site) -> None:
-    """Add the hooks that count each request, and make long ones take turns."""
-    pacer = RequestPacer(site.socketio.sleep)
+def limit_requests(app: Flask, site: Site) -> None:
+    """Add the hooks that do so. Views say with ``costs`` which limits apply to them."""
 
     def cost() -> Cost:
         return getattr(app.view_functions.get(request.endpoint or ""), "cost", Cost(0))
 
     @app.before_request
-    def count() -> None:
-        if request.endpoint == "static" or request.path in MONITORING:
+    def take_turn() -> Response | None:
+        if request.path in MONITORING:
             visitor.set(None)
-            return
+            return None
         address = request.remote_addr or ""
+        route = f"{request.method} {request.url_rule.rule}" if request.url_rule else "unknown route"
         # Requests of a very different size are in different groups, so a drawing doesn't wait for 200 large histories.
         # Each size class is eight times as large as the one before.
-        size_class = (request.content_length or 0).bit_length() // 3
-        group = f"{request.path} {size_class}"
-        principal = site.sockets.principal_of(request.environ)
-        pacer.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False), principal))
-        if Cost.OWN_LIMIT not in cost():
-            site.limits.count_request(address, principal)
+        size_class = min(_SIZE_CLASS_MAX, (request.content_length or 0).bit_length() // 3)
+        group = f"{route} {size_class}"
+        # Only a real server has connections.
+        if connection := request.environ.get(CONNECTION):
+            sender = Sender(network(address), group, connection.has_left, connection.principal, connection.on_close)
+            connection.wait_for_turn(group, route)
+            if connection.is_closed:
+                # No one can read it, and an error page would take time out of turn.
+                return Response(status=503)
+        else:
+            sender = Sender(network(address), group, principal=site.sockets.principal_of(request.environ))
+        visitor.set(sender)
         if Cost.CREATES in cost():
-            site.limits.count_created(address)
+            site.limits.count_created(address, sender.realm)
         if Cost.LONG in cost():
             g.turn = ExitStack()
             g.turn.enter_context(site.long_work.turn())
+        return None
 
     @app.teardown_request
     def end_turn(_error: BaseException | None) -> None:

@@ -78,9 +78,17 @@ def doctor() -> Response:
     settings = changed_settings(site().settings)
     with site().lock:
         is_disk_low = site().storage.needs_reserve()
-    open_files = system.open_files_max()
-    needs_restart = installation.check()
-    return JsonResponse(Diagnosis(__version__, host, addresses, open_files, settings, is_disk_low, needs_restart))
+    diagnosis = Diagnosis(
+        version=__version__,
+        host=host,
+        forwarded_for=addresses,
+        open_files=system.open_files_max(),
+        settings=settings,
+        is_disk_low=is_disk_low,
+        needs_restart=installation.check(),
+        refused=site().metrics.limits_hit(),
+    )
+    return JsonResponse(diagnosis)
 
 
 class SharedOrigin(Struct, frozen=True):

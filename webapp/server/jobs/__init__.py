@@ -62,12 +62,16 @@ class Job(Struct, frozen=True):
         return f"{type(self).__module__}:{type(self).__name__} ".encode() + msgspec.json.encode(self)
 
 
+def decoded(line: bytes) -> Job:
+    """Return the job that ``Job.encode`` has encoded. This imports its module."""
+    name, _, fields = line.partition(b" ")
+    return msgspec.json.decode(fields, type=resolve_name(name.decode()))
+
+
 def last_line(line: bytes, emit: Emit) -> Answer:
     """Run an encoded job, and return the last line of its output. Raises MemoryError."""
     try:
-        name, _, fields = line.partition(b" ")
-        job = msgspec.json.decode(fields, type=resolve_name(name.decode()))
-        return {"done": True} | msgspec.to_builtins(job.run(emit))
+        return {"done": True} | msgspec.to_builtins(decoded(line).run(emit))
     except Refused as error:
         refused = error
     except msgspec.ValidationError as error:

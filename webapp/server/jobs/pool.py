@@ -10,13 +10,15 @@ from collections.abc import Callable, Generator, Iterator
 from typing import IO, cast
 
 import msgspec
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
 from webapp import system
 from webapp.server.jobs import DONE, ERROR, Answer, Job, JobFailure, first
+from webapp.server.jobs.first_try import UNFINISHED, FirstTry
 from webapp.server.jobs.plugins import SOURCES
-from webapp.server.limits.scheduling import CHECK_EVERY_S, FairQueue, Sender, Turn
+from webapp.server.limits.scheduling import CHECK_EVERY_S, FairQueue, Turn
+from webapp.server.limits.usage import SERVER, Sender, Usage
 
 # How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
 # of them, and a flood of one kind delays no other.
@@ -25,8 +27,12 @@ CHILDREN = 2
 # How many requests can wait for a child process. That's enough for a class that opens the same page. Beyond this limit,
 # the server says that it's busy.
 WAITING_MAX = 200
-# The same for the site's reserved pool: everyone in the largest class, in the last second before a deadline.
-RESERVED_WAITING_MAX = 1_000
+
+# A job is charged for as long as it has a process. Jobs can take many seconds, so that's remembered for longer.
+HALF_LIFE_S = 30.0
+
+# The processor time that ``quick_result`` first gives a job. Hand-ins take a few hundredths of a second.
+QUICK_S = 0.2
 
 # Jobs that take longer are stopped. That includes the time that their visitor needs to read the answer.
 JOB_S_MAX = 60.0
@@ -122,8 +128,9 @@ class Pool:
     def __init__(
         self, children: int = CHILDREN, waiting_max: int = WAITING_MAX, limits: JobLimits | None = None
     ) -> None:
-        self._long = FairQueue(children, waiting_max)
-        self._short = FairQueue(children + 1, waiting_max)
+        self._usage = Usage(HALF_LIFE_S)
+        self._long = FairQueue(self._usage, children, waiting_max)
+        self._short = FairQueue(self._usage, children + 1, waiting_max)
         self._lock = threading.Lock()
         self._idle: list[Child] = []
         self._working: set[Child] = set()
@@ -163,13 +170,14 @@ class Pool:
             Refused: Too many jobs wait (busy), or ``make_job`` has refused. This happens before the first line.
         """
         queue = self._short if is_short else self._long
-        turn = queue.wait(visitor or Sender())
+        turn = queue.wait(visitor or SERVER)
         try:
             job = make_job()
             child = self._acquire()
         except BaseException:
             queue.end(turn)
             raise
+        began_s = time.monotonic()
         is_over = threading.Event()
         threading.Thread(target=self._watch, args=(child, queue, turn, is_over), daemon=True).start()
         ended = False
@@ -186,6 +194,7 @@ class Pool:
         finally:
             with self._lock:
                 is_over.set()
+            self._usage.charge(turn.visitor, time.monotonic() - began_s)
             self._release(child, usable=ended and not child.stopped)
             queue.end(turn)
 
@@ -193,6 +202,16 @@ class Pool:
         """Run a job whose output is a single line, and return it. Raises Refused."""
         with contextlib.closing(self.run(make_job, visitor, is_short=is_short)) as lines:
             return msgspec.json.decode(first(lines))
+
+    def quick_result(self, job: Job, visitor: Sender | None) -> Answer:
+        """Like ``result``, for a job that's usually quick. If it isn't, it starts over with the long ones.
+
+        So a quick job never waits for a slow one to end, whatever visitors make of its input. People take turns.
+        """
+        sender = structs.replace(visitor, group=visitor.principal) if visitor else None
+        first_try = FirstTry(job.encode().decode(), QUICK_S)
+        answer = self.result(lambda: first_try, sender, is_short=True)
+        return self.result(lambda: job, sender) if answer.get(UNFINISHED) else answer
 
     def _acquire(self) -> Child:
         """Return an idle process that's still alive, or else a new one. Raises Refused("busy") after ``close``."""

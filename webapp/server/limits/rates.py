@@ -6,7 +6,6 @@ exactly when to try again. For the reasons behind the numbers, see docs/contribu
 
 import ipaddress
 import time
-from collections import Counter
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
@@ -16,16 +15,6 @@ from limits import parse_many
 
 from engine.model.outcomes import Refused
 from webapp.settings import ServerSettings
-
-# An estimate, because no one knows when a connection will end.
-RETRY_CONNECTION_S = 10
-
-# A polling client's session expires after this time without a request.
-SESSION_S = 20
-
-# Everyone with an access token can send this much, whatever others at the same address do. Only the rest counts for the
-# address.
-PER_PRINCIPAL = "5/second;150/minute"
 
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
@@ -135,35 +124,11 @@ class RateLimit:
         return Refused(self._code, None, max=amount, within_s=within_s, retry_s=retry_s, **minutes)
 
 
-class OpenLimit:
-    """A limit for what each address has open at the same time. 0 means no limit."""
-
-    def __init__(self, most: int) -> None:
-        self._most = most
-        self._open: Counter[str] = Counter()
-
-    def acquire(self, address: str) -> None:
-        """Count one more, or raise Refused. If it's accepted, call ``release`` when it's over."""
-        source = network(address)
-        if self._most > 0 and self._open[source] >= self._most:
-            raise Refused("too_many_connections", max=self._most, retry_s=RETRY_CONNECTION_S)
-        self._open[source] += 1
-
-    def release(self, address: str) -> None:
-        source = network(address)
-        self._open[source] -= 1
-        if self._open[source] <= 0:
-            del self._open[source]
-
-
 class Limits:
     """The limits that all features share. Methods raise Refused, and addresses are counted by ``network``.
 
     Attributes:
         addresses: The counters by address, also for a feature's own ``RateLimit``. Each worker counts alone.
-        sockets: The Socket.IO connections.
-        requests: The requests in progress, including WebSockets.
-        principals_requests: The same for people with an access token, so that strangers can't keep them out.
     """
 
     def __init__(self, settings: ServerSettings, clock: Callable[[], float] = time.time) -> None:
@@ -171,34 +136,16 @@ class Limits:
         connections = Counters(clock)
         addresses = Counters(clock)
         self.addresses = addresses
-        self.sockets = OpenLimit(settings.connections)
-        self.requests = OpenLimit(2 * settings.connections)
-        self.principals_requests = OpenLimit(settings.connections)
         self._bytes = RateLimit("too_much", settings.kilobytes, connections, 1_000)
         self._events = RateLimit("too_fast", settings.commands, connections)
-        self._events_per_address = RateLimit("too_fast_together", settings.commands_per_address, addresses)
-        self._requests = RateLimit("too_many_requests", settings.requests, addresses)
-        self._per_principal = RateLimit("principal", PER_PRINCIPAL, addresses)
         self._created = RateLimit("too_many_rooms", settings.new_rooms, addresses)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
         self._stored_per_class = RateLimit("class_stored_too_much", settings.megabytes_stored, addresses, 1_000_000)
-        sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
-        self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
-    def count_event(self, connection: str, address: str | None, size: int, principal: str = "") -> None:
-        """Count a socket event of ``size`` bytes. Without an address, only the connection's own limits apply.
-
-        Args:
-            principal: The sender, if they have an access token.
-
-        Raises:
-            Refused: too_much, too_fast, or too_fast_together.
-        """
+    def count_event(self, connection: str, size: int) -> None:
+        """Count a socket event of ``size`` bytes. Raises Refused: too_much or too_fast."""
         self._bytes.hit(connection, size)
         self._events.hit(connection)
-        # Refused requests have stopped above, so they don't count for others at the same address.
-        if address is not None and not self._counts_for(principal):
-            self._events_per_address.hit(network(address))
 
     def floods(self, connection: str) -> bool:
         """Return True if a connection ignores its rate limit. Closing it is then cheaper than answering."""
@@ -212,19 +159,6 @@ class Limits:
         """Forget a closed connection."""
         self._bytes.forget(connection)
         self._events.forget(connection)
-
-    def count_request(self, address: str, principal: str = "") -> None:
-        """Count an HTTP request, except for static files. For ``principal``, see ``count_event``.
-
-        Raises:
-            Refused: too_many_requests.
-        """
-        if not self._counts_for(principal):
-            self._requests.hit(network(address))
-
-    def count_polling(self, address: str) -> None:
-        """Count a new session of a client that uses long polling. Raises Refused("too_many_connections")."""
-        self._sessions.hit(network(address))
 
     def count_created(self, address: str, realm: str | None = None) -> None:
         """Count a new room, class, or recording. A realm has its own count. Raises Refused("too_many_rooms")."""
@@ -241,16 +175,6 @@ class Limits:
         # Check first, because a large copy that's refused must not keep others from sending their commands.
         limit.check(who, size)
         limit.count(who, size)
-
-    def _counts_for(self, principal: str) -> bool:
-        """Count a request for a principal. Return False if there's none, or if it exceeds their allowance."""
-        if not principal:
-            return False
-        try:
-            self._per_principal.hit(principal)
-        except Refused:
-            return False
-        return True
 
 
 @lru_cache(maxsize=4_096)

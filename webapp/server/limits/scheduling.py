@@ -1,20 +1,24 @@
 """Decide whose work runs next, so that no one keeps the others waiting.
 
-``FairQueue`` orders the work. ``LongWork`` uses it for work that can't be a job, because its result stays in this
-process. That's mostly replaying a log.
+``FairQueue`` orders all work by its ``Usage``. ``Processor`` uses it for the turns of the server's own process, and
+``LongWork`` for work that can't be a job, because its result stays in this process. That's mostly replaying a log.
 """
 
+import math
 import threading
 import time
-from collections import Counter, OrderedDict, deque
+from collections import deque
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
+from functools import partial
+from typing import TypeAlias
 
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.server.locks import LocksByKey
+from webapp.server.limits.meter import Meter
+from webapp.server.limits.usage import SERVER, Sender, Turns, Usage, visitor
 from webapp.server.memory import LONG_WORK, Memory, Reservation
 
 # An estimate, because no one knows when a job will end.
@@ -22,6 +26,9 @@ RETRY_S = 2
 
 # How often to check whether a visitor is still waiting.
 CHECK_EVERY_S = 0.5
+
+# For the time of the server's own process. Its turns are short, and no one should wait for long.
+HALF_LIFE_S = 0.5
 
 # Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
 PLACES = 4
@@ -43,234 +50,247 @@ WORK_BYTES_MAX = 20_000_000
 # Yield to other tasks after working for this long. A slice of work takes about as long again at most.
 STRETCH_S = 0.001
 
-# The pause between the requests of a burst. Another request has several steps, and needn't wait before each of them.
-BURST_PAUSE_S = 0.002
-
-
-class Sender(Struct, frozen=True):
-    """Someone who has requested work.
-
-    Attributes:
-        address: The network that the request comes from.
-        group: The same for similar requests. A lecture hall often has one address, so its groups take turns, too.
-        has_left: Returns True if no one is waiting for the answer anymore.
-        principal: The owner of the request's access token, if it has one.
-    """
-
-    address: str = ""
-    group: str = ""
-    has_left: Callable[[], bool] = lambda: False
-    principal: str = ""
+# The server's own work that no one is waiting for, such as deleting old rooms. It takes turns like a network.
+BACKGROUND = Sender("background")
 
 
 class Turn:
-    """A job's place in the queue."""
+    """A place in the queue. While it waits, ``decided`` is a lock that opens once it starts, or is refused."""
+
+    __slots__ = ("account", "decided", "is_refused", "visitor")
 
     def __init__(self, visitor: Sender) -> None:
         self.visitor = visitor
+        self.account = visitor.account
         self.is_refused = False
-        self.decided = threading.Event()
+        # An event would take several times as long.
+        self.decided: threading.Lock | None = None
+
+
+# The waiting turns by account and group. Of those that have used equally much, the first one is next.
+_Line: TypeAlias = dict[str, dict[str, deque[Turn]]]
 
 
 class FairQueue:
-    """The jobs that run or wait. Addresses take turns, however many jobs each of them has, and so do their groups.
+    """The work that runs or waits, in the order of its ``usage``.
 
-    Each group runs one job at a time. While several jobs can run, one place is always free for another address.
+    Each group has one place at a time. If there are several, one is always free for another account.
     """
 
-    def __init__(self, places: int, waiting_max: int) -> None:
+    def __init__(self, usage: Usage, places: int, waiting_max: float = math.inf) -> None:
+        self._usage = usage
         self._places = places
-        self._places_of_address = max(1, places - 1)
+        self._places_of_account = max(1, places - 1)
         self._waiting_max = waiting_max
         self._lock = threading.Lock()
         self._running: set[Turn] = set()
-        # The waiting jobs by address and group. Whichever has waited longest for its turn comes first.
-        self._waiting: OrderedDict[str, OrderedDict[str, deque[Turn]]] = OrderedDict()
+        self._server: _Line = {}
+        self._classes: _Line = {}
+        self._others: _Line = {}
         self._closed = False
         self.waiting = 0
 
-    def wait(self, visitor: Sender) -> Turn:
+    def wait(self, visitor: Sender, *, can_cancel: bool = True) -> Turn:
         """Wait for a place, and return the turn that must be ended.
 
-        If too many jobs wait, the largest group of the address with the most loses its latest one.
+        If too many wait, the largest group of the account with the most loses its latest one. Classes are spared.
 
         Raises:
-            Refused: busy for that job, or canceled if the visitor has left.
+            Refused: busy for that one, or canceled if the visitor has left, unless they can't cancel.
         """
         turn = Turn(visitor)
         with self._lock:
-            self._waiting.setdefault(visitor.address, OrderedDict()).setdefault(visitor.group, deque()).append(turn)
-            self.waiting += 1
-            self._start_next()
-            if self._closed or self.waiting > self._waiting_max:
-                self._refuse_one()
-        while not turn.decided.wait(CHECK_EVERY_S) and not visitor.has_left():
-            pass
-        if visitor.has_left():
+            if not self._running and not self._closed:
+                self._running.add(turn)
+                decided = None
+            else:
+                decided = self._add(turn)
+        if decided and can_cancel:
+            self._wait_unless_left(turn, decided)
+        elif decided:
+            decided.acquire()
+        if can_cancel and visitor.has_left():
             self.end(turn)
             raise Refused("canceled")
         if turn.is_refused:
             raise Refused("busy", retry_s=RETRY_S)
         return turn
 
+    def _wait_unless_left(self, turn: Turn, decided: "threading.Lock") -> None:
+        wake = partial(self.end, turn)
+        turn.visitor.on_close.append(wake)
+        while not decided.acquire(timeout=CHECK_EVERY_S) and not turn.visitor.has_left():
+            pass
+        turn.visitor.on_close.remove(wake)
+
     def end(self, turn: Turn) -> None:
-        """Free the place of a job. It doesn't matter if that has already happened."""
+        """Free a place. It doesn't matter if that has already happened."""
         with self._lock:
-            if not turn.decided.is_set():
+            if turn.decided:
                 self._decide(turn)
             self._running.discard(turn)
             self._start_next()
 
     def close(self) -> None:
-        """Refuse all waiting jobs, and all new ones."""
+        """Refuse everything that waits, or comes later."""
         with self._lock:
             self._closed = True
-            while self._waiting:
+            while self.waiting:
                 self._refuse_one()
 
+    def comes_first(self, sender: Sender) -> bool:
+        """Return True unless another account is waiting, and would be ahead of this sender."""
+        own_line = self._line_of(sender)
+        for line in self._lines():
+            if line is own_line:
+                break
+            if line and line is not self._server:
+                return False
+        own_s = self._usage.of_account(sender.account)
+        return all(self._usage.of_account(account) >= own_s for account in own_line)
+
+    def _line_of(self, sender: Sender) -> _Line:
+        if sender.principal:
+            return self._classes
+        return self._others if sender.address else self._server
+
+    def _lines(self) -> tuple[_Line, ...]:
+        if self._usage.classes_go_first:
+            return self._server, self._classes, self._others
+        return self._server, self._others, self._classes
+
+    def _add(self, turn: Turn) -> "threading.Lock":
+        """Put a turn into the queue, and return the lock to wait for."""
+        decided = turn.decided = threading.Lock()
+        decided.acquire()
+        self._line_of(turn.visitor).setdefault(turn.account, {}).setdefault(turn.visitor.group, deque()).append(turn)
+        self.waiting += 1
+        self._start_next()
+        if self._closed or self.waiting > self._waiting_max:
+            self._refuse_one()
+        return decided
+
     def _start_next(self) -> None:
-        """Fill the free places. The address and the group of each job that starts go to the back of the line."""
-        while not self._closed and len(self._running) < self._places:
+        """Fill the free places. The account and the group of each turn that starts go to the back of the line."""
+        while self.waiting and not self._closed and len(self._running) < self._places:
             turn = self._next()
             if turn is None:
                 return
-            self._waiting[turn.visitor.address].move_to_end(turn.visitor.group)
-            self._waiting.move_to_end(turn.visitor.address)
+            line = self._line_of(turn.visitor)
+            groups = line[turn.account] = line.pop(turn.account)
+            groups[turn.visitor.group] = groups.pop(turn.visitor.group)
             self._running.add(turn)
             self._decide(turn)
 
     def _next(self) -> Turn | None:
-        """Return the first waiting job whose address has a free place, and whose group has no running job."""
-        running_by_address = Counter(turn.visitor.address for turn in self._running)
-        busy_groups = {(turn.visitor.address, turn.visitor.group) for turn in self._running}
-        for address, groups in self._waiting.items():
-            if running_by_address[address] < self._places_of_address:
-                for group, waiting in groups.items():
-                    if (address, group) not in busy_groups:
-                        return waiting[0]
+        """Return the first waiting turn whose account has a free place, and whose group has none yet."""
+        running_accounts = [turn.account for turn in self._running]
+        running_groups = {(turn.account, turn.visitor.group) for turn in self._running}
+        for line in self._lines():
+            for account in sorted(line, key=self._usage.of_account):
+                free = [group for group in line[account] if (account, group) not in running_groups]
+                if free and running_accounts.count(account) < self._places_of_account:
+                    least_used = min(free, key=partial(self._usage.of_group, account))
+                    return line[account][least_used][0]
         return None
 
     def _refuse_one(self) -> None:
-        """Refuse the latest job in the largest group of the address with the most waiting jobs.
+        """Refuse the latest turn in the largest group of the account with the most. Of equals, take the newest."""
 
-        Of several groups or addresses with equally many, take the newest.
-        """
-
-        def job_count(groups: OrderedDict[str, deque[Turn]]) -> int:
+        def turn_count(groups: dict[str, deque[Turn]]) -> int:
             return sum(map(len, groups.values()))
 
+        line = self._others or self._classes or self._server
         # Reversed, because max returns the first of equal items.
-        groups_of_busiest = max(reversed(self._waiting.values()), key=job_count)
+        groups_of_busiest = max(reversed(line.values()), key=turn_count)
         largest_group = max(reversed(groups_of_busiest.values()), key=len)
         turn = largest_group[-1]
         turn.is_refused = True
         self._decide(turn)
 
     def _decide(self, turn: Turn) -> None:
-        """Take a job out of the queue, and wake it."""
-        address = turn.visitor.address
+        """Take a waiting turn out of the queue, and wake it."""
+        assert turn.decided
+        line = self._line_of(turn.visitor)
+        groups = line[turn.account]
         group = turn.visitor.group
-        groups = self._waiting[address]
         groups[group].remove(turn)
         if not groups[group]:
             del groups[group]
         if not groups:
-            del self._waiting[address]
+            del line[turn.account]
         self.waiting -= 1
-        turn.decided.set()
-
-
-# The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
-visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
+        turn.decided.release()
+        turn.decided = None
 
 
 class FairLock:
-    """A reentrant lock. Of a hundred similar requests that need it, another one waits for two at most."""
+    """A reentrant lock that goes to those who wait in the order of their ``usage``."""
 
-    def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._group_locks = LocksByKey()
+    def __init__(self, usage: Usage) -> None:
+        self._queue = FairQueue(usage, places=1)
+        self._turn: Turn | None = None
         self._owner: int | None = None
         self._depth = 0
 
     def __enter__(self) -> None:
         if self._owner != threading.get_ident():
-            sender = visitor.get()
-            # Only one request of each group waits for the main lock. The rest wait for their group's.
-            with self._group_locks[sender.address, sender.group] if sender else nullcontext():
-                self._lock.acquire()
+            self._turn = self._queue.wait(visitor.get() or SERVER, can_cancel=False)
             self._owner = threading.get_ident()
         self._depth += 1
 
     def __exit__(self, *_: object) -> None:
         self._depth -= 1
-        if self._depth == 0:
+        if self._depth == 0 and self._turn:
             self._owner = None
-            self._lock.release()
+            self._queue.end(self._turn)
 
 
-class RequestPacer:
-    """Lets the requests of an address begin one by one. Otherwise, a hundred short ones would run like a long one.
-
-    Its groups take turns, so a request doesn't wait for the whole burst of another kind.
-    """
-
-    def __init__(self, sleep: Callable[[float], object], burst_pause_s: float = BURST_PAUSE_S) -> None:
-        self._sleep = sleep
-        self._burst_pause_s = burst_pause_s
-        self._group_locks = LocksByKey()
-        self._address_locks = LocksByKey()
-
-    def enter(self, sender: Sender) -> None:
-        """Let all other tasks run, and then make this sender the current ``visitor``."""
-        lock = self._group_locks[sender.address, sender.group]
-        is_burst = lock.locked()
-        with lock:
-            if is_burst:
-                self._sleep(self._burst_pause_s)
-            with self._address_locks[sender.address]:
-                self._sleep(0)
-        visitor.set(sender)
-
-
-class TimeSlice:
-    """A function that yields to other tasks when it's time. Call it often during long work; most calls do nothing.
+class Processor(Turns):
+    """The turns of the server's own process. A turn lasts until its task waits for anything.
 
     Args:
-        sleep: ``sleep(0)`` lets all other tasks run.
+        spawn: Calls a function with its arguments in a new task, once the current one waits.
         clock: Returns seconds.
     """
 
-    def __init__(self, sleep: Callable[[float], object], clock: Callable[[], float]) -> None:
-        self._sleep = sleep
+    def __init__(
+        self, usage: Usage, meter: Meter, spawn: Callable[..., object], clock: Callable[[], float] = time.monotonic
+    ) -> None:
+        self._usage = usage
+        self.meter = meter
+        self._spawn = spawn
         self._clock = clock
-        self._since_s = clock()
-        # However many tasks do long work, only one of them runs between two turns of the stream.
-        self._turn = threading.Lock()
+        self._queue = FairQueue(usage, places=1)
+        self._turn_began_s = clock()
 
-    def __call__(self) -> None:
-        if self._clock() - self._since_s < STRETCH_S:
-            return
-        with self._turn:
-            self._sleep(0)
-        # Other tasks may have used the processor until now, so the time starts here.
-        self._since_s = self._clock()
+    def rank(self, payer: Sender, /) -> tuple[bool, float]:
+        return self._usage.rank(payer)
 
-    def yield_now(self) -> None:
-        """Yield without waiting for other long work. Use this for work that people are waiting for."""
-        if self._clock() - self._since_s >= STRETCH_S:
-            self._sleep(0)
-            self._since_s = self._clock()
+    def comes_first(self, payer: Sender, /) -> bool:
+        return self._queue.comes_first(payer)
 
+    def charging(self, payer: Sender, cause: str, /) -> AbstractContextManager[None]:
+        return self.meter.working_for(payer, cause)
 
-def visitor_address() -> str:
-    """Return the network that the current request comes from, or "" in the server's own tasks."""
-    return (visitor.get() or Sender()).address
+    def wait_for_turn(self, sender: Sender, *, can_cancel: bool = False) -> None:
+        """Wait for a sender's turn. Raises Refused("canceled") if they can cancel, and have left."""
+        turn = self._queue.wait(sender, can_cancel=can_cancel)
+        # So whoever is next is chosen after this turn has been charged, and its task can be next again.
+        self._spawn(self._queue.end, turn)
+        self._turn_began_s = self._clock()
 
+    def time_slice(self) -> None:
+        """Wait for another turn if it's time. Call it often during long work; most calls do nothing."""
+        self._continue(visitor.get() or BACKGROUND)
 
-def visitor_principal() -> str:
-    """Return the owner of the current request's access token, or ""."""
-    return (visitor.get() or Sender()).principal
+    def urgent_time_slice(self) -> None:
+        """Like ``time_slice``, but the server's own tasks go first. Use this for work that people are waiting for."""
+        self._continue(visitor.get() or SERVER)
+
+    def _continue(self, sender: Sender) -> None:
+        if self._clock() - self._turn_began_s >= STRETCH_S:
+            self.wait_for_turn(sender)
 
 
 class _Work(Struct):
@@ -297,6 +317,7 @@ class LongWork:
 
     def __init__(
         self,
+        usage: Usage,
         time_slice: Callable[[], None],
         clock: Callable[[], float] = time.process_time,
         memory: Memory | None = None,
@@ -304,8 +325,8 @@ class LongWork:
         self._memory = memory or Memory()
         self._time_slice = time_slice
         self._clock = clock
-        self._quick = FairQueue(PLACES, WAITING_MAX)
-        self._slow = FairQueue(SLOW_PLACES, SLOW_WAITING_MAX)
+        self._quick = FairQueue(usage, PLACES, WAITING_MAX)
+        self._slow = FairQueue(usage, SLOW_PLACES, SLOW_WAITING_MAX)
 
     @contextmanager
     def turn(self, *, can_stop: bool = True) -> Iterator[None]:
@@ -321,7 +342,7 @@ class LongWork:
         if requester is None or _current.get() is not None:
             yield
             return
-        reservation = Reservation(self._memory, LONG_WORK, requester.address)
+        reservation = Reservation(self._memory, LONG_WORK, requester.address, requester.principal)
         work = _Work(self._quick, self._quick.wait(requester), can_stop, self._clock(), reservation)
         _current.set(work)
         try:
@@ -353,9 +374,6 @@ class LongWork:
             work.reservation.resize(min(WORK_BYTES_MAX, int(BYTES_PER_S * work.spent_s)))
         if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
-            sender = work.turn.visitor
-            if not work.can_stop:
-                sender = structs.replace(sender, has_left=lambda: False)
-            work.turn = self._slow.wait(sender)
+            work.turn = self._slow.wait(work.turn.visitor, can_cancel=work.can_stop)
             work.queue = self._slow
         work.resumed_s = self._clock()

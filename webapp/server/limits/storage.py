@@ -13,7 +13,7 @@ from typing import Any
 from sqlalchemy import event, text
 
 from engine.model.outcomes import Refused
-from webapp.server.limits.scheduling import visitor
+from webapp.server.limits.usage import visitor
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull
 

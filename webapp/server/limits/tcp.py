@@ -1,15 +1,15 @@
 """What one TCP connection may cost: the memory of its requests and messages, and its turns."""
 
-import math
-import threading
 import time
-from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
 from socket import SHUT_RDWR
 from typing import IO, Any
 
 from engine.model.outcomes import Refused
 from webapp import system
+from webapp.server.limits.scheduling import Processor
+from webapp.server.limits.usage import Sender
 from webapp.server.memory import BODY, MESSAGE, REQUEST, TINY_BYTES, Memory, Reservation
 
 # The limit for the request line, a header, and the line before each chunk of a body.
@@ -23,15 +23,6 @@ PARSED_BYTES_MAX = 25_000_000
 # chunks mustn't have been tiny.
 READS_PER_TURN = 200
 BYTES_PER_TURN_MIN = 2_000
-
-# A connection is *eager* if its next data was already there after this much processor time. Beyond the first few, each
-# eager connection of a network makes the others pause longer. So thousands of them take no more time than a few.
-EAGER_WITHIN_S = 0.005
-EAGER_WITHOUT_PAUSE = 8
-PAUSE_PER_EAGER_S = 0.003
-# With this many, the network's other connections pause, too. Otherwise, each new one would be served first, and all
-# networks would wait behind those in the kernel's queue.
-EAGER_IN_A_FLOOD = 100
 
 # Measured, and rounded up: a connection with its task and its buffers, a request on it, and each of its headers.
 _CONNECTION_BYTES = 28_000
@@ -50,14 +41,13 @@ class TcpConnection:
     Attributes:
         head_bytes: The memory for its largest headers. Both libraries keep them until the next request is complete.
         stream_bytes: What the current response holds, apart from the part that's being sent.
+        on_close: See ``Sender``.
         was_heard: Set whenever a part of a request or a message has arrived.
     """
 
-    def __init__(self, socket: Any, memory: Memory, network: str, eager: Counter[str]) -> None:
-        """``eager`` counts the connections of each network that are waiting for their next turn."""
-        self._eager = eager
-        self._turn_began_s = -math.inf
-        self._pause: threading.Event | None = None
+    def __init__(self, socket: Any, memory: Memory, network: str, processor: Processor) -> None:
+        self._processor = processor
+        self.on_close: list[Callable[[], None]] = []
         self.socket = socket
         self.memory = memory
         self.head_bytes = 0
@@ -86,28 +76,31 @@ class TcpConnection:
         self._reservation.move(network, principal)
         self._upload.move(network, principal)
 
-    def yield_control(self) -> None:
+    def yield_control(self, group: str = "upload") -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""
         self.was_heard = True
-        account = self.principal or self.network
-        is_eager = time.process_time() - self._turn_began_s <= EAGER_WITHIN_S
-        if is_eager or self._eager[account] > EAGER_IN_A_FLOOD:
-            self._wait_for_turn(account)
-        else:
+        if self.principal:
+            # Each of its requests waits for its turn anyway, and a second one would make every vote slower.
             time.sleep(0)
-        self._turn_began_s = time.process_time()
+        else:
+            self.wait_for_turn(group, group)
 
-    def _wait_for_turn(self, account: str) -> None:
-        self._eager[account] += 1
-        pause_s = PAUSE_PER_EAGER_S * (self._eager[account] - EAGER_WITHOUT_PAUSE)
-        if pause_s > 0 and not self.is_closed:
-            self._pause = threading.Event()
-            self._pause.wait(pause_s)
-        else:
-            time.sleep(0)
-        self._eager[account] -= 1
-        if self._eager[account] == 0:
-            del self._eager[account]
+    def wait_to_begin(self) -> None:
+        """Wait until the server has time for a new request. If there's room, newer connections can't push it out."""
+        if self._reservation.fits(self._reservation.size):
+            self._reservation.keep()
+        self.yield_control("connection")
+        self._reservation.record(self._reservation.size, self.close)
+
+    def wait_for_turn(self, group: str, cause: str) -> None:
+        """Wait for the turn of this group of requests, or until the server closes the connection.
+
+        For ``cause``, see ``Meter.work_for``.
+        """
+        sender = Sender(self.network, group, lambda: self.is_closed, self.principal, self.on_close)
+        self._processor.meter.work_for(sender, cause)
+        with suppress(Refused):
+            self._processor.wait_for_turn(sender, can_cancel=True)
 
     def reserve_while_idle(self) -> None:
         self._upload.release()
@@ -175,7 +168,13 @@ class TcpConnection:
         self._upload = Reservation(self.memory, MESSAGE, self.network, self.principal)
 
     def begin_request(self) -> None:
-        self._reservation.resize(self._request_bytes)
+        """Keep the connection until its answer is ready. If its network has no room for that, it stays evictable.
+
+        So a student who has no access token yet can still load a page and join, while others hold the whole share.
+        """
+        # Evicted requests may not end immediately, and must not pile up.
+        is_evictable = not self._reservation.fits(self._request_bytes) and self.memory.spare_bytes(self.network) > 0
+        self._reservation.resize(self._request_bytes, self.close if is_evictable else None)
 
     def reserve_for_response(self, size: int) -> None:
         """Reserve memory for a part of the response that's about to be sent."""
@@ -184,7 +183,7 @@ class TcpConnection:
 
     def continue_stream(self) -> None:
         """Note that the client has read a part of a stream, and is waiting for the next."""
-        self._reservation.resize(self._request_bytes)
+        self.begin_request()
         self._upload.keep()
 
     @property
@@ -200,8 +199,8 @@ class TcpConnection:
     def close(self) -> None:
         """Shut down the socket. The connection's handler then sees the end of the stream, and finishes."""
         self.is_closed = True
-        if self._pause:
-            self._pause.set()
+        for listener in list(self.on_close):
+            listener()
         with suppress(OSError):
             self.socket.shutdown(SHUT_RDWR)
 

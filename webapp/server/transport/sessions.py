@@ -22,6 +22,7 @@ from webapp.server import CONNECTION
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.tcp import TcpConnection
 from webapp.server.memory import SOCKET, UNREAD_PACKETS, Reservation
+from webapp.server.monitoring import Metrics
 
 # The heartbeat's clock ticks once a second. A page reconnects if it gets no ping for both times together, and the
 # server closes a session that has been silent for as long.
@@ -58,17 +59,18 @@ class Session(engineio.socket.Socket):
     direct: Any = None
 
     @classmethod
-    def adopt(cls, socket: Any, environ: WSGIEnvironment, limits: Limits) -> None:
+    def adopt(cls, socket: Any, environ: WSGIEnvironment, limits: Limits, metrics: Metrics) -> None:
         """Turn a new socket into a session. The library has no option for its class."""
         socket.__class__ = cls
-        socket._begin(environ[CONNECTION], limits)
+        socket._begin(environ[CONNECTION], limits, metrics)
 
-    def _begin(self, first: TcpConnection, limits: Limits) -> None:
+    def _begin(self, first: TcpConnection, limits: Limits, metrics: Metrics) -> None:
         self._limits = limits
+        self._metrics = metrics
         # Pongs and the like have the same limits as events, but don't use those up.
         self._key_for_others = f"{self.sid}/others"
-        self._reservation = Reservation(first.memory, SOCKET, first.network)
-        self._unread = Reservation(first.memory, UNREAD_PACKETS, first.network)
+        self._reservation = Reservation(first.memory, SOCKET, first.network, first.principal)
+        self._unread = Reservation(first.memory, UNREAD_PACKETS, first.network, first.principal)
         self._websocket: TcpConnection | None = None
         self._is_admitted = False
         self._is_aborted = False
@@ -90,8 +92,9 @@ class Session(engineio.socket.Socket):
 
     def admit(self) -> None:
         """Keep the session, which is evictable until then. Raises Refused("memory_full")."""
-        self._reservation.resize(self._reservation.size)
-        self._is_admitted = True
+        if not self._is_admitted:
+            self._reservation.resize(self._reservation.size)
+            self._is_admitted = True
 
     @property
     def principal(self) -> str:
@@ -99,7 +102,7 @@ class Session(engineio.socket.Socket):
         return self._reservation.principal
 
     def count_for(self, principal: str) -> None:
-        """Count its events and its memory toward the allowance of this principal, or of no one ("")."""
+        """Count its time and its memory toward the allowance of this principal, or of no one ("")."""
         network = self._reservation.network
         self._reservation.move(network, principal)
         self._unread.move(network, principal)
@@ -108,9 +111,14 @@ class Session(engineio.socket.Socket):
 
     def _reserve(self, size: int) -> None:
         try:
-            self._reservation.resize(size, None if self._is_admitted else self.abort)
+            self._reservation.resize(size, None if self._is_admitted else self._drop)
         except Refused:
-            self.abort()
+            self._drop()
+
+    def _drop(self) -> None:
+        """End the session because its network has no memory for it."""
+        self._metrics.refused("memory_full")
+        self.abort()
 
     def _upgrade_websocket(self, environ: WSGIEnvironment, start_response: StartResponse) -> Any:
         """Handle the session's WebSocket until it ends."""
@@ -187,24 +195,24 @@ class Session(engineio.socket.Socket):
     def _count_other_packet(self, size: int) -> None:
         """Count a packet that isn't an event. It can't be refused, but a flood ends the session."""
         try:
-            self._limits.count_event(self._key_for_others, None, size)
+            self._limits.count_event(self._key_for_others, size)
         except Refused:
             if self._limits.floods(self._key_for_others):
                 self.abort()
 
-    def count_event(self, address: str | None = None, principal: str = "") -> None:
+    def count_event(self) -> None:
         """Count the event that has just arrived. Raises Refused like ``Limits.count_event``."""
         size = self._uncounted_bytes or 0
         self._uncounted_bytes = None
         try:
-            self._limits.count_event(self.sid, address, size, principal)
+            self._limits.count_event(self.sid, size)
         except Refused as refused:
             if refused.code != "too_fast" or self._backlog_s < 1:
                 raise
             # They only arrive together because the server was slow.
             self._backlog_s -= 1
             self._limits.restart_shortest_window(self.sid)
-            self._limits.count_event(self.sid, address, 0, principal)
+            self._limits.count_event(self.sid, 0)
 
     @property
     def floods(self) -> bool:
@@ -224,6 +232,17 @@ class Session(engineio.socket.Socket):
         # If a poll is waiting, the packet only waits for the server.
         if not self._waiting_polls:
             self._count_unread()
+
+    def handle_get_request(self, environ: WSGIEnvironment, start_response: StartResponse) -> Any:
+        """Answer a poll, or handle a WebSocket. A poll only ends early with its session."""
+        if "HTTP_UPGRADE" in environ:
+            return super().handle_get_request(environ, start_response)
+        on_close = environ[CONNECTION].on_close
+        on_close.append(self.abort)
+        try:
+            return super().handle_get_request(environ, start_response)
+        finally:
+            on_close.remove(self.abort)
 
     def poll(self) -> list[Any]:
         """Wait for packets to send, or return none once the session has ended. The previous ones have been sent."""

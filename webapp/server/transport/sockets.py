@@ -18,8 +18,10 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT, SOCKETS
 from webapp.server.installation import installation
+from webapp.server.limits.meter import Meter
 from webapp.server.limits.rates import Limits, network
-from webapp.server.limits.scheduling import RequestPacer, Sender, visitor
+from webapp.server.limits.scheduling import Processor
+from webapp.server.limits.usage import Sender, Usage, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Handler, Policy
@@ -46,7 +48,7 @@ class Connection:
         post: Adds a packet to its queue.
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
-        realm: The realm that it has entered. Its long work takes turns with that of other realms at the same address.
+        realm: The realm that it has entered.
         role: Its role in that realm. Roles take turns, too, so a teacher doesn't wait behind each student.
     """
 
@@ -78,7 +80,7 @@ class Sockets:
 
     Attributes:
         requests: The type of each event's request.
-        replies: The events that the server has asked for, so that they don't count as requests of the address.
+        replies: The events that the server has asked for, so that they needn't wait for a turn.
         on_disconnect: Called with each connection that has ended.
     """
 
@@ -89,6 +91,7 @@ class Sockets:
         policy: Policy[Any],
         kind: type[Connection],
         limits: Limits,
+        usage: Usage,
         metrics: Metrics,
         worker: str,
         page_version: Callable[[], str],
@@ -126,8 +129,7 @@ class Sockets:
         # One handler for all events, so that even unknown ones get an answer. Don't use Flask-SocketIO's handlers: they
         # create a Flask request for each event, which takes longer than most answers and needs garbage collection.
         socketio.server.on("*", self._on_any)
-        # With pauses, the votes of a large class would take seconds.
-        self._pacer = RequestPacer(socketio.sleep, burst_pause_s=0)
+        self.processor = Processor(usage, Meter(usage, metrics), socketio.start_background_task)
         self._sessions: dict[str, Session] = socketio.server.eio.sockets
         self._adopt_sessions()
 
@@ -140,7 +142,7 @@ class Sockets:
         connect = handlers["connect"]
 
         def connected(eio_sid: str, environ: WSGIEnvironment) -> Any:
-            Session.adopt(self._sessions[eio_sid], environ, self._limits)
+            Session.adopt(self._sessions[eio_sid], environ, self._limits, self._metrics)
             return connect(eio_sid, environ)
 
         handlers["connect"] = connected
@@ -149,13 +151,14 @@ class Sockets:
         beat_forever(self._sessions.values(), self.socketio.sleep)
 
     def principal_of(self, environ: WSGIEnvironment) -> str:
-        """Return the owner of a request's access token, or "". A polling client has sent it earlier."""
+        """Return who a request is from, by its access token or its cookie, or "". A session already knows."""
         if environ.get("PATH_INFO", "").startswith(SOCKETS):
             eio_sids = parse_qs(environ.get("QUERY_STRING", "")).get("sid", [""])
-            session = self._sessions.get(eio_sids[0])
-            return session.principal if session else ""
-        token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer ")
-        return self._policy.principal(token) if token else ""
+            if session := self._sessions.get(eio_sids[0]):
+                return session.principal
+        if token := environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer "):
+            return self._policy.principal(token)
+        return self._policy.principal_of_cookies(environ.get("HTTP_COOKIE", ""))
 
     # Connect and disconnect
 
@@ -166,7 +169,6 @@ class Sockets:
         session = self._sessions[self.socketio.server.manager.eio_sid_from_sid(sid, "/")]
         try:
             _check_page_version(self._page_version)
-            self._admit(session, address)
         except Refused as refused:
             self._metrics.refused(refused.code)
             error = msgspec.to_builtins(rejected(refused, language).error)
@@ -174,15 +176,6 @@ class Sockets:
         can_watch = request.args.get("transport") == "websocket" and HAS_LEFT in request.environ
         is_closed = request.environ[HAS_LEFT] if can_watch else lambda: False
         self.connections[sid] = self._kind(sid, session, session.send, language, address, self._shard(), is_closed)
-
-    def _admit(self, session: Session, address: str) -> None:
-        """Count a new connection, and its memory. Raises Refused, and then neither counts."""
-        self._limits.sockets.acquire(address)
-        try:
-            session.admit()
-        except Refused:
-            self._limits.sockets.release(address)
-            raise
 
     def _shard(self) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
@@ -194,7 +187,6 @@ class Sockets:
 
     def _disconnect(self, *_reason: object) -> None:
         if (connection := self.connections.pop(_sid(), None)) is not None:
-            self._limits.sockets.release(connection.address)
             self.on_disconnect(connection)
 
     def ask_to_reconnect(self, connections: Iterable[Connection]) -> None:
@@ -231,23 +223,23 @@ class Sockets:
         """Count an event toward the limits, parse it, wait for its turn, and pass it to its handler. Raises Refused."""
         connection = self.connections.get(sid)
         if connection is not None:
-            address = None if event in self.replies else connection.address
-            principal = self._principal(connection, event, args)
-            connection.socket.count_event(address, principal)
-            # Otherwise, a lecture hall that's waiting to enter its class could leave no memory for loading it.
-            if connection.realm is None and principal:
-                connection.socket.count_for(principal)
+            connection.socket.count_event()
         if event == MALFORMED:
             raise Refused("malformed")
         if connection is None or event not in self.requests:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
-        group = f"{connection.realm} {connection.role} {event}"
+        # Otherwise, a lecture hall that's waiting to enter its class would count as strangers.
+        if connection.realm is None and hasattr(parsed, "token"):
+            connection.socket.count_for(self._policy.principal(parsed.token))
+        group = f"{connection.role} {event}"
         sender = Sender(network(connection.address), group, connection.has_left, connection.socket.principal)
-        if event in self.replies:
-            visitor.set(sender)
-        else:
-            self._pacer.enter(sender)
+        visitor.set(sender)
+        self.processor.meter.work_for(sender, _cause(event, parsed))
+        if event not in self.replies:
+            # Only now, so that sockets that never ask for anything can't take the places of those that do.
+            connection.socket.admit()
+            self.processor.wait_for_turn(sender)
         if sid not in self.connections:
             raise Refused("canceled")  # It has disconnected while it was waiting.
         handle = self._handlers[type(parsed)]
@@ -255,12 +247,11 @@ class Sockets:
             return handle(connection, parsed)
         return self._policy.answer(connection, event, parsed, handle)
 
-    def _principal(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
-        """Return whose rate limit an unchecked event counts for. If its request has a ``token``, that decides."""
-        takes_token = "token" in self.requests.get(event, SocketRequest).__struct_fields__
-        if takes_token and args and isinstance(args[0], dict):
-            return self._policy.principal(args[0].get("token"))
-        return connection.socket.principal
+
+def _cause(event: str, parsed: Struct) -> str:
+    """Return the name of a request for the log, such as "command configure"."""
+    command = getattr(parsed, "command", None)
+    return f"{event} {command.__struct_config__.tag}" if isinstance(command, Struct) else event
 
 
 def _check_page_version(page_version: Callable[[], str]) -> None:

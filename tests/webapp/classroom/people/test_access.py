@@ -12,6 +12,7 @@ from tests.support.fixtures import serve
 from tests.support.jobs import wait_until
 from tests.support.routes import FOR_STUDENTS, FullClass, FullSite, class_commands, reaches_a_class
 from tests.support.server import Server
+from webapp.classroom.people.cookies import PRIORITY
 from webapp.server.requests import http_status
 
 Make = Callable[..., Person]
@@ -285,7 +286,7 @@ class Guarded(FullClass):
         self.cookies = dict(self.session)
         keep = [{"token": token} for token in self.valid.values()]
         self.cookies |= requests.post(f"{server.address}classes/cookies", json={"keep": keep}).cookies.get_dict()
-        assert len(self.cookies) == len(self.session) + len(self.valid)
+        assert len(self.cookies) == len({*self.session, *self.valid, PRIORITY})
         self.cookies |= {f"quorumscope_class.{known.id}.{role}": token for role, token in self.valid.items()}
 
     def refusals(self, action: str) -> dict[str, str]:

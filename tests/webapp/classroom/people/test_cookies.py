@@ -6,7 +6,7 @@ import pytest
 
 from engine.model.outcomes import Refused
 from webapp.classroom.people.access import Access, Tokens
-from webapp.classroom.people.cookies import KeptToken, WantedCookie, exchange
+from webapp.classroom.people.cookies import PRIORITY, KeptToken, WantedCookie, exchange
 
 TOKENS = Tokens(b"secret")
 FAY = TOKENS.sign(Access("class", "student", "m1", "fay"))
@@ -32,6 +32,20 @@ def test_a_cookie_gives_back_its_token_but_is_none(is_remembered: bool) -> None:
     assert bool(cookie["max-age"]) == is_remembered
     with pytest.raises(Refused):
         TOKENS.read(cookie.value)
+
+
+@pytest.mark.parametrize("is_remembered", [False, True])
+def test_the_cookie_for_priority_goes_to_all_paths_until_the_last_sign_in_ends(is_remembered: bool) -> None:
+    jar = SimpleCookie()
+    send(jar, [WantedCookie(FAY, is_remembered), WantedCookie(DEV, is_current=False)])
+    cookie = jar[PRIORITY]
+    assert [cookie[name] for name in ("path", "httponly", "secure", "samesite")] == ["/site/", True, True, "Lax"]
+    assert bool(cookie["max-age"]) == is_remembered
+    assert TOKENS.read_priority(cookie.value) == TOKENS.read(FAY)
+    with pytest.raises(Refused):
+        TOKENS.unseal(cookie.value)
+    send(jar, [])
+    assert jar[PRIORITY].value == ""
 
 
 def test_an_ending_only_keeps_a_cookie_that_the_browser_has() -> None:

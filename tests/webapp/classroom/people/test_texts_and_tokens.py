@@ -9,9 +9,9 @@ from engine.model.commands import Write
 from engine.model.outcomes import Refused
 from tests.support.school import Hall
 from webapp.classroom.model import commands as c
-from webapp.classroom.model.commands import NAME_MAX, QUESTION_MAX
+from webapp.classroom.model.commands import NAME_MAX, QUESTION_MAX, TOKEN_MAX
 from webapp.classroom.people import admission
-from webapp.classroom.people.access import TOKEN_MAX, Access, Tokens
+from webapp.classroom.people.access import Access, Tokens
 from webapp.i18n.text_validation import MARKS_MAX, line, name
 from webapp.rooms.requests import Rename, SendCommand
 from webapp.server.requests import parse

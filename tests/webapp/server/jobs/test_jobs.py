@@ -23,7 +23,7 @@ from webapp.runs import replay
 from webapp.runs.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import JobLimits, Pool
-from webapp.server.limits.scheduling import Sender
+from webapp.server.limits.usage import Sender
 from webapp.store.log_store import Entry
 
 

@@ -18,7 +18,7 @@ from tools.programs import needs_linux
 from webapp.runs.jobs import ExportOperations, InspectNode
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import JobLimits, Pool
-from webapp.server.limits.scheduling import Sender
+from webapp.server.limits.usage import Sender
 
 CHEAP = InspectNode(ROW, ENTRIES, "n1")
 

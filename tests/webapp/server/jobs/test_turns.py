@@ -1,4 +1,4 @@
-"""Jobs of different addresses take turns, and none of them gets everything."""
+"""Classes go first, and otherwise whoever has used least. No one gets everything."""
 
 import threading
 import time
@@ -6,29 +6,35 @@ import time
 import pytest
 
 from engine.model.outcomes import Refused
-from webapp.server.limits.scheduling import FairQueue, Sender, Turn
+from tests.support.connections import new_connection
+from tests.support.server import until
+from webapp.server.limits import scheduling
+from webapp.server.limits.scheduling import FairQueue, Turn
+from webapp.server.limits.usage import SERVER, Sender, Usage
 
 
 class Queue:
     """Jobs that wait in threads. ``started`` has their addresses in the order in which they got a place."""
 
     def __init__(self, places: int, waiting_max: int = 1_000) -> None:
-        self.turns = FairQueue(places, waiting_max)
+        self.now_s = 0.0
+        self.usage = Usage(half_life_s=10, clock=lambda: self.now_s)
+        self.turns = FairQueue(self.usage, places, waiting_max)
         self.started: list[str] = []
         self.running: list[Turn] = []
         self.refused: list[str] = []
 
-    def come(self, address: str, group: str = "") -> None:
+    def come(self, address: str, group: str = "", principal: str = "") -> None:
         before = self.known
-        threading.Thread(target=self._wait, args=(Sender(address, group),)).start()
+        threading.Thread(target=self._wait, args=(Sender(address, group, principal=principal),)).start()
         self.settle(before + 1)
 
     def _wait(self, visitor: Sender) -> None:
         try:
             self.running.append(self.turns.wait(visitor))
-            self.started.append(visitor.address + visitor.group)
+            self.started.append(visitor.account + visitor.group)
         except Refused:
-            self.refused.append(visitor.address + visitor.group)
+            self.refused.append(visitor.account + visitor.group)
 
     @property
     def known(self) -> int:
@@ -45,18 +51,24 @@ class Queue:
         self.turns.end(self.running.pop(0))
         self.settle(count)
 
+    def order(self) -> list[str]:
+        """Let everyone have their turn, and return those after the first."""
+        while self.running:
+            self.end_one()
+        return self.started[1:]
 
-def test_a_class_and_a_stranger_take_turns() -> None:
+
+def test_addresses_that_have_used_equally_much_take_turns() -> None:
     queue = Queue(places=2)
     for _ in range(150):
-        queue.come("class")
-    assert queue.started == ["class"], "one process stays free for others"
+        queue.come("hall")
+    assert queue.started == ["hall"], "one process stays free for others"
     for _ in range(3):
         queue.come("stranger")
-    assert queue.started == ["class", "stranger"]
+    assert queue.started == ["hall", "stranger"]
     for _ in range(4):
         queue.end_one()
-    assert queue.started[:6] == ["class", "stranger"] * 3
+    assert queue.started[:6] == ["hall", "stranger"] * 3
     while queue.running:
         queue.end_one()
     assert (len(queue.started), queue.turns.waiting) == (153, 0)
@@ -91,7 +103,7 @@ def test_the_groups_of_an_address_take_turns_and_the_largest_loses() -> None:
 
 
 def test_a_visitor_who_leaves_loses_their_place_in_the_queue() -> None:
-    turns = FairQueue(places=1, waiting_max=1)
+    turns = FairQueue(Usage(1), places=1, waiting_max=1)
     running = turns.wait(Sender())
     with pytest.raises(Refused, match="canceled"):
         turns.wait(Sender(has_left=lambda: True))
@@ -101,3 +113,73 @@ def test_a_visitor_who_leaves_loses_their_place_in_the_queue() -> None:
     with pytest.raises(Refused, match="canceled"):
         turns.wait(Sender(has_left=lambda: True))
     turns.wait(Sender())
+
+
+def student(class_id: str, group: str = "") -> Sender:
+    return Sender("campus", group, principal=f"{class_id} student/Mia")
+
+
+@pytest.mark.parametrize(
+    ("others_s", "order"),
+    [(1, ["", "small", "large", "light", "heavy"]), (0.1, ["", "light", "heavy", "small", "large"])],
+    ids=["classes go first", "but others get a tenth"],
+)
+def test_the_order_of_accounts(others_s: float, order: list[str]) -> None:
+    queue = Queue(places=1)
+    used = [
+        (Sender("heavy"), others_s),
+        (student("large"), 3),
+        (student("small"), 2),
+        (Sender("light"), 0.01),
+        (SERVER, 9),
+    ]
+    queue.come("running")
+    for sender, seconds in used:
+        queue.usage.charge(sender, seconds)
+        queue.come(sender.address, principal=sender.principal)
+    # Rooms have no place in the queue, and ask it instead.
+    assert [sender.account for sender, _ in used if queue.turns.comes_first(sender)] == [order[1], ""]
+    assert queue.order() == order
+
+
+def test_the_group_that_has_used_least_goes_first() -> None:
+    queue = Queue(places=1)
+    queue.come("running")
+    for group, seconds in ((" export", 2), (" hand-in", 0.1), (" vote", 1)):
+        queue.usage.charge(student("class", group), seconds)
+        queue.come("campus", group, "class student/Mia")
+    assert queue.order() == ["class hand-in", "class vote", "class export"]
+
+
+def test_earlier_use_counts_less_and_is_forgotten() -> None:
+    queue = Queue(places=1)
+    queue.usage.charge(Sender("earlier"), 4)
+    queue.now_s = 20
+    queue.usage.charge(Sender("now"), 2)
+    assert [queue.usage.of_account(account) for account in ("earlier", "now")] == [1, 2]
+    queue.now_s = 300
+    queue.usage.charge(Sender("now"), 2)
+    assert queue.usage.of_account("earlier") == 0
+
+
+def test_a_full_queue_spares_classes() -> None:
+    queue = Queue(places=1, waiting_max=3)
+    queue.come("running")
+    queue.come("campus")
+    for _ in range(3):
+        queue.come("campus", principal="class student/Mia")
+    assert (queue.refused, queue.order()) == (["campus"], ["class"] * 3)
+
+
+def test_a_turn_is_given_up_as_soon_as_the_server_closes_its_connection(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(scheduling, "CHECK_EVERY_S", 600)
+    queue = Queue(places=1)
+    queue.come("running")
+    connection = new_connection()
+    sender = Sender("campus", "", lambda: connection.is_closed, on_close=connection.on_close)
+    waiting = threading.Thread(target=queue._wait, args=(sender,), daemon=True)
+    waiting.start()
+    until(lambda: connection.on_close)
+    connection.close()
+    waiting.join(60)
+    assert (queue.refused, queue.turns.waiting, connection.on_close) == (["campus"], 0, [])

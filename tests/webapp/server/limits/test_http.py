@@ -14,7 +14,6 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
-import websocket
 
 from tests.support.clients import Raw
 from tests.support.http_client import Answer
@@ -30,13 +29,10 @@ pytestmark = pytest.mark.slow
 LIMITS = {
     "QUORUMSCOPE_PROXIES": "1",
     "QUORUMSCOPE_CLASS_CREATORS": "everyone",
-    "QUORUMSCOPE_CONNECTIONS": "5",
     "QUORUMSCOPE_COMMANDS": "8/3 seconds",
-    "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "12/3 seconds",
     "QUORUMSCOPE_KILOBYTES": "20/3 seconds",
     "QUORUMSCOPE_NEW_ROOMS": "4/3 seconds",
     "QUORUMSCOPE_MEGABYTES_STORED": "1/minute",
-    "QUORUMSCOPE_REQUESTS": "10/3 seconds",
     "QUORUMSCOPE_WRONG_CODES": "3/3 seconds",
 }
 
@@ -126,18 +122,6 @@ def test_a_client_over_the_limit_can_continue_after_retry_s(
     assert (accepted["accepted"], accepted["seq"]) == (True, 8)
 
 
-def test_connections_of_one_address_share_a_limit(network: Callable[[], Network]) -> None:
-    here, elsewhere = network(), network()
-    room = here.line().ask("open", {})["room"]
-    lines = [here.lines[0], here.line(), here.line()]
-    turn = itertools.cycle(lines)
-    error = until_refused(lambda: next(turn).ask("join", {"room": room}))
-    assert error["code"] == "too_fast_together"
-    assert elsewhere.line().ask("join", {"room": room})["accepted"]
-    wait(error["retry_s"])
-    assert lines[0].ask("join", {"room": room})["accepted"]
-
-
 def test_large_bodies_are_refused_unread(network: Callable[[], Network]) -> None:
     line = network().line()
     assert line.ask("open", {})["accepted"]
@@ -197,89 +181,19 @@ def test_copies_of_a_long_log_cost_what_they_store(network: Callable[[], Network
     assert network().line().ask("copy", {"room": room})["accepted"]
 
 
-def test_each_address_has_a_limit_of_connections(server: Server, network: Callable[[], Network]) -> None:
-    here = network()
-    lines = [here.line() for _ in range(5)]
-    late = Raw(server, connect=False, header=here.header)
-    here.lines.append(late)
-    packet = knock(late)
-    assert packet.startswith("44")
-    error = json.loads(packet[2:])["data"]
-    assert (error["code"], error["retry_s"]) == ("too_many_connections", 10)
-    assert "5 open pages" in error["sentence"]
-    assert lines[0].ask("open", {})["accepted"]
-    assert network().line().ask("open", {})["accepted"]
-    lines.pop().close()
-    deadline = time.monotonic() + ANSWER_WITHIN_S
-    while packet.startswith("44"):
-        assert time.monotonic() < deadline
-        packet = knock(late)
-    assert late.ask("open", {})["accepted"]
-
-
-def knock(line: Raw) -> str:
-    """Try to connect, and return the packet that accepts or refuses it."""
-    line.send("40")
-    while not (packet := str(line.socket.recv())).startswith(("40", "44")):
-        pass
-    return packet
-
-
-def test_connections_without_a_session_count(server: Server, network: Callable[[], Network]) -> None:
-    here = network()
-    for _ in range(10):
-        here.lines.append(Raw(server, connect=False, header=here.header))
-    with pytest.raises(websocket.WebSocketBadStatusException) as caught:
-        Raw(server, connect=False, header=here.header)
-    assert caught.value.status_code == 429
-    assert caught.value.resp_headers is not None
-    assert caught.value.resp_headers["retry-after"] == "10"
-    refused = here.request("GET", "/glossary")
-    assert (refused.status, refused.error["code"]) == (429, "too_many_connections")
-    assert here.request("GET", "/healthz").status == 200
-    assert network().line().ask("open", {})["accepted"]
-    here.lines.pop().close()
-    deadline = time.monotonic() + ANSWER_WITHIN_S
-    while here.request("GET", "/glossary").status == 429:
-        assert time.monotonic() < deadline
-
-
-def test_sessions_of_polling_clients_count(network: Callable[[], Network]) -> None:
-    here = network()
-    begun = [here.request("GET", "/socket.io/?EIO=4&transport=polling") for _ in range(6)]
-    assert [answer.status for answer in begun] == [200] * 5 + [429]
-    assert 10 < int(begun[-1].headers["retry-after"]) <= 20
-    assert network().request("GET", "/socket.io/?EIO=4&transport=polling").status == 200
-
-
 def test_pages_get_an_error_page_and_programs_get_json(network: Callable[[], Network]) -> None:
     here = network()
-    statuses = [here.request("GET", "/glossary").status for _ in range(11)]
-    assert statuses == [200] * 10 + [429]
-    page = here.request("GET", "/glossary", accept="text/html")
-    assert page.status == 429
-    retry_s = int(page.headers["retry-after"])
-    assert f"Try again in {retry_s} s" in page.text
-    response = here.request("GET", "/r/nosuchroom/history")
-    assert (response.status, response.error["code"]) == (429, "too_many_requests")
+
+    def guess(accept: str = "*/*") -> Answer:
+        return here.request("POST", "/classes/find", {"code": "XXXXXX"}, accept)
+
+    assert [guess().status for _ in range(4)] == [404, 404, 404, 429]
+    page = guess("text/html")
+    assert (page.status, page.headers["content-type"]) == (429, "text/html; charset=utf-8")
+    assert "Try again in" in page.text
+    response = guess()
     assert response.error["retry_s"] == int(response.headers["retry-after"])
-    assert network().request("GET", "/glossary").status == 200
-    # Static files and the operator's pages have no limit.
-    style = page.text.partition('rel="stylesheet" href="')[2].partition('"')[0]
-    assert here.request("GET", style).status == 200
-    wait(response.error["retry_s"])
     assert here.request("GET", "/glossary").status == 200
-
-
-def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Network]) -> None:
-    here = network()
-    own_class = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
-    lines = [here.line(), here.line()]
-    turn = itertools.cycle(lines)
-    assert until_refused(lambda: next(turn).ask("open", {}))["code"] in ("too_fast_together", "too_many_rooms")
-    while lines[0].ask("digest", {})["accepted"] or lines[1].ask("digest", {})["accepted"]:
-        pass
-    assert here.line().ask("enter", {"token": own_class["token"]})["accepted"]
 
 
 def test_the_rooms_of_a_live_class_count_by_socket_and_by_http(network: Callable[[], Network]) -> None:

@@ -1,7 +1,7 @@
 """Rate limits per connection and address, with a fake clock."""
 
 from collections.abc import Callable
-from functools import partial
+from contextlib import nullcontext
 
 import pytest
 
@@ -36,76 +36,57 @@ def refused(ask: Callable[[], object]) -> Refused:
 def test_a_refusal_says_when_to_try_again(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="3/10 seconds"), clock=clock)
     for _ in range(3):
-        limits.count_event("a", HERE, 100)
+        limits.count_event("a", 100)
     clock.now_s += 3.5
-    too_fast = refused(lambda: limits.count_event("a", HERE, 100))
+    too_fast = refused(lambda: limits.count_event("a", 100))
     assert (too_fast.code, too_fast.facts["max"], too_fast.facts["within_s"]) == ("too_fast", 3, 10)
     assert too_fast.facts["retry_s"] == 7
     clock.now_s += 6.4
-    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["retry_s"] == 1
+    assert refused(lambda: limits.count_event("a", 100)).facts["retry_s"] == 1
     clock.now_s += 0.2
-    limits.count_event("a", HERE, 100)
+    limits.count_event("a", 100)
 
 
 def test_limits_do_not_affect_others(clock: Clock) -> None:
-    limits = Limits(ServerSettings(commands="3/second", commands_per_address="5/second"), clock=clock)
+    limits = Limits(ServerSettings(commands="3/second"), clock=clock)
     for _ in range(3):
-        limits.count_event("a", HERE, 100)
+        limits.count_event("a", 100)
     for _ in range(100):
-        refused(lambda: limits.count_event("a", HERE, 100))
-    for _ in range(2):
-        limits.count_event("b", HERE, 100)
-    assert refused(lambda: limits.count_event("b", HERE, 100)).code == "too_fast_together"
-    limits.count_event("c", ELSEWHERE, 100)
+        refused(lambda: limits.count_event("a", 100))
+    limits.count_event("b", 100)
 
 
 def test_every_window_of_a_limit_counts(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="2/second;3/minute"), clock=clock)
     for _ in range(2):
-        limits.count_event("a", HERE, 100)
-    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["within_s"] == 1
+        limits.count_event("a", 100)
+    assert refused(lambda: limits.count_event("a", 100)).facts["within_s"] == 1
     clock.now_s += 1
-    limits.count_event("a", HERE, 100)
-    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["within_s"] == 60
+    limits.count_event("a", 100)
+    assert refused(lambda: limits.count_event("a", 100)).facts["within_s"] == 60
 
 
 def test_bytes_count(clock: Clock) -> None:
     limits = Limits(ServerSettings(kilobytes="10/minute"), clock=clock)
-    limits.count_event("a", HERE, 9_900)
-    too_much = refused(lambda: limits.count_event("a", HERE, 101))
+    limits.count_event("a", 9_900)
+    too_much = refused(lambda: limits.count_event("a", 101))
     assert (too_much.code, too_much.facts["max"], too_much.facts["retry_s"]) == ("too_much", 10_000, 60)
-    limits.count_event("b", HERE, 10_000)
+    limits.count_event("b", 10_000)
 
 
 def test_a_client_that_ignores_refusals_floods_until_it_disconnects(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="5/second"), clock=clock)
     for _ in range(5):
-        limits.count_event("a", HERE, 100)
+        limits.count_event("a", 100)
     for _ in range(10):
-        refused(lambda: limits.count_event("a", HERE, 100))
+        refused(lambda: limits.count_event("a", 100))
     assert not limits.floods("a")
-    refused(lambda: limits.count_event("a", HERE, 100))
+    refused(lambda: limits.count_event("a", 100))
     assert limits.floods("a")
     assert not limits.floods("b")
     limits.forget("a")
     assert not limits.floods("a")
-    limits.count_event("a", HERE, 100)
-
-
-def test_connections_and_requests_count_until_they_end(clock: Clock) -> None:
-    limits = Limits(ServerSettings(connections=2), clock=clock)
-    for begin, end, most, code in (
-        (limits.sockets.acquire, limits.sockets.release, 2, "too_many_connections"),
-        (limits.requests.acquire, limits.requests.release, 4, "too_many_connections"),
-    ):
-        for _ in range(most):
-            begin(HERE)
-        one_more = refused(partial(begin, HERE))
-        assert (one_more.code, one_more.facts["max"]) == (code, most)
-        assert int(one_more.facts["retry_s"]) >= 1
-        begin(ELSEWHERE)
-        end(HERE)
-        begin(HERE)
+    limits.count_event("a", 100)
 
 
 def join(limits: JoinLimits, address: str, error: Refused | None = None) -> None:
@@ -116,7 +97,7 @@ def join(limits: JoinLimits, address: str, error: Refused | None = None) -> None
 
 
 def test_only_wrong_codes_count(clock: Clock) -> None:
-    limits = JoinLimits("2/minute", Counters(clock))
+    limits = JoinLimits("2/minute", Counters(clock), nullcontext())
     for _ in range(10):
         join(limits, HERE)
         assert refused(lambda: join(limits, HERE, Refused("old_code"))).code == "old_code"
@@ -142,54 +123,44 @@ def test_zero_means_no_limit(clock: Clock) -> None:
     limits = Limits(ServerSettings(**read), clock=clock)
     wrong_codes = RateLimit("too_many_guesses", read["wrong_codes"], limits.addresses)
     for _ in range(10_000):
-        limits.sockets.acquire(HERE)
-        limits.count_event("a", HERE, 1_000_000)
+        limits.count_event("a", 1_000_000)
         limits.count_created(HERE)
-        limits.count_request(HERE)
-        limits.requests.acquire(HERE)
-        limits.count_polling(HERE)
         wrong_codes.hit(HERE)
     assert not limits.floods("a")
 
 
-WITH_ZERO = {"connections", "new_rooms", "commands", "commands_per_address", "kilobytes", "requests", "wrong_codes"}
+WITH_ZERO = {"new_rooms", "commands", "kilobytes", "wrong_codes"}
 
 
 def test_a_class_behind_one_address_reaches_no_limit(clock: Clock) -> None:
     """Five hundred students share an address and stay within the limits.
 
-    They join within a minute, with ten requests each. Then they create copies, act every second, lose their
+    They join within a minute. Then they create copies, act every second, lose their
     connections, and reconnect before the server notices.
     """
     limits = Limits(ServerSettings(), clock=clock)
     for member in CLASS:
         clock.now_s += 60 / len(CLASS)
-        for _ in range(10):
-            limits.count_request(HERE)
         limits.count_created(HERE)
-        limits.sockets.acquire(HERE)
         come(limits, f"first-{member}")
     for member in CLASS:
         limits.count_created(HERE)
-        limits.count_event(f"first-{member}", HERE, 150)
-        limits.count_request(HERE)
+        limits.count_event(f"first-{member}", 150)
     for _ in range(60):
         clock.now_s += 1
         for member in CLASS:
-            limits.count_event(f"first-{member}", HERE, 150)
+            limits.count_event(f"first-{member}", 150)
     clock.now_s += 1
     for member in CLASS:
-        limits.sockets.acquire(HERE)
         come(limits, f"again-{member}")
     for member in CLASS:
-        limits.sockets.release(HERE)
         limits.forget(f"first-{member}")
 
 
 def come(limits: Limits, connection: str) -> None:
     """Connect, enter the class, and join the room."""
     for _ in range(3):
-        limits.count_event(connection, HERE, 300)
+        limits.count_event(connection, 300)
 
 
 def test_holding_down_a_key_reaches_no_limit(clock: Clock) -> None:
@@ -201,7 +172,7 @@ def test_holding_down_a_key_reaches_no_limit(clock: Clock) -> None:
     limits = Limits(ServerSettings(), clock=clock)
     for number in range(60 * 43):
         clock.now_s += 1 / 43
-        limits.count_event("teacher", HERE, 150 + number % 50)
+        limits.count_event("teacher", 150 + number % 50)
 
 
 def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:

@@ -8,14 +8,15 @@ import pytest
 
 from engine.model.outcomes import Refused
 from tests.support.jobs import wait_until
-from webapp.server.limits.scheduling import PROCESSOR_S_MAX, LongWork, Sender, visitor
+from webapp.server.limits.scheduling import PROCESSOR_S_MAX, LongWork
+from webapp.server.limits.usage import Sender, Usage, visitor
 
 
 @pytest.fixture
 def work() -> Iterator[LongWork]:
     """Each piece of work takes a second."""
     token = visitor.set(Sender("hall", "unpack"))
-    yield LongWork(lambda: None, count().__next__)
+    yield LongWork(Usage(1), lambda: None, count().__next__)
     visitor.reset(token)
 
 

@@ -12,6 +12,8 @@ from webapp.server.memory import (
     BODY,
     CLASS,
     CLASS_ROOM,
+    LONG_WORK,
+    MESSAGE,
     REQUEST,
     ROOM,
     SOCKET,
@@ -51,7 +53,7 @@ def test_rooms_leave_space_for_sockets_and_those_for_requests() -> None:
 def test_a_principal_has_an_allowance_and_no_more() -> None:
     memory = Memory(400)
     fill(memory, REQUEST)
-    assert [len(fill(memory, REQUEST, principal=principal)) for principal in ("Mia", "Mia", "Ben")] == [3, 0, 3]
+    assert [len(fill(memory, REQUEST, principal=principal)) for principal in ("Mia", "Mia", "Ben")] == [5, 0, 5]
 
 
 def test_the_oldest_evictable_things_of_the_same_network_make_room() -> None:
@@ -114,14 +116,25 @@ def test_a_full_server_only_takes_small_things() -> None:
         evictable(memory, MB, "new")
 
 
-@pytest.mark.parametrize("classes", [1, 20, 1_000])
-def test_made_up_students_cannot_take_more_than_a_quarter_of_the_server(classes: int) -> None:
+def test_made_up_students_only_use_up_the_memory_of_their_own_class() -> None:
     memory = Memory(400)
     for purpose in (ROOM, SOCKET, REQUEST):
         for student in range(1_000):
-            fill(memory, purpose, principal=f"{student % classes}/{student}")
-    assert 60 * MB < memory.held < 85 * MB
+            fill(memory, purpose, principal=f"a student/{student}")
+    assert 200 * MB < memory.held < 220 * MB
     assert Reservation(memory, ROOM, "elsewhere").fits(3 * MB)
+    assert [len(fill(memory, SOCKET, principal=other)) for other in ("a teacher/Ada", "b student/Mia")] == [5, 5]
+
+
+def test_classes_get_less_only_while_they_fill_the_server_themselves() -> None:
+    def sockets_of(class_id: str) -> int:
+        return sum(len(fill(memory, SOCKET, principal=f"{class_id}/{student}")) for student in range(250))
+
+    memory = Memory(400)
+    for network in ("here", *"abcdefghij"):
+        fill(memory, REQUEST, network)
+    assert memory.is_full
+    assert [sockets_of(class_id) for class_id in "ABCDE"] == [1_000, 1_000, 1_000, 250, 250]
 
 
 def test_the_rooms_of_a_hall_have_a_limit_and_leave_enough_for_its_teacher_and_its_pages() -> None:
@@ -152,25 +165,21 @@ def test_rooms_of_a_class_that_keep_growing_stop_at_their_limit(count: int) -> N
     assert memory.in_use("here") == 0
 
 
-def test_allowances_make_the_share_smaller_but_results_do_not() -> None:
+def test_a_class_takes_nothing_from_the_share_of_its_network() -> None:
     memory = Memory(400)
-    idle = evictable(memory, 40 * MB)
-    Reservation(memory, CLASS, "here", "here").resize(65 * MB)
-    assert idle.size > 0
-    for student in range(300):
-        Reservation(memory, SOCKET, "here", f"class/{student}").resize(100_000)
-    assert idle.size == 0
+    idle = evictable(memory, 50 * MB)
+    Reservation(memory, CLASS, "here", "class").resize(65 * MB)
+    for student in range(500):
+        Reservation(memory, SOCKET, "here", f"class student/{student}").resize(100_000)
+    assert (idle.is_evicted, memory.in_use("here")) == (False, 0)
 
 
-def test_a_class_can_hand_in_when_others_have_taken_the_allowances() -> None:
+@pytest.mark.parametrize("purpose", [SOCKET, REQUEST, BODY, MESSAGE, UNREAD_PACKETS, LONG_WORK, CLASS_ROOM])
+def test_a_student_has_memory_whatever_strangers_hold(purpose: Purpose) -> None:
     memory = Memory(400)
-    for student in range(1_000):
-        fill(memory, REQUEST, principal=f"made up/{student}")
-        # It costs nothing to keep a request waiting, so that gets no reserve.
-        stalled = Reservation(memory, REQUEST, "here", f"{student}/teacher")
-        stalled.resize(100_000, stalled.release)
-    assert [len(fill(memory, REQUEST, principal=principal)) for principal in ("real/Mia", "real/Ben")] == [1, 0]
-    assert Reservation(memory, BODY, "here", "real/Mia").fits(150_000)
+    for network in ("here", *"abcdefghij"):
+        fill(memory, REQUEST, network)
+    Reservation(memory, purpose, "here", "class student/Mia").resize(150_000)
 
 
 def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:

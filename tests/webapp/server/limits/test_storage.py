@@ -18,8 +18,8 @@ from tests.support.rooms import Site
 from tests.support.server import UNLIMITED, Server
 from webapp.cli import main
 from webapp.server.limits.rates import Limits
-from webapp.server.limits.scheduling import Sender, visitor
 from webapp.server.limits.storage import StorageLimits
+from webapp.server.limits.usage import Sender, visitor
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 

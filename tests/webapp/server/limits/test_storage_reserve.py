@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy import column, table
 
 from engine.model.outcomes import Refused
-from webapp.server.limits.scheduling import Sender, visitor
 from webapp.server.limits.storage import StorageLimits
+from webapp.server.limits.usage import Sender, visitor
 from webapp.store import ballast
 from webapp.store.database import Database
 

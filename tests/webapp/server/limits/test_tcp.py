@@ -1,16 +1,14 @@
 """What a connection reserves at each stage of a request, when it pauses, and when it's closed."""
 
 import io
-from collections import Counter
-from types import SimpleNamespace
 
 import pytest
 
 from engine.model.outcomes import Refused
-from tests.support.connections import ManualTime, NotingSocket, new_connection
+from tests.support.connections import new_connection
 from webapp.server.limits import tcp
 from webapp.server.limits.tcp import LINE_BYTES_MAX, READS_PER_TURN, LimitedReader, TcpConnection
-from webapp.server.memory import TINY_BYTES, Memory
+from webapp.server.memory import TINY_BYTES
 
 IDLE = tcp._CONNECTION_BYTES
 BUSY = IDLE + tcp._REQUEST_BYTES
@@ -124,31 +122,6 @@ def test_a_turn_of_tiny_chunks_closes_the_connection(connection: TcpConnection) 
         assert (connection.was_heard, connection.is_closed) == (True, bool(missing))
         connection.was_heard = False
     assert connection.has_left()
-
-
-@pytest.mark.parametrize(
-    ("others", "between_s", "pauses_s"),
-    [(0, 0, []), (7, 0, []), (8, 0, [0.003]), (9, 0.004, [0.006]), (100, 0.006, []), (101, 1, [0.282, 0.282])],
-)
-@pytest.mark.parametrize("principal", ["", "Mia"])
-def test_eager_connections_make_each_other_pause(
-    monkeypatch: pytest.MonkeyPatch, principal: str, others: int, between_s: float, pauses_s: list[float]
-) -> None:
-    clock = ManualTime()
-    waits_s: list[float] = []
-    monkeypatch.setattr(tcp, "time", clock)
-    monkeypatch.setattr(tcp, "threading", SimpleNamespace(Event=lambda: SimpleNamespace(wait=waits_s.append)))
-    eager = Counter([principal or "here"] * others)
-    before = dict(eager)
-    connection = TcpConnection(NotingSocket(), Memory(), "here", eager)
-    connection.move("here", principal)
-
-    connection.yield_control()
-    clock.now_s += between_s
-    connection.yield_control()
-    assert waits_s == pytest.approx(pauses_s)
-    assert clock.sleeps == [0] * (2 - len(pauses_s))
-    assert dict(eager) == before
 
 
 def test_only_lines_that_are_read_with_a_limit_belong_to_the_head(connection: TcpConnection) -> None:

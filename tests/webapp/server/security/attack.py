@@ -4,8 +4,8 @@
 
 The attacks are generated from the protocols' types of frames and packets, and from the site's own events and routes.
 Each gets a new server with the default limits, and comes from a few connections, and then from over a thousand. In the
-meantime, a student of another class at the same address hands in, and someone at another address loads a page. One
-attack has all the others on one server.
+meantime, a student of another class at the same address hands in, and someone at another address loads a page. Some
+attacks have access to a class, and two combine the others on one server.
 """
 
 import argparse
@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import lru_cache, partial
 from http.client import HTTPConnection
-from itertools import chain, cycle, repeat
+from itertools import chain, cycle, product, repeat
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import urlsplit
@@ -49,10 +49,12 @@ from tests.support.server import UNLIMITED, Server
 from tools.socket_events import REQUESTS
 from webapp.assignments.hand_ins import CODE_MAX
 from webapp.runs.replay import pack
-from webapp.server.memory import BODY, MESSAGE
+from webapp.server.memory import MESSAGE
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 
+# What an attack may add without access to a class, and with it.
 ADDED_MB_MAX = 100
+ADDED_WITH_ACCESS_MB_MAX = 400
 # Numbers of connections: a few, more than fit into an address's memory, and more than it may have open.
 FEW = 4
 MANY = 1_300
@@ -61,10 +63,8 @@ MOST = 3_500
 STEADY_S = 1.0
 PROCESSOR_S_MAX = 30
 PATIENCE_S = 120
-COPIES = 16
-# Anyone can create classes, and make up their students.
-MADE_UP_CLASSES = 20
-MADE_UP_PER_CLASS = 50
+# Anyone who has a join code can make up students.
+MADE_UP_STUDENTS = 500
 
 _SIZE = PACKET_BYTES_MAX - 100
 # JSON that's the largest in its own way: in bytes, as a text in Python, and as objects. Smaller ones pass more limits.
@@ -79,7 +79,8 @@ LARGEST = [
 LONG_HEADERS = {f"X-{number}": "x" * 7_800 for number in range(8)}
 CONNECT = b"40"
 PONG = b"3"
-STUDENTS = "made-up students"
+WITH_ACCESS = "with access"
+STUDENTS = f"made-up students {WITH_ACCESS}"
 TOGETHER = "everything together"
 
 
@@ -125,7 +126,7 @@ def large_chapter(seed: int) -> dict[str, object]:
 
 
 class Target:
-    """A site with a stranger's large room and large classes, and with an innocent class."""
+    """A site with a stranger's large room, a large class, one with made-up students, and an innocent class."""
 
     def __init__(self, folder: Path, command: str | None = None, async_mode: str = "eventlet") -> None:
         self._folder = folder
@@ -142,19 +143,14 @@ class Target:
             self._large = FullClass(self._site, self.server, {})
             for seed in range(29):
                 self._large.known.ask("POST", "chapters", large_chapter(seed))
-            copy = {"title": "Copy", "copy_of": self._large.known.token}
-            answers = [call(self.server, "POST", "classes", copy) for _ in range(COPIES)]
-            self._copies = [json.loads(answer.content) for answer in answers if answer.status == 200]
-            assert len(self._copies) > COPIES // 2, answers[-1].text
-            self._made_up = [
-                (known.id, known.join(f"Student {number}"))
-                for known in [Assigned(self.server).known for _ in range(MADE_UP_CLASSES)]
-                for number in range(MADE_UP_PER_CLASS)
-            ]
+            known = Assigned(self.server).known
+            self._made_up = [(known.id, known.join(f"Student {number}")) for number in range(MADE_UP_STUDENTS)]
         self.attacks = dict(chain(self._http(), self._frames(), self._packets(), self._routes(), self._with_tokens()))
         # What's deleted can't be attacked afterward.
         deleting = {name: self.attacks.pop(name) for name in sorted(self.attacks, reverse=True) if "DELETE" in name}
-        self.attacks |= {TOGETHER: mixed(list(self.attacks.values()))} | deleting
+        of_strangers = [script for name, script in self.attacks.items() if WITH_ACCESS not in name]
+        together = {TOGETHER: mixed(of_strangers), f"{TOGETHER}, {WITH_ACCESS}": mixed(list(self.attacks.values()))}
+        self.attacks |= together | deleting
 
     def _server(self, *, has_accounts: bool = False) -> Server:
         optional = {name: value for name, value in self._site.settings.items() if name not in UNLIMITED}
@@ -229,11 +225,14 @@ class Target:
         enter = event("enter", token=self._large.known.token)
         keeping = {kind: fields for kind, fields in class_commands().items() if "link" not in kind}
         in_class = [event("class", command={"type": kind, **fields}) for kind, fields in keeping.items()]
-        yield "commands of a class", [[CONNECT, enter, command] for command in in_class if b"delete" not in command]
+        yield (
+            f"commands of a class, {WITH_ACCESS}",
+            [[CONNECT, enter], *[[CONNECT, enter, command] for command in in_class if b"delete" not in command]],
+        )
 
     def _valid_requests(self, name: str) -> list[dict[str, object]]:
         if name == "enter":
-            return [{"token": copy["token"]} for copy in self._copies]
+            return [{"token": "wrong"}]
         values = {"room": self._room, "packed": self._packed, "at_us": 1_000_000, "running": True, "name": "x" * 40}
         values |= {"slug": "one-leader", "step": "order", "epoch": "x", "number": 1}
         values |= {"command": {"type": "compare", "settings": {"w": 1}}}
@@ -264,24 +263,13 @@ class Target:
         for route in sorted(self._site.routes()):
             method, rule = route.split(" ", 1)
             path = _LARGEST_FILES.get(rule) or large.path(route).replace("/chapters/c1", "/chapters/c2")
-            requests = [(path, large.token_for(route)), (path.replace(large.stage, self._room), "")]
-            for copy in self._copies:
-                in_copy = path.replace(large.known.id, copy["class_id"])
-                in_copy = in_copy.replace(large.known.id.encode().hex(), copy["class_id"].encode().hex())
-                if in_copy != path:
-                    requests.append((in_copy, copy["token"] if "<class_id>" in rule else ""))
             bodies = [b""]
             if method == "POST":
-                bodies = [json.dumps(large.body(route, large.known.token)).encode(), *_LARGE_BODIES]
-            scripts = []
-            encodings = cycle(["identity", "gzip", "br"])
-            for path, token in requests:
-                for body in bodies:
-                    headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
-                    headers["Accept-Encoding"] = next(encodings)
-                    parts = [head(method, path, headers | {"Content-Length": len(body)}), body]
-                    scripts.append(repeated(*filter(None, parts)))
-            yield route, mixed(scripts)
+                bodies = [json.dumps(large.body(route, "wrong")).encode(), *_LARGE_BODIES]
+            paths = dict.fromkeys([path, path.replace(large.stage, self._room)])
+            yield route, _requests(method, list(paths), "", bodies)
+            if "<class_id>" in rule or large.stage in path:
+                yield f"{route}, {WITH_ACCESS}", _requests(method, [path], large.token_for(route), bodies)
 
     def _with_tokens(self) -> Iterator[tuple[str, Script]]:
         """Yield the attacks of made-up students. Each sends as much as fits into their own allowances."""
@@ -296,6 +284,7 @@ class Target:
     def run(self, name: str) -> Outcome:
         with self._server(has_accounts="/account" in name or "/lti" in name) as self.server:
             assert call(self.server, "GET", "sandbox").status == 200
+            added_mb_max = ADDED_WITH_ACCESS_MB_MAX if WITH_ACCESS in name else ADDED_MB_MAX
             before_mb = peak_megabytes(self.server)
             floods = []
             problem = ""
@@ -303,15 +292,15 @@ class Target:
                 self._sessions = self._open_sessions(width) if name.startswith(("polling", TOGETHER)) else []
                 with Flood(self.server, self.attacks[name], width) as flood, ThreadPoolExecutor(2) as people:
                     floods.append(flood)
-                    grows_slowly = name.endswith((TOGETHER, "busy rooms"))
+                    grows_slowly = TOGETHER in name or name.endswith("busy rooms")
                     steady_s = PROCESSOR_S_MAX if grows_slowly and width > FEW else STEADY_S
                     flood.run_until(_Watch(self.server, before_mb, steady_s).is_over)
-                    hand_in = people.submit(_timed, partial(self._hand_in, needs_job=name == TOGETHER))
+                    hand_in = people.submit(_timed, partial(self._hand_in, needs_job=TOGETHER in name))
                     visit = people.submit(_timed, self._visit)
                     for done in (hand_in.done, visit.done):
                         flood.run_until(lambda done=done: done() or _is_far_over(self.server, before_mb))
                     added_mb = peak_megabytes(self.server) - before_mb
-                    if added_mb > ADDED_MB_MAX:
+                    if added_mb > added_mb_max:
                         problem = "too much memory"
                         self.server.kill()
                     hand_in_s, problem_of_student = hand_in.result()
@@ -369,8 +358,17 @@ _BUSY_ROOM = [
     event("command", command={"type": "set_speed", "speed": 1}),
     event("command", command={"type": "workload", "rate": 20_000, "keys": 100}),
 ]
-_HALF_A_BODY = b"x" * (BODY.allowance * 2 // 5)
-_HALF_A_SMALL_MESSAGE = frame(b"x" * (MESSAGE.allowance * 2 // 5), 0x01)
+_HALF_A_BODY = b"x" * (1_000_000)
+_HALF_A_SMALL_MESSAGE = frame(b"x" * (int(MESSAGE.allowance) * 2 // 5), 0x01)
+
+
+def _requests(method: str, paths: list[str], token: str, bodies: list[bytes]) -> Script:
+    scripts = []
+    for (path, body), encoding in zip(product(paths, bodies), cycle(["identity", "gzip", "br"]), strict=False):
+        headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json", "Accept-Encoding": encoding}
+        parts = [head(method, path, headers | {"Content-Length": len(body)}), body]
+        scripts.append(repeated(*filter(None, parts)))
+    return mixed(scripts)
 
 
 def _scripts_of_student(class_id: str, token: str) -> dict[str, Script]:
@@ -398,7 +396,7 @@ def _timed(attempt: Callable[[], str]) -> tuple[float, str]:
 
 
 def _is_far_over(server: Server, before_mb: float) -> bool:
-    return peak_megabytes(server) - before_mb > 3 * ADDED_MB_MAX
+    return peak_megabytes(server) - before_mb > 2 * ADDED_WITH_ACCESS_MB_MAX
 
 
 class _Watch:

@@ -1,4 +1,4 @@
-"""With the default limits, one address adds at most 100 MB, and another class at that address can still hand in."""
+"""By default, one address without access adds at most 100 MB, and a class at that address can still hand in."""
 
 from pathlib import Path
 
@@ -16,7 +16,7 @@ SAMPLE = (
     "WebSocket: Socket.IO 0",
     "GET /lessons/<slug>",
     "GET /static/<version>/<path:filename>",
-    "made-up students: idle",
+    "made-up students with access: idle",
 )
 
 

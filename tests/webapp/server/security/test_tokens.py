@@ -15,7 +15,8 @@ from itsdangerous import URLSafeSerializer
 from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.foreign_requests import ask
 from tests.support.server import Server
-from webapp.classroom.people.access import TOKEN_MAX, Access, Tokens
+from webapp.classroom.model.commands import TOKEN_MAX
+from webapp.classroom.people.access import Access, Tokens
 
 Make = Callable[..., Person]
 

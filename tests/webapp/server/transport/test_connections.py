@@ -1,6 +1,5 @@
 """The server closes connections that keep it waiting. They never block a class or new students."""
 
-import http.client
 import itertools
 import resource
 import select
@@ -8,7 +7,7 @@ import shlex
 import socket
 import time
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -126,7 +125,7 @@ def test_a_viewer_and_a_request_in_progress_stay(serve: Serving) -> None:
 
 
 def test_idle_connections_do_not_lock_out_others_at_the_same_address(serve: Serving) -> None:
-    server = serve(QUORUMSCOPE_CONNECTIONS="20")
+    server = serve(QUORUMSCOPE_MEMORY="10")
     with Client(server) as viewer, ExitStack() as lines:
         room = viewer.open()
         idle = [lines.enter_context(connect(server)) for _ in range(100)]
@@ -135,7 +134,7 @@ def test_idle_connections_do_not_lock_out_others_at_the_same_address(serve: Serv
             before = len(viewer.frames)
             newcomer.do("write", client="A", key="x", value="apple")
             viewer.until(lambda: len(viewer.frames) > before)
-        until(lambda: still_open(idle) <= 20)
+        until(lambda: still_open(idle) <= 50)
 
 
 @pytest.mark.slow
@@ -151,13 +150,3 @@ def test_idle_connections_from_many_addresses_leave_open_files_for_others(serve:
             newcomer.join(room)
         assert 0 < still_open(idle) <= files - OTHER_FILES
         assert server.complaints == ""
-
-
-def test_behind_a_proxy_the_limit_applies_to_the_address_of_the_client(serve: Serving) -> None:
-    server = serve(QUORUMSCOPE_CONNECTIONS="5", QUORUMSCOPE_PROXIES="1")
-    with ExitStack() as lines:
-        idle = [lines.enter_context(connect(server)) for _ in range(30)]
-        with closing(http.client.HTTPConnection(urlsplit(server.address).netloc)) as last:
-            last.request("GET", "/healthz")
-            assert last.getresponse().status == 200
-        assert still_open(idle) == 30

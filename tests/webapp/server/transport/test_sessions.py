@@ -2,7 +2,6 @@
 
 import socket
 import time
-from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
@@ -17,6 +16,7 @@ from engineio.packet import MESSAGE, NOOP, PING, PONG, UPGRADE, Packet
 
 from tests.support.classroom import new_class
 from tests.support.clients import Client, Raw
+from tests.support.connections import idle_processor
 from tests.support.floods import frame
 from tests.support.jobs import wait_until
 from tests.support.server import Server
@@ -24,6 +24,7 @@ from webapp.server import CONNECTION
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.tcp import TcpConnection
 from webapp.server.memory import ROOM, Memory, Reservation
+from webapp.server.monitoring import Metrics
 from webapp.server.transport.sessions import Session
 from webapp.settings import ServerSettings
 
@@ -41,8 +42,8 @@ def session(memory: Memory) -> Iterator[Session]:
     """A polling client's session. The clock of its rate limits is frozen."""
     adopted: Any = engineio.socket.Socket(engineio.Server(async_mode="threading", async_handlers=False), "sid")
     with socket.socket() as unconnected:
-        connection = TcpConnection(unconnected, memory, "here", Counter())
-        Session.adopt(adopted, {CONNECTION: connection}, Limits(ServerSettings(), lambda: 0))
+        connection = TcpConnection(unconnected, memory, "here", idle_processor())
+        Session.adopt(adopted, {CONNECTION: connection}, Limits(ServerSettings(), lambda: 0), Metrics())
         adopted.admit()
         yield adopted
 
@@ -86,17 +87,6 @@ def test_a_server_that_is_behind_blames_no_one(session: Session) -> None:
 @pytest.mark.parametrize("kind", [PING, PONG, MESSAGE, UPGRADE, NOOP])
 def test_a_flood_of_any_packet_ends_the_session(session: Session, kind: int) -> None:
     assert 60 < sum(accepts(session, kind) for _ in range(1_000)) < 200
-
-
-def test_new_connections_pause_while_their_network_floods(memory: Memory) -> None:
-    with socket.socket() as unconnected, ThreadPoolExecutor() as threads:
-        eager = Counter({"campus": 10_000})
-        neighbor, visitor = (TcpConnection(unconnected, memory, network, eager) for network in ("campus", "home"))
-        paused = threads.submit(neighbor.yield_control)
-        wait_until(lambda: eager["campus"] > 10_000 or paused.done())
-        visitor.yield_control()
-        assert not paused.done()
-        neighbor.close()
 
 
 def test_a_student_gets_a_large_frame_before_evicted_rooms_are_gone(session: Session, memory: Memory) -> None:

@@ -14,6 +14,7 @@ from webapp.server import CONNECTION
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.tcp import TcpConnection
 from webapp.server.memory import ROOM, Memory, Reservation
+from webapp.server.monitoring import Metrics
 from webapp.server.transport import sessions
 from webapp.server.transport.sessions import Session
 from webapp.settings import ServerSettings
@@ -50,7 +51,7 @@ def session(connection: TcpConnection) -> Session:
     server.start_background_task = lambda task, **options: task(**options)
     socket: Any = engineio.socket.Socket(server, "sid")
     server.sockets["sid"] = socket
-    Session.adopt(socket, {CONNECTION: connection}, Limits(SETTINGS, lambda: 0))
+    Session.adopt(socket, {CONNECTION: connection}, Limits(SETTINGS, lambda: 0), Metrics())
     return socket
 
 
@@ -204,11 +205,11 @@ def test_pings_go_out_every_ten_seconds(session: Session, clock: ManualTime) -> 
 def test_each_packet_counts_once(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     counted = []
     monkeypatch.setattr(Limits, "count_event", lambda _, *arguments: counted.append(arguments))
-    session.server.on("message", lambda *_: session.count_event("address", "Mia"))
+    session.server.on("message", lambda *_: session.count_event())
     session.receive(Packet(MESSAGE, "hello"))
     session.count_event()
     session.receive(Packet(PONG, [100]))
-    assert counted == [("sid", "address", 5, "Mia"), ("sid", None, 0, ""), ("sid/others", None, 5)]
+    assert counted == [("sid", 5), ("sid", 0), ("sid/others", 5)]
 
 
 @pytest.mark.parametrize(("waits_s", "seconds"), [([0.5, 0.5], 0), ([1], 1), ([1, 1.5], 2)])
