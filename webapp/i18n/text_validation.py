@@ -14,6 +14,8 @@ MARKS_MAX = 2
 
 # Unicode normalization sorts combining marks in quadratic time. No field allows a text of this many characters.
 NORMALIZED_MAX = 4_000
+# ASCII needs no normalizing, but splitting it into words takes time, too.
+ASCII_MAX = 1_000_000
 # Limit for the characters of a field's path.
 _PATH_MAX = 200
 
@@ -45,7 +47,7 @@ _SIGNATURES = {"png": rb"\x89PNG\r\n\x1a\n", "jpeg": rb"\xff\xd8\xff", "webp": r
 
 def normalized(form: Literal["NFC", "NFKC"], text: str, field: str | None, longest: int = NORMALIZED_MAX) -> str:
     """Return a text in a normal form of Unicode. Raises Refused("long_text"), which names ``longest`` as the limit."""
-    if len(text) > NORMALIZED_MAX and not text.isascii():
+    if len(text) > (ASCII_MAX if text.isascii() else NORMALIZED_MAX):
         raise Refused("long_text", field, max=longest)
     return unicodedata.normalize(form, text)
 

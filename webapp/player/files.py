@@ -78,8 +78,13 @@ class _Files(Struct, frozen=True):
 
 
 @cache
+def _bundles() -> Path:
+    return bundles_of(STATIC)
+
+
+@cache
 def _files(*, is_full: bool) -> _Files:
-    bundles = bundles_of(STATIC)
+    bundles = _bundles()
     page = "standalone_full" if is_full else "standalone"
     script = _source(bundles / f"js/player/{page}_page.js")
     styles = _source(bundles / "css/standalone.css")

@@ -6,20 +6,27 @@ gets a keyframe, which has the room's full state, instead of the frames it misse
 bounded amount of memory, and the other viewers never wait for it.
 """
 
+import json
+import re
 import secrets
 from bisect import bisect_left
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import cached_property
 from itertools import cycle
 from typing import Any
 
+import msgspec
 from engineio.packet import MESSAGE, Packet
+from msgspec import Raw, structs
 from socketio.packet import EVENT
 
+from engine.model.changes import Change
+from engine.model.outcomes import Refused
 from webapp.rooms import requests
 from webapp.runs.frames import Frame
+from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
-from webapp.server.transport.codec import PlainPacket
 from webapp.server.transport.sockets import Connection
 
 # A viewer falls behind when it has more unread frames or bytes than this: a few seconds of a busy cluster.
@@ -29,6 +36,15 @@ BACKLOG_BYTES = 4_000_000
 # Ask a viewer how far it has read after this many frames or bytes. An answer costs as much as a dozen frames.
 POLL_FRAMES = 150
 POLL_BYTES = 1_000_000
+
+# A frame is sent in one piece. With 50 nodes and 300 keys, the full state has about 3 MB.
+FRAME_MEGABYTES_MAX = 10
+# Encode this many changes at a time, to notice early that a frame is too large.
+CHANGES_AT_ONCE = 50
+# It can take long to encode a larger frame, or to send it to a whole class.
+LARGE_FRAME_BYTES = 20_000
+
+_NOT_ASCII = re.compile(rb"[\x80-\xff]+")
 
 
 class Viewer(Connection, requests.Requester):
@@ -80,9 +96,18 @@ class _Feed:
 
 
 class Broadcaster:
-    """The feeds of all rooms that have viewers."""
+    """The feeds of all rooms that have viewers.
 
-    def __init__(self, metrics: Metrics) -> None:
+    Args:
+        yield_if_due: Called between the parts of a large frame's work. Only one task at a time publishes a room.
+
+    Attributes:
+        on_too_large: Called with the viewers who miss a frame because it's too large. They need a keyframe.
+    """
+
+    def __init__(self, metrics: Metrics, yield_if_due: Callable[[], None] = lambda: None) -> None:
+        self.on_too_large: Listeners[[list[Viewer]]] = Listeners()
+        self._yield_if_due = yield_if_due
         metrics.gauge("viewers_behind", "Viewers that get no new frames until they catch up.", lambda: self.behind)
         self._frames = metrics.counter("frames_sent", "Frames sent, counted once per viewer.")
         self._direct = metrics.counter("frames_direct", "Frames written directly to a socket.")
@@ -94,8 +119,15 @@ class Broadcaster:
         # Offsets that spread out the questions to viewers who joined at the same moment.
         self._offsets = cycle(range(0, POLL_FRAMES, 7))
 
+    def prepare(self, keyframe: Frame) -> "EncodedEvent":
+        """Encode a keyframe, which may yield. ``join`` doesn't if it comes next. Raises like ``encoded``."""
+        if self._last_keyframe is None or self._last_keyframe[0] is not keyframe:
+            self._last_keyframe = keyframe, EncodedEvent("frame", self.encoded(keyframe))
+        return self._last_keyframe[1]
+
     def join(self, viewer: Viewer, frame: Frame) -> None:
         """Send a viewer a keyframe and, from there on, the frames of its room instead of those of the previous one."""
+        message = self.prepare(frame)
         if viewer.room != frame.room:
             self.leave(viewer)
         viewer.room = frame.room
@@ -104,9 +136,6 @@ class Broadcaster:
         viewer.seen = frame.number
         viewer.behind_after = None
         viewer.polled = frame.number - next(self._offsets)
-        if self._last_keyframe is None or self._last_keyframe[0] is not frame:
-            self._last_keyframe = frame, EncodedEvent("frame", frame)
-        message = self._last_keyframe[1]
         # The reply to the viewer's request goes through the queue, and the keyframe must not overtake it.
         viewer.post(message.packet)
         self._count(message, 1)
@@ -128,14 +157,21 @@ class Broadcaster:
         feed = self._feeds.get(frame.room)
         if feed is None:
             return
-        message = EncodedEvent("frame", frame)
+        try:
+            message = EncodedEvent("frame", self.encoded(frame))
+        except Refused:
+            self.on_too_large(list(feed.viewers.values()))
+            return
+        is_large = message.size > LARGE_FRAME_BYTES
         feed.last = frame.number
         feed.totals.append(feed.totals[-1] + message.size)
         must_have_seen = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES)
         must_have_been_polled = feed.oldest_within(POLL_FRAMES, POLL_BYTES)
         sent = sent_directly = 0
         for viewer in list(feed.viewers.values()):
-            if viewer.behind_after is not None:
+            if is_large:
+                self._yield_if_due()
+            if viewer.behind_after is not None or viewer.room != frame.room:
                 continue
             if viewer.seen < must_have_seen:
                 viewer.behind_after = frame.number - 1
@@ -150,6 +186,27 @@ class Broadcaster:
                 _REQUEST_SEEN.send(viewer)
         self._direct.inc(sent_directly)
         self._count(message, sent)
+
+    def encoded(self, frame: Frame) -> Raw:
+        """Return a frame as JSON. Raises Refused("too_large_to_show")."""
+        size = 0
+
+        def in_pieces(changes: list[Change]) -> list[Raw]:
+            nonlocal size
+            pieces = []
+            for start in range(0, len(changes), CHANGES_AT_ONCE):
+                without_brackets = _as_ascii(msgspec.json.encode(changes[start : start + CHANGES_AT_ONCE]))[1:-1]
+                size += len(without_brackets)
+                if size > FRAME_MEGABYTES_MAX * 1_000_000:
+                    raise Refused("too_large_to_show", "room", max=FRAME_MEGABYTES_MAX)
+                pieces.append(Raw(without_brackets))
+                if size > LARGE_FRAME_BYTES:
+                    self._yield_if_due()
+            return pieces
+
+        changes = in_pieces(frame.changes)
+        comparison = frame.comparison and in_pieces(frame.comparison)
+        return Raw(msgspec.json.encode(structs.replace(frame, changes=changes, comparison=comparison)))
 
     def _count(self, message: "EncodedEvent", viewers: int) -> None:
         self._frames.inc(viewers)
@@ -179,11 +236,16 @@ class EncodedEvent:
     """An event, encoded once for all of its recipients."""
 
     def __init__(self, event: str, value: Any) -> None:
-        text = PlainPacket(EVENT, data=[event, value]).encode()
-        assert isinstance(text, str)
-        self.packet = Packet(MESSAGE, text)
-        self._framed = framed(f"{MESSAGE}{text}")
-        self.size = len(self._framed)
+        self._json = msgspec.json.encode([event, value])
+        self.size = len(self._json)
+
+    @cached_property
+    def packet(self) -> Packet:
+        return Packet(MESSAGE, (b"%d%b" % (EVENT, self._json)).decode())
+
+    @cached_property
+    def _framed(self) -> bytes:
+        return framed(b"%d%d%b" % (MESSAGE, EVENT, self._json))
 
     def send(self, viewer: Viewer) -> bool:
         """Send the event by the fastest route. Return True if it went directly to the socket."""
@@ -198,9 +260,15 @@ class EncodedEvent:
         return False
 
 
-def framed(text: str) -> bytes:
-    """Encode a text as a single unmasked WebSocket frame, for sending it to a client (RFC 6455, section 5.2)."""
-    payload = text.encode()
+def _as_ascii(text: bytes) -> bytes:
+    """Escape the other characters in JSON. A single emoji would make each copy of a frame four times as large."""
+    if text.isascii():
+        return text
+    return _NOT_ASCII.sub(lambda found: json.dumps(found[0].decode())[1:-1].encode(), text)
+
+
+def framed(payload: bytes) -> bytes:
+    """Wrap UTF-8 in a single unmasked WebSocket frame, for sending it to a client (RFC 6455, section 5.2)."""
     size = len(payload)
     # 0x81 begins a complete text. Then comes its length, or 0x7E or 0x7F if that follows in 2 or 8 bytes.
     if size < 126:

@@ -6,6 +6,8 @@ A *moment* is everything that happens at one virtual time.
 import logging
 import math
 from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from engine.model.outcomes import Refused
@@ -60,7 +62,7 @@ class RoomTicker:
         self._free_memory_of_traffic(without_memory)
         starved = self._starved(without_memory)
         began_s = rooms.clock()
-        due = [room for room in rooms.loaded if room.idle_until_s <= began_s]
+        due = [room for room in rooms.loaded if room.idle_until_s <= began_s and not room.is_interrupted]
         for room in sorted(due, key=lambda room: (turns.rank(room.payer), room.last_tick)):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
@@ -92,9 +94,10 @@ class RoomTicker:
                     free(room)
 
     def _shrink(self, room: Room) -> None:
-        with self._rooms.lock:
-            room.run.shrink(is_urgent=True)
-            self._rooms.count_memory(room)
+        with self._locked(room):
+            if room.is_available:
+                room.run.shrink(is_urgent=True)
+                self._rooms.count_memory(room)
         self._rooms.yield_now()
 
     def _starved(self, without_memory: list[Room]) -> set[Room]:
@@ -117,8 +120,8 @@ class RoomTicker:
         wall_s = rooms.clock()
         if room.idle_until_s > wall_s and room.stall:
             return
-        with rooms.lock:
-            if room.is_outdated or room.advance(room.now_us) is not None or not room.run.traffic:
+        with self._locked(room):
+            if not room.is_available or room.advance(room.now_us) is not None or not room.run.traffic:
                 return
             try:
                 room.stop_traffic(wall_s)
@@ -135,13 +138,21 @@ class RoomTicker:
         room.anchor(wall_s)
         if room.stall != "memory":
             with self._rooms.lock:
-                room.stall = "memory"
-                self._rooms.publish_changes(room)
+                if room.is_available:
+                    room.stall = "memory"
+                    self._rooms.publish_changes(room)
+
+    @contextmanager
+    def _locked(self, room: Room) -> Iterator[None]:
+        """Take the lock for work in a room, which may be interrupted. Check first that the room ``is_available``."""
+        with self._rooms.lock, self._rooms.interruptible(room.interruption):
+            yield
 
     def _clean_up(self) -> None:
         """Unload idle rooms. About once a second, also look for rooms that others have taken."""
         rooms = self._rooms
         wall_s = rooms.clock()
+        loaded_before = rooms.loaded
         with rooms.lock:
             rooms.unload_evicted()
             idle_rooms = rooms.owned.idle(wall_s - self.unload_after_s)
@@ -153,13 +164,17 @@ class RoomTicker:
                 rooms.owned.unload(idle_rooms)
         if is_check_due:
             rooms.unload_lost()
+        # Freeing a large room takes a while, and happens with its last reference.
+        while loaded_before:
+            if loaded_before.pop().is_outdated:
+                rooms.yield_now()
 
     def _advance(self, room: Room, wall_s: float) -> None:
         """Advance a room in slices, and let other tasks run in between."""
         spent = spent_at_last_frame = 0
         while True:
-            with self._rooms.lock:
-                if room.is_outdated:
+            with self._locked(room):
+                if not room.is_available:
                     return
                 try:
                     # Too late for this tick? Then stop at the end of the moment, unless that's very far away.

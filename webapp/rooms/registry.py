@@ -9,7 +9,7 @@ that rooms belong to.
 import secrets
 import threading
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import partial
 from weakref import WeakValueDictionary
@@ -42,6 +42,9 @@ BRANCHES_MAX = 100
 ENTRIES_PER_READ = 500
 ENTRIES_PER_WRITE = 100
 
+# How often a request checks whether the task that was interrupted in its room has finished.
+INTERRUPTED_WAIT_S = 0.02
+
 
 def new_id(shard: str = "") -> str:
     """Return an ID that no one can guess.
@@ -66,6 +69,8 @@ class Rooms:
         yield_control: Called repeatedly during long work, so that other rooms continue.
         yield_now: Called between two slices of work that people are waiting for.
         admit_storage: Gets a room's realm and the bytes that it's about to store. Raises Refused.
+        interruptible: Returns a context in which long work may yield and release the lock, after entering the guard
+            that it's given. See ``webapp.server.limits.interrupts``.
 
     Attributes:
         lock: One lock for everything, also for the store. Work under it is short, and Python runs one thread at a time
@@ -79,6 +84,7 @@ class Rooms:
     clock: Callable[[], float]
     yield_control: Callable[[], None] = never_yield
     yield_now: Callable[[], None] = never_yield
+    interruptible: Callable[..., AbstractContextManager[object]] = field(default=nullcontext, kw_only=True)
     quotas: Quotas = field(default_factory=Quotas, kw_only=True)
     lock: AbstractContextManager[object] = field(default_factory=threading.RLock, kw_only=True)
     admit_storage: Callable[[str | None, int], None] = field(default=lambda _realm, _size: None, kw_only=True)
@@ -269,6 +275,11 @@ class Rooms:
     def is_loaded(self, room_id: str) -> bool:
         return room_id in self.owned
 
+    def is_interrupted(self, room_id: str) -> bool:
+        """Return True if another task has yielded in the middle of a room's run."""
+        room = self.owned.get(room_id)
+        return room is not None and room.is_interrupted
+
     @property
     def loaded(self) -> list[Room]:
         return list(self.owned.values())
@@ -296,7 +307,7 @@ class Rooms:
 
     def count_memory(self, room: Room) -> None:
         """Update a room's reservation. If no one needs the room now, it's evictable until it's used again."""
-        if self.owned.get(room.row.id) is not room:
+        if self.owned.get(room.row.id) is not room or room.is_interrupted:
             return
         reservation = room.reservation
         if room.is_evictable:
@@ -383,13 +394,31 @@ class Rooms:
 
     @contextmanager
     def _locked(self, room_id: str) -> Iterator[Room]:
-        """Lock a room, and load it if necessary. Under the lock, it must be loaded already. Raises Refused."""
+        """Lock a room, and load it if necessary. Under the lock, it must be loaded and not interrupted.
+
+        Raises:
+            Refused: Like ``load``.
+        """
         while True:
             with self.lock:
-                if room := self._loaded(room_id):
-                    yield room
+                room = self._loaded(room_id)
+                if room and not room.is_interrupted:
+                    with self.interruptible(room.interruption):
+                        yield room
                     return
-            self.load(room_id)
+            if room:
+                self._wait_for(room)
+            else:
+                self.load(room_id)
+
+    def _wait_for(self, room: Room) -> None:
+        """Wait until a room is no longer interrupted. Its clock stops, or it might be interrupted again each time."""
+        room.waiting += 1
+        try:
+            while room.is_interrupted:
+                self.quotas.sleep(INTERRUPTED_WAIT_S)
+        finally:
+            room.waiting -= 1
 
     @contextmanager
     def _between_moments(self, room_id: str) -> Iterator[Room]:
@@ -447,7 +476,7 @@ class Rooms:
             raise Refused("is_recording", "room")
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.
-            joined = self.resync(room_id, enter)
+            joined = self._resync(room, enter)
             if room.viewers == 0:
                 room.anchor(self.clock())  # The clock didn't run without viewers.
                 room.principal = self.quotas.principal()
@@ -472,10 +501,17 @@ class Rooms:
     def resync(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
         """Send another keyframe to a viewer who missed a frame. Raises Refused."""
         with self._locked(room_id) as room:
-            self.publish_changes(room)
-            enter(room.keyframe())
-            scenario = room.run.scenario
-            return Joined(room_id, scenario.name, scenario.title, room.row.seed, room.run.notes)
+            return self._resync(room, enter)
+
+    def _resync(self, room: Room, enter: Callable[[Frame], None]) -> Joined:
+        self.publish_changes(room)
+        keyframe = room.keyframe()
+        # That may have been interrupted.
+        if self.owned.get(room.row.id) is not room:
+            raise Refused("moved")
+        enter(keyframe)
+        scenario = room.run.scenario
+        return Joined(room.row.id, scenario.name, scenario.title, room.row.seed, room.run.notes)
 
     def publish_changes(self, room: Room) -> None:
         """Send what's new to all viewers. Needs the lock."""

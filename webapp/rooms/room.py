@@ -2,8 +2,8 @@
 
 import math
 import secrets
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
@@ -85,6 +85,7 @@ class Room(Loaded):
         waiting: How many requests are waiting for the end of the current moment. The clock waits for them.
         last_tick: The number of the tick that has last advanced it.
         stall: Why its clock can't go on, although it runs.
+        is_interrupted: Whether a task has yielded in the middle of the run's code. Then only its time may be read.
     """
 
     def __init__(
@@ -104,6 +105,7 @@ class Room(Loaded):
         self.waiting = 0
         self.last_tick = 0
         self.stall: Stall | None = None
+        self.is_interrupted = False
         self._append = append
         self.anchor(wall_s)
         self._epoch = secrets.token_urlsafe(6)
@@ -125,7 +127,12 @@ class Room(Loaded):
 
     @property
     def is_unused(self) -> bool:
-        return self.viewers == 0 and not self.waiting
+        return self.viewers == 0 and not self.waiting and not self.is_interrupted
+
+    @property
+    def is_available(self) -> bool:
+        """Whether a task that has the lock may continue its run."""
+        return not self.is_outdated and not self.is_interrupted
 
     @property
     def is_evictable(self) -> bool:
@@ -141,7 +148,7 @@ class Room(Loaded):
     @property
     def is_running(self) -> bool:
         """Whether something will happen without another command."""
-        return self.viewers > 0 and self.run.pace.running and self._next_us is not None
+        return not self.is_interrupted and self.viewers > 0 and self.run.pace.running and self._next_us is not None
 
     @property
     def has_memory(self) -> bool:
@@ -153,6 +160,15 @@ class Room(Loaded):
         """Whether it's small enough to continue until it rests, even if it has no memory."""
         size = self.reservation.size
         return size < FINISHING_BYTES_MAX and self.reservation.fits(size, -FINISHING_MARGIN)
+
+    @contextmanager
+    def interruption(self) -> Iterator[None]:
+        """Keep everyone away from the run, while the task that's in the middle of it waits for its turn."""
+        self.is_interrupted = True
+        try:
+            yield
+        finally:
+            self.is_interrupted = False
 
     def audience(self) -> Audience:
         return Audience(self.viewers, self._epoch, self._frame_number, self.run.seq, self.now_us, self.reservation)
@@ -263,12 +279,14 @@ class Room(Loaded):
 
     def sync_clock(self, wall_s: float) -> None:
         """Advance the clock of a skipped room, but stop before the next event."""
+        if self.is_interrupted:
+            return
         next_us = self._next_us
         until_us = self.due_us(wall_s)
         if next_us is not None:
             until_us = min(until_us, next_us - 1)
         if until_us > self.now_us:
-            self.advance(until_us)
+            self.run.skip_to(until_us)
 
     # Frames
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
 from webapp.rooms import requests
-from webapp.rooms.answers import Joined
+from webapp.rooms.answers import Joined, Peeked
 from webapp.rooms.broadcast import Broadcaster, EncodedEvent, Viewer
 from webapp.rooms.registry import Rooms
 from webapp.runs.frames import Frame
@@ -33,6 +33,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         site.sockets.replies.add("seen")
         site.sockets.on_disconnect.append(self.leave)
         rooms.on_lost.append(self._on_lost)
+        feeds.on_too_large.append(site.sockets.ask_to_reconnect)
 
     def answer(self, viewer: Viewer, request: Struct) -> requests.RoomAnswer:
         """Answer a request, with what only a server needs: access checks and limits."""
@@ -46,6 +47,8 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         if isinstance(request, requests.Join):
             viewer.check_shard(request.room)
         answer = super().answer(viewer, request)
+        if isinstance(answer, Peeked):
+            return structs.replace(answer, frame=self.feeds.encoded(answer.frame))
         if isinstance(request, requests.SendCommand):
             self._accepted.inc()
         return answer
@@ -63,7 +66,8 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         return super().watch(viewer, room, is_new=is_new)
 
     def subscribe(self, viewer: Viewer, keyframe: Frame) -> None:
-        # Loading the room may have taken a while. The viewer may have disconnected or lost access.
+        self.feeds.prepare(keyframe)
+        # That and loading the room may have taken a while. The viewer may have disconnected or lost access.
         if viewer.sid not in self.viewers:
             raise Refused("not_in_a_room")
         self.check_watch(viewer, keyframe.room)

@@ -50,7 +50,7 @@ ROOMS_AT_ONCE = 20
 @feature.setup
 def _set_up(site: Site) -> None:
     settings = site.settings
-    feeds = Broadcaster(site.metrics)
+    feeds = Broadcaster(site.metrics, site.interrupts.yield_if_due)
     rooms = Rooms(
         store=site.monitored(site.store),
         publish=feeds.publish,
@@ -60,6 +60,7 @@ def _set_up(site: Site) -> None:
         quotas=Quotas(site.long_work.turn, visitor_address, visitor_principal, site.memory, site.socketio.sleep),
         lock=site.lock,
         admit_storage=site.storage.admit_to_room,
+        interruptible=site.interrupts.allowed,
     )
     site.add(rooms)
     site.add(RoomSockets(site, rooms, feeds))

@@ -435,6 +435,11 @@ class Run:
         if in_step:
             self.shrink()
 
+    def skip_to(self, until_us: Us) -> None:
+        """Move the clock to a time before the next event. Unlike ``advance``, that never takes long."""
+        for cluster in self.clusters:
+            cluster.simulation.run_until(max(until_us, cluster.simulation.now_us))
+
     def shrink(self, *, is_urgent: bool = False) -> None:
         """Free the memory of old operations. If it's urgent, that's worth more processor time."""
         for cluster in self.clusters:

@@ -6,8 +6,9 @@ from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Blueprint, Flask, Response, request
+from flask.templating import Environment as FlaskEnvironment
 from flask.typing import ResponseReturnValue
-from jinja2 import BaseLoader, Environment, FileSystemLoader, FunctionLoader
+from jinja2 import BaseLoader, Environment, FileSystemLoader, FunctionLoader, Template
 from werkzeug.exceptions import HTTPException
 
 from engine.model.outcomes import Refused
@@ -75,8 +76,17 @@ def _result(job: JobStream) -> Answer:
     return site().pool.result(job.make_job, visitor.get(), is_short=job.is_short)
 
 
+class _Templates(FlaskEnvironment):
+    def get_template(self, *arguments: Any, **options: Any) -> Template:
+        """Return a template. The first request for a page compiles many, which takes too long for one turn."""
+        self.app.extensions["site"].interrupts.yield_if_due()
+        return super().get_template(*arguments, **options)
+
+
 class Application(Flask):
     """The features, and everything that a request passes through. For the other arguments, see ``Site``."""
+
+    jinja_environment = _Templates
 
     def __init__(
         self,
@@ -109,7 +119,11 @@ class Application(Flask):
         return self._entrance(environ, start_response)
 
     def dispatch_request(self) -> ResponseReturnValue:
-        return self.pages.answer() or super().dispatch_request()
+        if page := self.pages.answer():
+            return page
+        # The first request for a page has just read all static files.
+        self.site.interrupts.yield_if_due()
+        return super().dispatch_request()
 
     def process_response(self, response: Response) -> Response:
         response = super().process_response(response)

@@ -1,7 +1,6 @@
 """Start and stop the server."""
 
 import errno
-import gc
 import logging
 import os
 import signal
@@ -37,9 +36,6 @@ FINISH_S = 5.0
 # Open files reserved for the database, child processes, and new connections.
 OTHER_FILES = 100
 
-# By default, Python collects garbage more often than necessary here. A much higher value would cause long pauses.
-COLLECT_AFTER = 5_000
-
 _log = logging.getLogger(__name__)
 
 
@@ -66,7 +62,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
         keep_ballast(settings.data_dir)
     site.start()
     site.socketio.start_background_task(installation.check_forever, site.socketio.sleep)
-    _tune_garbage_collection()
+    site.collector.start()
     system.return_large_blocks()
 
     signals = _receive_signals()
@@ -80,8 +76,9 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     logs.emit(_log, "started", port=port, **logs.changed_settings(settings))
     site.socketio.start_background_task(_report_forever, site.socketio.sleep)
     site.processor.meter.start()
-    while not signals:
-        site.socketio.sleep(CHECK_EVERY_S)
+    with site.interrupts.running():
+        while not signals:
+            site.socketio.sleep(CHECK_EVERY_S)
     _stop(site, stop_accepting, requests)
     listener.close()
     logs.emit(_log, "stopped")
@@ -97,14 +94,6 @@ def _listen(settings: ServerSettings) -> socket.socket:
         if getattr(error, "errno", None) == errno.EADDRINUSE:
             reason = "the port is in use. Stop the program that uses it, or set PORT to another one."
         raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
-
-
-def _tune_garbage_collection() -> None:
-    """Collect less often, and exclude everything created so far, because that stays in memory."""
-    gc.collect()
-    gc.freeze()
-    gc.set_threshold(COLLECT_AFTER, *gc.get_threshold()[1:])
-    gc.enable()
 
 
 def _report_forever(sleep: Callable[[float], object]) -> None:

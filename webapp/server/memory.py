@@ -100,8 +100,14 @@ class Memory:
         full_share: How many bytes a network can have at most, outside of allowances.
     """
 
-    def __init__(self, megabytes: float = 0, trim_heap: Callable[[], None] = lambda: None) -> None:
+    def __init__(
+        self,
+        megabytes: float = 0,
+        trim_heap: Callable[[], None] = lambda: None,
+        collect: Callable[[], object] = lambda: gc.collect(),
+    ) -> None:
         self._trim_heap = trim_heap
+        self._collect = collect
         self.held = 0
         self._limit = megabytes * 1_000_000 or math.inf
         self._held_max = COUNTED * self._limit
@@ -220,7 +226,7 @@ class Memory:
         began_s = time.process_time()
         if self._garbage_has_cycles:
             self._garbage_has_cycles = False
-            gc.collect()
+            self._collect()
         # Large things don't fit into the gaps that small ones have left, so they would come on top of those.
         self._trim_heap()
         took_s = time.process_time() - began_s

@@ -1,9 +1,11 @@
 """A running site: the server's own parts, those that the features add, and access to them during a request."""
 
 import logging
+import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 from typing import Any, TypeVar
 
 from flask import Flask, current_app, request
@@ -14,6 +16,8 @@ from webapp import system
 from webapp.server import CONNECTION
 from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.jobs.pool import JobLimits, Pool
+from webapp.server.limits.garbage import Collector
+from webapp.server.limits.interrupts import Interrupts
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.retention import Retention
 from webapp.server.limits.scheduling import HALF_LIFE_S, WAITING_MAX, FairLock, LongWork
@@ -95,7 +99,8 @@ class Site(Parts):
         self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
-        self.memory = Memory(settings.memory_mb, system.trim_heap)
+        self.collector = Collector(lambda: self.memory.held)
+        self.memory = Memory(settings.memory_mb, system.trim_heap, self.collector.collect_if_grown)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(
             app, async_mode, self.policy, connection, self.limits, usage, self.metrics, settings.worker, page_version
@@ -103,6 +108,8 @@ class Site(Parts):
         self.socketio = self.sockets.socketio
         self.processor = self.sockets.processor
         self.long_work = LongWork(usage, self.processor.time_slice, memory=self.memory)
+        self.interrupts = Interrupts(self.lock, self.processor.meter.stretch_s, self._wait_in_interruption)
+        self._ticking_task: int | None = None
         self.pool = Pool()
         # With a lower priority, these jobs would take ten times as long whenever they share a core with long work.
         self.reserved_pool = Pool(children=1, waiting_max=WAITING_MAX, limits=JobLimits(niceness=0))
@@ -122,6 +129,7 @@ class Site(Parts):
         self.tasks: list[Callable[[], None]] = [
             self._tick_forever,
             self._warm_pool,
+            partial(self.collector.check_forever, self.socketio.sleep),
             self.sockets.beat_forever,
             self.retention.sweep_forever,
         ]
@@ -159,7 +167,8 @@ class Site(Parts):
     def _tick_forever(self) -> None:
         self.processor.meter.work_for(SERVER, "tick")
         due_s = time.monotonic()
-        while True:
+        self._ticking_task = threading.get_ident()
+        while self._ticking_task == threading.get_ident():
             now_s = time.monotonic()
             self._late.observe(max(0.0, now_s - due_s))
             self.processor.wait_for_turn(SERVER)
@@ -173,6 +182,15 @@ class Site(Parts):
             # Subtract the tick's duration from the pause.
             due_s = max(now_s + TICK_S, time.monotonic() + REST_S)
             self.socketio.sleep(due_s - time.monotonic())
+
+    def _wait_in_interruption(self) -> None:
+        """Let others have their turns. If a tick is interrupted, a new task takes over, so that other rooms go on."""
+        if self._ticking_task == threading.get_ident():
+            self._ticking_task = None
+            self.socketio.start_background_task(self._tick_forever)
+        # If no one is waiting for a turn yet, new requests still have to be read.
+        self.socketio.sleep(0)
+        self.processor.wait_for_turn(self.processor.meter.payer)
 
     def _warm_pool(self) -> None:
         """Start the child processes, but let waiting visitors in first."""

@@ -18,6 +18,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from types import FrameType
 from typing import Any
 
 _IS_MAC = sys.platform == "darwin"
@@ -191,6 +192,19 @@ def _set_limit(kind: int, most: int, *, is_hard: bool = False) -> bool:
         # The limit is lower already, or the system refuses it, as macOS does for memory.
         return 0 <= resource.getrlimit(kind)[0] <= most
     return True
+
+
+@contextmanager
+def processor_timer(every_s: float, handle: Callable[[FrameType | None], None]) -> Iterator[None]:
+    """Interrupt the main thread whenever the process has computed for this long. ``handle`` gets its current frame."""
+    signal.signal(signal.SIGVTALRM, lambda _number, frame: handle(frame))
+    # Libraries in C needn't expect that their system calls are interrupted.
+    signal.siginterrupt(signal.SIGVTALRM, False)
+    signal.setitimer(signal.ITIMER_VIRTUAL, every_s, every_s)
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
 
 
 def trim_heap() -> None:

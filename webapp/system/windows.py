@@ -17,6 +17,7 @@ from contextlib import closing, contextmanager
 from ctypes import wintypes
 from functools import cache
 from pathlib import Path
+from types import FrameType
 from typing import Any
 
 _kernel32 = ctypes.WinDLL("kernel32", use_last_error=True)
@@ -258,6 +259,12 @@ def limit_processor_time(seconds: int) -> bool:
     # Windows counts from the start of the process.
     job.limits.Basic.PerProcessUserTimeLimit = round((os.times().user + seconds) * _TICKS_PER_S)
     return job.enable(_LIMIT_PROCESS_TIME)
+
+
+@contextmanager
+def processor_timer(every_s: float, handle: Callable[[FrameType | None], None]) -> Iterator[None]:
+    """Do nothing. Windows has no signals for timers."""
+    yield
 
 
 def trim_heap() -> None:

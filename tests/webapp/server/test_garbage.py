@@ -1,14 +1,18 @@
 """A request's memory is free soon after it ends, because nothing counts it anymore. Full collections are rare."""
 
 import gc
+import mmap
 import weakref
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 
 import flask
+import pytest
 from werkzeug.test import create_environ, run_wsgi_app
 
 from webapp.app import create_app
+from webapp.server.limits.garbage import UNEXPLAINED_BYTES_MAX, Collector
 from webapp.settings import ServerSettings
 
 # A method, a path, and possibly a host.
@@ -55,3 +59,32 @@ def test_no_request_needs_a_full_collection(tmp_path: Path) -> None:
         gc.enable()
     assert statuses == STATUSES
     assert not left, left
+
+
+@pytest.fixture
+def same_thresholds() -> Iterator[None]:
+    thresholds = gc.get_threshold()
+    yield
+    gc.set_threshold(*thresholds)
+
+
+@pytest.mark.usefixtures("same_thresholds")
+def test_a_full_collection_only_happens_if_nothing_explains_the_growth() -> None:
+    def collections_after(size: int, *, is_counted: bool) -> int:
+        # Unlike the heap, which may have gaps, a new mapping is sure to add memory.
+        block = mmap.mmap(-1, size or 1)
+        block.write(bytes(size))
+        blocks.append(block)
+        counted.append(size if is_counted else 0)
+        collector.collect_if_grown()
+        return gc.get_stats()[-1]["collections"] - before
+
+    blocks: list[mmap.mmap] = []
+    counted: list[int] = []
+    collector = Collector(lambda: sum(counted))
+    collector.start()
+    before = gc.get_stats()[-1]["collections"]
+    assert collections_after(5 * UNEXPLAINED_BYTES_MAX, is_counted=True) == 0
+    assert collections_after(5 * UNEXPLAINED_BYTES_MAX, is_counted=False) == 1
+    # That has shown that it wasn't garbage.
+    assert collections_after(0, is_counted=False) == 1

@@ -438,8 +438,9 @@ class LiveClasses:
                 self.rooms.submit(room, access.actor, Traffic("steady"))
             asked = self._about_next(room, operation)
             with self.rooms.lock:
-                # It can't be loaded under the lock.
-                is_same_run = self.rooms.is_loaded(room) and self.rooms.current_run(room).seq == asked.seq
+                # No one can wait for it under the lock.
+                is_available = self.rooms.is_loaded(room) and not self.rooms.is_interrupted(room)
+                is_same_run = is_available and self.rooms.current_run(room).seq == asked.seq
                 if state.lectures.stage != room or not is_same_run:
                     raise Refused("not_now")
                 self._record(access, live, [asked])
@@ -477,9 +478,10 @@ class LiveClasses:
             def yield_control() -> None:
                 self.rooms.yield_control()
                 # Another tab may have changed the cluster while it's being copied.
-                if run.seq != seq:
+                if run.seq != seq or self.rooms.is_interrupted(room):
                     raise Refused("not_now")
 
+            yield_control()
             card, answer = ask_next(run.first, operation, yield_control)
         return structs.replace(_question_event(card, answer), operation=operation, seq=seq)
 

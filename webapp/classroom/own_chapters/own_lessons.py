@@ -17,6 +17,7 @@ from webapp.lessons.checking import check
 from webapp.lessons.experiment import BrokenLesson, LessonProblem
 from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.server.jobs import Emit, Job
+from webapp.server.locks import LocksByKey
 
 # In bytes of JSON. YAML's aliases can make an experiment much larger than its file.
 EXPERIMENT_MAX = 100_000
@@ -57,11 +58,20 @@ class ParsedLessons:
         # Each with its size in bytes, the most recently used last.
         self._lessons: dict[tuple[str, LessonFiles], tuple[Lesson, int]] = {}
         self._lock = threading.Lock()
+        self._parsing = LocksByKey()
 
     def get(self, slug: str, files: LessonFiles, read_picture: ReadPicture) -> Lesson:
         """Return the lesson in the files of a saved item. Raises BrokenLesson."""
         key = slug, files
-        lesson, size = self._lessons.get(key) or _parsed_with_size(slug, files, read_picture)
+        if key not in self._lessons:
+            html = text_with_pictures(files.html, read_picture)
+            # Parsing may be interrupted, and a whole class asks at the same time.
+            with self._parsing[key]:
+                if key not in self._lessons:
+                    return self._keep(key, *_parsed_with_size(slug, files, html))
+        return self._keep(key, *self._lessons[key])
+
+    def _keep(self, key: tuple[str, LessonFiles], lesson: Lesson, size: int) -> Lesson:
         with self._lock:
             self._lessons.pop(key, None)
             self._lessons[key] = lesson, size
@@ -70,8 +80,7 @@ class ParsedLessons:
         return lesson
 
 
-def _parsed_with_size(slug: str, files: LessonFiles, read_picture: ReadPicture) -> tuple[Lesson, int]:
-    html = text_with_pictures(files.html, read_picture)
+def _parsed_with_size(slug: str, files: LessonFiles, html: str) -> tuple[Lesson, int]:
     lesson = parsed(slug, structs.replace(files, html=html))
     nodes = sum(1 + len(element.attrib) for element in lesson.prose.root.iter())
     # The parser's buffers grow by doubling.

@@ -1,7 +1,9 @@
 """HTTP responses: pages, JSON, streams of JSON lines, and errors."""
 
 import hashlib
+import sys
 import zlib
+from bisect import bisect_left
 from collections.abc import Generator, Iterable, Iterator, Mapping
 from functools import partial
 from itertools import chain
@@ -100,14 +102,16 @@ def _picture_url(name: str) -> str | None:
 
 def texts_of(script: str, language: Language, *, may_show_console: bool = True) -> PageTexts:
     """Return all texts that a page's script may ever need."""
+    # The first request for a page reads all of its scripts.
+    site().interrupts.yield_if_due()
     spelled = assets.code_prefixes(f"js/{script}_page.js")
+    site().interrupts.yield_if_due()
     if not may_show_console:
         spelled = frozenset(code for code in spelled if not code.startswith(("console.", "terminal.")))
     spelled_at_start = assets.code_prefixes(f"js/{script}_page.js", at_start=True)
     cache_key = (spelled, spelled_at_start, language.code)
     if cache_key not in site().texts:
-        needed = _needed_prefixes(spelled)
-        words = {code: text for code, text in all_words(language).items() if code.startswith(needed)}
+        words = _starting_with(_needed_prefixes(spelled), all_words(language))
         # A topic stays together, because the page only reports a missing text if it lacks the whole topic.
         first_topics = {prefix.partition(".")[0] for prefix in _needed_prefixes(spelled_at_start)}
         first = {code: text for code, text in words.items() if code.partition(".")[0] in first_topics}
@@ -118,6 +122,15 @@ def texts_of(script: str, language: Language, *, may_show_console: bool = True) 
             later=msgspec.json.encode(later) if later else None,
         )
     return site().texts[cache_key]
+
+
+def _starting_with(prefixes: Iterable[str], words: Mapping[str, str]) -> dict[str, str]:
+    """Return the texts whose codes start with any of the prefixes. There are thousands of both."""
+    codes = sorted(words)
+    found = set()
+    for prefix in prefixes:
+        found.update(codes[bisect_left(codes, prefix) : bisect_left(codes, prefix + chr(sys.maxunicode))])
+    return {code: text for code, text in words.items() if code in found}
 
 
 def texts_url_of(script: str) -> str:

@@ -58,6 +58,16 @@ class Meter:
         greenlet.settrace(self._end_stretch)
         gc.callbacks.append(self._time_collection)
 
+    @property
+    def payer(self) -> Sender:
+        """Whom the current task works for."""
+        sender, _ = _charge.get()
+        return sender
+
+    def stretch_s(self) -> float:
+        """Return how long the current stretch has lasted."""
+        return self._clock() - self._stretch_began_s if self._is_running else 0.0
+
     def work_for(self, sender: Sender, cause: str) -> None:
         """Charge this task's time to a sender from now on. ``cause`` is for the log, so it must be from a fixed set."""
         _charge.set((sender, cause))

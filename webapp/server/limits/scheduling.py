@@ -245,6 +245,20 @@ class FairLock:
             self._owner = None
             self._queue.end(self._turn)
 
+    @property
+    def own_depth(self) -> int:
+        """How many times the current task has taken it."""
+        return self._depth if self._owner == threading.get_ident() else 0
+
+    @contextmanager
+    def released(self) -> Iterator[None]:
+        """Let others have it for a while. The current task must have taken it once."""
+        self.__exit__()
+        try:
+            yield
+        finally:
+            self.__enter__()
+
 
 class Processor(Turns):
     """The turns of the server's own process. A turn lasts until its task waits for anything.

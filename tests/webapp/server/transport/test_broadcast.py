@@ -11,13 +11,27 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
+import msgspec
 import pytest
 import websocket
+from msgspec import structs
 
+from engine.model.changes import Change, NoteState
+from engine.model.outcomes import Refused
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
+from webapp.rooms.broadcast import (
+    BACKLOG_BYTES,
+    BACKLOG_FRAMES,
+    CHANGES_AT_ONCE,
+    FRAME_MEGABYTES_MAX,
+    POLL_BYTES,
+    POLL_FRAMES,
+    Broadcaster,
+    Viewer,
+    framed,
+)
 from webapp.runs.commands import Pace
 from webapp.runs.frames import Frame
 from webapp.server.monitoring import Metrics
@@ -52,6 +66,10 @@ class Line:
 
 def frame(number: int, is_keyframe: bool = False, weight: int = 0) -> Frame:
     return Frame("room", "epoch" + "." * weight, number, is_keyframe, number, None, 0, Pace(), [], None)
+
+
+def with_notes(frame: Frame, count: int, text: str) -> Frame:
+    return structs.replace(frame, changes=count * [Change(0, "note", "note1", NoteState("said", {"text": text}))])
 
 
 def watching(feeds: Broadcaster, sid: str) -> tuple[Viewer, Line]:
@@ -136,11 +154,11 @@ def test_messages_are_framed_like_the_protocol_says(size: int) -> None:
     ours, theirs = socket.socketpair()
     with ours, theirs:
         text = ("ä" + "x" * size)[:size]
-        ours.sendall(framed(text)[:100_000])
+        ours.sendall(framed(text.encode())[:100_000])
         reader = websocket.WebSocket()
         reader.sock = theirs
         ours.setblocking(False)
-        rest = framed(text)[100_000:]
+        rest = framed(text.encode())[100_000:]
         sent = ours.send(rest) if rest else 0
         assert sent == len(rest)
         assert reader.recv() == text
@@ -253,3 +271,35 @@ def drained(raw: Raw) -> list[dict[str, Any]]:
     except websocket.WebSocketTimeoutException:
         raw.socket.settimeout(10.0)
     return frames
+
+
+@pytest.mark.parametrize("count", [0, 1, CHANGES_AT_ONCE, 2 * CHANGES_AT_ONCE + 1])
+def test_a_frame_that_is_encoded_in_pieces_is_the_same_in_ascii(count: int) -> None:
+    original = with_notes(frame(1), count, 'é梨 "🍐"\\')
+    original = structs.replace(original, comparison=original.changes)
+    encoded = bytes(Broadcaster(Metrics()).encoded(original))
+    assert encoded.isascii()
+    assert json.loads(encoded) == json.loads(msgspec.json.encode(original))
+
+
+def test_a_large_frame_yields_for_each_piece_and_viewer_and_a_small_one_does_not() -> None:
+    yields: list[None] = []
+    feeds = Broadcaster(Metrics(), lambda: yields.append(None))
+    for sid in "abc":
+        watching(feeds, sid)
+    feeds.publish(with_notes(frame(1), CHANGES_AT_ONCE, "x"))
+    assert not yields
+    feeds.publish(with_notes(frame(2), 4 * CHANGES_AT_ONCE, "x" * 1_000))
+    assert len(yields) == 4 + 3
+
+
+def test_a_frame_that_is_too_large_is_not_sent() -> None:
+    feeds = Broadcaster(Metrics())
+    missed: list[list[Viewer]] = []
+    feeds.on_too_large.append(missed.append)
+    viewer, line = watching(feeds, "a")
+    too_large = with_notes(frame(1), 1_000 * FRAME_MEGABYTES_MAX, "x" * 1_000)
+    feeds.publish(too_large)
+    with pytest.raises(Refused) as refused:
+        feeds.join(viewer, too_large)
+    assert (refused.value.code, missed, line.read()) == ("too_large_to_show", [[viewer]], ([0], []))

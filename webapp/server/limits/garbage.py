@@ -1,0 +1,62 @@
+"""Decide when Python collects garbage.
+
+A full collection visits every object of every room and class, and nothing can interrupt it. On a busy server, that
+takes half a second, and usually finds nothing, because rooms and requests break their own cycles. Python would start
+one whenever there are many new objects. We only do that if the process has grown in a way that nothing explains.
+"""
+
+import gc
+import math
+from collections.abc import Callable
+
+import psutil
+
+from webapp import system
+
+# Python looks at the newest objects after this many more, and at the somewhat older ones after this many such looks.
+# By default, it does the first more often than necessary here. Much higher values would cause long pauses.
+_YOUNG_AFTER = 5_000
+_MIDDLE_AFTER = 3
+_NEVER = 2**31 - 1
+
+UNEXPLAINED_BYTES_MAX = 6_000_000
+CHECK_EVERY_S = 0.25
+
+
+class Collector:
+    """The full collections of this process. It makes none until ``start``.
+
+    Args:
+        counted_bytes: Returns the memory that's counted for visitors.
+    """
+
+    def __init__(self, counted_bytes: Callable[[], int]) -> None:
+        self._counted_bytes = counted_bytes
+        self._process = psutil.Process()
+        # A process doesn't shrink right away when the count does.
+        self._counted_peak = 0
+        # What it needs in addition, as far as collections have shown.
+        self._own_bytes = math.inf
+
+    def start(self) -> None:
+        """Take over from Python. Everything that exists now stays in memory, so it's never visited again."""
+        gc.collect()
+        gc.freeze()
+        gc.set_threshold(_YOUNG_AFTER, _MIDDLE_AFTER, _NEVER)
+        gc.enable()
+        self._own_bytes = self._uncounted_bytes()
+
+    def collect_if_grown(self) -> None:
+        self._counted_peak = max(self._counted_peak, self._counted_bytes())
+        if self._uncounted_bytes() > self._own_bytes + UNEXPLAINED_BYTES_MAX:
+            gc.collect()
+            system.trim_heap()
+            self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
+
+    def check_forever(self, sleep: Callable[[float], object]) -> None:
+        while True:
+            sleep(CHECK_EVERY_S)
+            self.collect_if_grown()
+
+    def _uncounted_bytes(self) -> int:
+        return self._process.memory_info().rss - self._counted_peak
