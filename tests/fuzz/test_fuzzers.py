@@ -7,7 +7,7 @@ import pytest
 
 from engine.model.outcomes import Refused
 from engine.protocols.leader.election import NO_BALLOT, Election
-from tests.fuzz import reruns, simulations
+from tests.fuzz import reruns, simulations, stalls, timed_server
 from tests.fuzz.__main__ import FUZZERS
 from tests.fuzz.events import event_fuzz, events
 from tests.fuzz.sigkills import sigkills
@@ -55,6 +55,15 @@ def test_events_finds_a_handler_that_fails_after_a_change(
 
     monkeypatch.setattr(Sharing, "fork", failing_fork)
     assert report in next(problem for seed in range(5) for problem in events(seed))
+
+
+@pytest.mark.slow
+def test_stalls_finds_a_slow_command() -> None:
+    with stalls.target(**{timed_server.PLANTED: "gossip"}) as target:
+        # A busy machine may add findings, but can't hide this one.
+        findings = (stretch for stretch, _ in stalls.search(target, seed=1, seconds=300))
+        found = next(stretch for stretch in findings if stretch.seconds >= timed_server.PLANTED_S)
+    assert found.step == "command gossip"
 
 
 @pytest.mark.slow
