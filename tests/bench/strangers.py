@@ -63,6 +63,11 @@ async def _exchange(address: str, method: str, path: str, body: bytes = b"", coo
         writer.close()
 
 
+async def _too_many_headers(address: str) -> None:
+    """The library refuses this before the application sees it."""
+    await _exchange(address, "GET", "/", cookie="\r\nX: y" * 105)
+
+
 def _requests(method: str, path: str, body: object = None) -> Visit:
     return lambda address: _exchange(address, method, path, json.dumps(body).encode() if body else b"")
 
@@ -101,6 +106,7 @@ _BUSY_ROOM = (_OPEN, _command("set_speed", speed=1), _command("workload", rate=2
 STRANGERS: dict[str, tuple[Visit, int]] = {
     "search": (_requests("GET", "/search"), 8),
     "pages": (_requests("GET", "/sandbox"), 200),
+    "invalid requests": (_too_many_headers, 200),
     "wrong codes": (_requests("POST", "/classes/find", {"code": "XXXXXX"}), 200),
     "busy rooms": (_socket(*_BUSY_ROOM), 10),
     "keyframes": (_socket(*_BUSY_ROOM, ("resync", {}), repeats=True), 4),

@@ -59,7 +59,7 @@ class LoginThrottle:
     """Limit guesses of passwords, but don't let them lock out the account's owner. Each process counts separately.
 
     A browser that has signed in to the account before has its own limit. So an attacker can only keep out new browsers,
-    and a single address not even those. OWASP calls this *device cookies*:
+    and a single address only its own. OWASP calls this *device cookies*:
     https://owasp.org/www-community/Slow_Down_Online_Guessing_Attacks_with_Device_Cookies
     """
 

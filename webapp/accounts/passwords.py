@@ -9,6 +9,7 @@ from engine.model.outcomes import Refused
 from webapp.i18n.text_validation import NORMALIZED_MAX
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.server.jobs.pool import Pool
+from webapp.server.limits.usage import visitor
 
 # The least that OWASP recommends for Argon2id. More would make everyone wait on a small server:
 # https://cheatsheetseries.owasp.org/cheatsheets/Password_Storage_Cheat_Sheet.html
@@ -60,7 +61,7 @@ class Passwords:
             raise Refused("short_password", field, min=PASSWORD_MIN)
         if len(password) > PASSWORD_MAX:
             raise Refused("long_password", field, max=PASSWORD_MAX)
-        return str(self.pool.result(lambda: HashPassword(password))["hashed"])
+        return str(self.pool.result(lambda: HashPassword(password), visitor.get())["hashed"])
 
     def check(self, password: str, hashed: str | None) -> tuple[bool, str | None]:
         """Check a password. Without a hash, this takes just as long, so the timing doesn't reveal which accounts exist.
@@ -71,7 +72,7 @@ class Passwords:
         Raises:
             Refused: busy.
         """
-        answer = self.pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed))
+        answer = self.pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed), visitor.get())
         return bool(answer["matches"]), answer["rehashed"]
 
 

@@ -46,7 +46,7 @@ RECEIPT_LENGTH = 8
 TICKETS_MAX = 9
 
 
-# How many posed questions stay in memory. Each takes a few kilobytes.
+# How many questions about sandboxes stay in memory. Each takes a few kilobytes.
 QUESTIONS_KEPT = 200
 
 
@@ -132,9 +132,10 @@ class HandIns:
             seed = earlier[0].seed
         else:
             seed = self._seed(access, chapter, key, length=4)
+        if item.operation is None:
+            return self.run(PoseQuestion(item, seed)), seed
         # A question about a sandbox is the same for everyone, and can take seconds to work out.
-        job = PoseQuestion(item, seed if item.operation is None else 0)
-        return self._posed(job), seed
+        return self._posed(PoseQuestion(item)), seed
 
     def _posed(self, job: PoseQuestion) -> Answer:
         digest = hashlib.sha256(job.encode()).digest()

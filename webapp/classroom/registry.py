@@ -4,14 +4,14 @@ A class is in memory while someone is connected. Its state is computed from its 
 before it takes effect. Only the process that owns the class can change it, as with rooms. Other processes can read it.
 
 Only ``preload`` reads a long log: once for everyone who needs it, and in small batches, so that others can run.
-Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, ``_stepping``, and the rooms' lock.
+Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, and the rooms' lock.
 """
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from functools import partial
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING
 
 import msgspec
@@ -43,7 +43,7 @@ from webapp.server.jobs import Answer, Job
 from webapp.server.listeners import Listeners
 from webapp.server.locks import LocksByKey
 from webapp.server.memory import CLASS, Reservation, memory_full
-from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken
+from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken, StoreFailed
 
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore
@@ -120,6 +120,7 @@ class Classes:
         self._creating: set[str] = set()
         self._preloading = LocksByKey()
         self._scanning = LocksByKey()
+        self._exists_in = lru_cache(maxsize=1_024)(self._exists)
         self.live_classes = LiveClasses(
             self.rooms,
             lambda class_id: self._own(class_id).state,
@@ -198,13 +199,26 @@ class Classes:
         return current(access, self.preload(access.class_id).state)
 
     def principal(self, access: Access) -> str:
-        """Return whose allowance an access uses, or "" if it has ended. This loads no class, and never waits."""
-        if classroom := self.loaded.get(access.class_id):
-            try:
-                current(access, classroom.state)
-            except Refused:
-                return ""
+        """Return whose time and memory an access uses, or "" if it has ended.
+
+        This loads no class. So while its class isn't in memory, a revoked token passes.
+        """
+        classroom = self.loaded.get(access.class_id)
+        if classroom is None:
+            minute = int(self.rooms.clock() // 60)
+            return access.principal if self._exists_in(minute, access.class_id) else ""
+        try:
+            current(access, classroom.state)
+        except Refused:
+            return ""
         return access.principal
+
+    def _exists(self, _minute: int, class_id: str) -> bool:
+        try:
+            self.row(class_id)
+        except Refused as refused:
+            return isinstance(refused, StoreFailed)
+        return True
 
     # Load and unload
 
@@ -255,7 +269,7 @@ class Classes:
             while classroom is None:
                 with self.step():
                     if class_id not in self._cached and class_id not in self.loaded:
-                        # It was deleted, or another class has taken its memory. Don't take that back.
+                        # It was deleted, or evicted. Don't take its memory back.
                         self.row(class_id)
                         raise memory_full()
                     classroom = self._catch_up(class_id)
@@ -438,6 +452,7 @@ class Classes:
             here = self.loaded[class_id].here if class_id in self.loaded else {}
             room_ids = store.class_room_ids(class_id)
             store.mark_deleted(class_id)
+            self._exists_in.cache_clear()
             for sid, access in list(here.items()):
                 self.on_access_ended(sid, access, Refused("unknown_class", "class"))
             self.rooms.owned.forget(room_ids)

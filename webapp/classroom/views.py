@@ -294,7 +294,8 @@ def allowed(class_id: str, action: str) -> Access:
     classes.allow(access, action)
     # Becoming the owner is a write. Results can still be read if the disk is full.
     with suppress(StoreFailed):
-        classes.row(class_id)
+        # So the teacher's computer in a lecture hall lets its students join, whatever others there have guessed.
+        site()[JoinLimits].note_use(request.remote_addr or "", classes.row(class_id).code or "")
         classes.use(class_id)
     return access
 
@@ -439,7 +440,7 @@ def why_not_create() -> str | None:
 
 
 @feature.post("/classes")
-@costs(Cost.CREATES | Cost.LONG)
+@costs(Cost.LONG)
 def create() -> JsonResponse[answers.CreatedClass]:
     """Create a class. Returns its ID, its join code, and the access token for its teachers.
 
@@ -448,6 +449,8 @@ def create() -> JsonResponse[answers.CreatedClass]:
     if code := why_not_create():
         raise Refused(code)
     form = body(CreateClass)
+    # Only now, and apart from rooms, so that strangers can't use up a teacher's count.
+    site().limits.count_created(request.remote_addr or "", f"classes/{network(request.remote_addr or '')}")
     classes = site()[Classes]
     source_id = None
     if form.copy_of:
@@ -627,8 +630,9 @@ def live_item(class_id: str) -> JsonResponse[answers.LiveItem]:
 def find() -> JsonResponse[answers.FoundClass]:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
     limits = site()[JoinLimits]
+    code = body(FindClass).code
     with limits.attempt(request.remote_addr or ""):
-        return JsonResponse(answers.FoundClass(_class_with(body(FindClass).code)))
+        return JsonResponse(answers.FoundClass(_class_with(code)))
 
 
 def _class_with(code: str) -> str:
@@ -647,8 +651,8 @@ def add_member(class_id: str) -> JsonResponse[answers.Admitted | answers.Awaitin
     limits = site()[JoinLimits]
     classes = site()[Classes]
     source = network(request.remote_addr or "")
+    form = body(JoinClass)
     with limits.attempt(request.remote_addr or ""):
-        form = body(JoinClass)
         if _class_with(form.code) != class_id:
             raise Refused("unknown_code", "code")
     # Not during an attempt, because the students of all other classes would wait.
@@ -681,7 +685,6 @@ def chapter_file(class_id: str, chapter_id: str) -> JsonResponse[ClassChapter]:
 
 @feature.post("/classes/<class_id>/chapters")
 @feature.post("/classes/<class_id>/chapters/<chapter_id>")
-@costs(Cost.CREATES)
 def save_chapter(class_id: str, chapter_id: str | None = None) -> JsonResponse[answers.Saved]:
     """Check a chapter, and add it to the class or replace one, unless its ``version`` is stale. Returns its ID."""
     access = allowed(class_id, "manage")
@@ -694,7 +697,6 @@ def save_chapter(class_id: str, chapter_id: str | None = None) -> JsonResponse[a
 
 
 @feature.post("/classes/<class_id>/lesson")
-@costs(Cost.CREATES)
 def check_lesson(class_id: str) -> JsonResponse[CheckedLesson]:
     """Check a teacher's own lesson, without storing it."""
     allowed(class_id, "manage")
@@ -703,7 +705,6 @@ def check_lesson(class_id: str) -> JsonResponse[CheckedLesson]:
 
 
 @feature.post("/classes/<class_id>/question")
-@costs(Cost.CREATES)
 def answer_key(class_id: str) -> JsonResponse[answers.AnswerKey]:
     """Return the right answer to a teacher's own question, without storing it."""
     allowed(class_id, "manage")
@@ -716,7 +717,6 @@ def answer_key(class_id: str) -> JsonResponse[answers.AnswerKey]:
 
 
 @feature.post("/classes/<class_id>/sandbox")
-@costs(Cost.CREATES)
 def pack_sandbox(class_id: str) -> JsonResponse[answers.PackedSandbox]:
     """Return the title of a sandbox, and its ``packed`` log for a chapter."""
     allowed(class_id, "manage")

@@ -464,7 +464,8 @@ def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator
             " quorumscope classes list"
         )
     if recent := {code: ago_s for code, ago_s in diagnosis.refused.items() if ago_s < REFUSED_WITHIN_S}:
-        yield problem(
+        # It may only be a stranger at their limit, and they must not make the command fail.
+        yield note(
             f"The server has refused people within the last hour: {', '.join(sorted(recent))}. The last time was"
             f" {min(recent.values())} s ago. Its log says how often. See /docs/reference/limits/ on your site."
         )

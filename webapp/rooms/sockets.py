@@ -10,6 +10,7 @@ from webapp.rooms.answers import Joined, Peeked
 from webapp.rooms.broadcast import Broadcaster, EncodedEvent, Viewer
 from webapp.rooms.registry import Rooms
 from webapp.runs.frames import Frame
+from webapp.server.limits.usage import visitor_realm
 from webapp.server.listeners import Listeners
 from webapp.server.policy import Policy
 from webapp.server.requests import Done
@@ -54,7 +55,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         return answer
 
     def count_created(self, viewer: Viewer) -> None:
-        self._site.limits.count_created(viewer.address, viewer.realm)
+        self._site.limits.count_created(viewer.address, viewer.realm or visitor_realm())
 
     def send(self, rooms: list[str], event: str, value: Struct) -> None:
         message = EncodedEvent(event, value)

@@ -47,7 +47,6 @@ class Parts:
 class Cost(Flag):
     """What a request costs the server, beyond the usual. This decides which limits apply."""
 
-    CREATES = auto()  # It stores something new, such as a room.
     LONG = auto()  # It can keep the server's own process busy, so visitors take turns.
 
 

@@ -72,7 +72,7 @@ ROOM = Purpose(0.74)
 # A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
 CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22, has_cycles=False)
 # A class's own state refuses no hand-in, so it has no limit here. Its principal is the class.
-CLASS = Purpose(0.74, allowance=math.inf, of_group=math.inf)
+CLASS = Purpose(1, allowance=math.inf, of_group=math.inf)
 # Enough for seven tabs, and for the largest class.
 SOCKET = Purpose(0.8, allowance=500_000, of_group=0.25)
 UNREAD_PACKETS = Purpose(0.9, allowance=4_000_000, of_group=0.1, leaves_garbage=False)
@@ -274,11 +274,6 @@ class Reservation:
         return self.uses_allowance or self._on_evict is None
 
     @property
-    def counts_for_network(self) -> bool:
-        """Whether it's in use, and outside of any allowance."""
-        return self.is_in_use and not self.uses_allowance
-
-    @property
     def _needs_allowance(self) -> bool:
         """Whether it can't move to the share. Otherwise, each room that moved would let the others keep growing."""
         return self.purpose is CLASS_ROOM and bool(self.principal)
@@ -290,7 +285,7 @@ class Reservation:
             return True
         if self._needs_allowance:
             return False
-        others = memory.in_use(self.network) - (self.size if self.counts_for_network else 0)
+        others = memory.in_use(self.network) - (self.size if self.is_in_use and not self.uses_allowance else 0)
         return others + size <= (self.purpose.ceiling - margin) * memory.share(self.network)
 
     def resize(self, size: int, on_evict: Callable[[], object] | None = None) -> None:

@@ -209,12 +209,12 @@ def test_faults_of_the_files(doctor: Callable[..., list[str]], server: Server, p
         os.chown(server.data_dir, 0, 0)
 
 
-def test_refusals_are_a_problem(tmp_path: Path) -> None:
+def test_refusals_are_a_note(tmp_path: Path) -> None:
     with Server(tmp_path, QUORUMSCOPE_WRONG_CODES="1/hour") as server:
         for has_refused in (False, True):
             call(server, "POST", "classes/find", {"code": "XXXXXX"})
             output = CliRunner().invoke(main, ["doctor"], env=server.environment).output
-            assert bool(re.search("PROBLEM +The server has refused people .*: too_many_guesses", output)) == has_refused
+            assert bool(re.search("NOTE +The server has refused people .*: too_many_guesses", output)) == has_refused
 
 
 def test_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

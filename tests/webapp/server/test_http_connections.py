@@ -70,7 +70,7 @@ def test_a_flood_cannot_push_out_a_hand_in_while_it_arrives(
 ) -> None:
     exchange = TrackedExchange(principal=principal)
 
-    def flood(_group: str = "") -> None:
+    def flood() -> None:
         for _ in range(100):
             new_connection(exchange.memory, "10.0.0.1").reserve_while_idle()
 
@@ -146,6 +146,12 @@ def test_only_addresses_from_proxies_are_believed(proxies: int, address: str) ->
     exchange = TrackedExchange(proxies=proxies)
     exchange.start(HTTP_X_FORWARDED_FOR="10.0.0.2, 10.0.0.3")
     assert exchange.connection.network == address
+
+
+def test_a_request_that_did_not_come_through_the_proxy_counts_for_its_peer() -> None:
+    exchange = TrackedExchange(proxies=1)
+    exchange.start()
+    assert exchange.connection.network == "10.0.0.1"
 
 
 @pytest.mark.parametrize(

@@ -47,7 +47,7 @@ class Access(Struct, frozen=True):
 
     @property
     def principal(self) -> str:
-        """An ID for counting the requests of this access. A revoked token can't use up those of its successor."""
+        """Whose time and memory this access uses. A revoked token can't use up those of its successor."""
         return f"{self.class_id} {self.role}/{self.actor}/{self.next_id or self.token_id}"
 
 

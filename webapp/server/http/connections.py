@@ -74,6 +74,9 @@ class Connections:
         try:
             self.idle(peer)
             connection.reserve_while_idle()
+            # Until a head is parsed, no one knows who it's from, and the library may refuse it before it gets a turn.
+            if self._processor.is_class_waiting:
+                connection.wait_to_begin("new connection")
             yield connection
         finally:
             connection.release()
@@ -175,7 +178,8 @@ class RequestTracker:
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
         connection: TcpConnection = environ[CONNECTION]
-        connection.wait_to_begin()
+        # A proxy may ask for the server's health before each request, and takes a long wait for a failure.
+        connection.wait_to_begin("monitoring" if environ.get("PATH_INFO") in MONITORING else "new request")
         try:
             # The connection stays idle while the client sends the body.
             _read_body(environ, connection)
@@ -200,7 +204,7 @@ class RequestTracker:
         forwarded = environ.get("HTTP_X_FORWARDED_FOR", "").split(",")
         if 0 < self._proxies <= len(forwarded):
             # Each proxy adds one address. Anything before those comes from the client, and may be forged.
-            return forwarded[-self._proxies].strip()
+            return forwarded[-self._proxies].strip() or environ["REMOTE_ADDR"]
         return environ["REMOTE_ADDR"]
 
 

@@ -1,8 +1,9 @@
-"""Make HTTP requests take turns, and count what they create."""
+"""Make HTTP requests take turns."""
 
 from contextlib import ExitStack
 
 from flask import Flask, Response, g, request
+from msgspec import structs
 
 from webapp.server import CONNECTION, MONITORING
 from webapp.server.endpoints import Cost
@@ -25,7 +26,6 @@ def limit_requests(app: Flask, site: Site) -> None:
         if request.path in MONITORING:
             visitor.set(None)
             return None
-        address = request.remote_addr or ""
         route = f"{request.method} {request.url_rule.rule}" if request.url_rule else "unknown route"
         # Requests of a very different size are in different groups, so a drawing doesn't wait for 200 large histories.
         # Each size class is eight times as large as the one before.
@@ -33,16 +33,14 @@ def limit_requests(app: Flask, site: Site) -> None:
         group = f"{route} {size_class}"
         # Only a real server has connections.
         if connection := request.environ.get(CONNECTION):
-            sender = Sender(network(address), group, connection.has_left, connection.principal, connection.on_close)
-            connection.wait_for_turn(group, route)
+            sender = structs.replace(connection.wait_for_turn(group, route), has_left=connection.has_left)
             if connection.is_closed:
                 # No one can read it, and an error page would take time out of turn.
                 return Response(status=503)
         else:
-            sender = Sender(network(address), group, principal=site.sockets.principal_of(request.environ))
+            principal = site.sockets.principal_of(request.environ)
+            sender = Sender(network(request.remote_addr or ""), group, principal=principal)
         visitor.set(sender)
-        if Cost.CREATES in cost():
-            site.limits.count_created(address, sender.realm)
         if Cost.LONG in cost():
             g.turn = ExitStack()
             g.turn.enter_context(site.long_work.turn())

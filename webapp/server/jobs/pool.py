@@ -149,10 +149,10 @@ class Pool:
         """The number of requests that are waiting for a process."""
         return self._long.waiting + self._short.waiting
 
-    def warm(self) -> None:
-        """Start some processes now, so that no one has to wait for them later."""
+    def warm(self, extra: int = 0) -> None:
+        """Start a process for each long job now, and some ``extra`` ones, so that no one has to wait for them later."""
         with self._lock:
-            while not self._closed and len(self._idle) + len(self._working) < self._children:
+            while not self._closed and len(self._idle) + len(self._working) < self._children + extra:
                 self._idle.append(Child(self._limits))
 
     def run(
@@ -211,7 +211,10 @@ class Pool:
         sender = structs.replace(visitor, group=visitor.principal) if visitor else None
         first_try = FirstTry(job.encode().decode(), QUICK_S)
         answer = self.result(lambda: first_try, sender, is_short=True)
-        return self.result(lambda: job, sender) if answer.get(UNFINISHED) else answer
+        if not answer.get(UNFINISHED):
+            return answer
+        self.warm(extra=1)
+        return self.result(lambda: job, sender)
 
     def _acquire(self) -> Child:
         """Return an idle process that's still alive, or else a new one. Raises Refused("busy") after ``close``."""

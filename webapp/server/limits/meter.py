@@ -21,7 +21,8 @@ from webapp.server.monitoring import Metrics
 STALL_S = 0.1
 
 # Whom the current task works for, and what it does.
-_charge: ContextVar[tuple[Sender, str]] = ContextVar("charge", default=(SERVER, "server"))
+_UNASSIGNED = SERVER, "server"
+_charge: ContextVar[tuple[Sender, str]] = ContextVar("charge", default=_UNASSIGNED)
 
 _log = logging.getLogger(__name__)
 
@@ -63,6 +64,11 @@ class Meter:
         """Whom the current task works for."""
         sender, _ = _charge.get()
         return sender
+
+    @property
+    def has_payer(self) -> bool:
+        """Whether the current task has said whom it works for."""
+        return _charge.get() is not _UNASSIGNED
 
     def stretch_s(self) -> float:
         """Return how long the current stretch has lasted."""

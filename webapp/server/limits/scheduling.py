@@ -74,7 +74,8 @@ _Line: TypeAlias = dict[str, dict[str, deque[Turn]]]
 class FairQueue:
     """The work that runs or waits, in the order of its ``usage``.
 
-    Each group has one place at a time. If there are several, one is always free for another account.
+    Each group has one place at a time. If there are several, one is always free for another account, and a class gets
+    an extra one if others have them all.
     """
 
     def __init__(self, usage: Usage, places: int, waiting_max: float = math.inf) -> None:
@@ -138,6 +139,10 @@ class FairQueue:
             while self.waiting:
                 self._refuse_one()
 
+    @property
+    def is_class_waiting(self) -> bool:
+        return bool(self._classes)
+
     def comes_first(self, sender: Sender) -> bool:
         """Return True unless another account is waiting, and would be ahead of this sender."""
         own_line = self._line_of(sender)
@@ -172,7 +177,7 @@ class FairQueue:
 
     def _start_next(self) -> None:
         """Fill the free places. The account and the group of each turn that starts go to the back of the line."""
-        while self.waiting and not self._closed and len(self._running) < self._places:
+        while self.waiting and not self._closed:
             turn = self._next()
             if turn is None:
                 return
@@ -184,9 +189,15 @@ class FairQueue:
 
     def _next(self) -> Turn | None:
         """Return the first waiting turn whose account has a free place, and whose group has none yet."""
+        if len(self._running) < self._places:
+            lines = self._lines()
+        elif self._places > 1 and not any(turn.visitor.principal for turn in self._running):
+            lines = (self._classes,)
+        else:
+            return None
         running_accounts = [turn.account for turn in self._running]
         running_groups = {(turn.account, turn.visitor.group) for turn in self._running}
-        for line in self._lines():
+        for line in lines:
             for account in sorted(line, key=self._usage.of_account):
                 free = [group for group in line[account] if (account, group) not in running_groups]
                 if free and running_accounts.count(account) < self._places_of_account:
@@ -278,6 +289,10 @@ class Processor(Turns):
         self._queue = FairQueue(usage, places=1)
         self._turn_began_s = clock()
 
+    @property
+    def is_class_waiting(self) -> bool:
+        return self._queue.is_class_waiting
+
     def rank(self, payer: Sender, /) -> tuple[bool, float]:
         return self._usage.rank(payer)
 
@@ -296,7 +311,9 @@ class Processor(Turns):
 
     def time_slice(self) -> None:
         """Wait for another turn if it's time. Call it often during long work; most calls do nothing."""
-        self._continue(visitor.get() or BACKGROUND)
+        if visitor.get() is None and not self.meter.has_payer:
+            self.meter.work_for(BACKGROUND, "background task")
+        self._continue(visitor.get() or self.meter.payer)
 
     def urgent_time_slice(self) -> None:
         """Like ``time_slice``, but the server's own tasks go first. Use this for work that people are waiting for."""

@@ -19,6 +19,8 @@ from webapp.store.log_store import DiskFull
 
 # Only a part of the reserve is for lectures, votes, and hand-ins. The rest is needed to delete data.
 FOR_DELETING = 0.1
+# A class's rooms can store much, so they only get this part.
+FOR_ROOMS = 0.5
 
 # SQLite reuses the pages of deleted rows.
 _REUSABLE_BYTES = text("SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size")
@@ -64,7 +66,7 @@ class StorageLimits:
             raise Refused("disk_low")
 
     def admit_to_room(self, realm: str | None, size: int) -> None:
-        """Count the bytes of a new room or of a command. Only a realm's rooms can use the reserve.
+        """Count the bytes of a new room or of a command. Only a realm's rooms can use a part of the reserve.
 
         Raises:
             Refused: Like ``spare_reserve`` and ``count``.
@@ -75,7 +77,10 @@ class StorageLimits:
             return
         if realm is None:
             self.spare_reserve(size)
-        self._count(sender.address, realm, size)
+        elif self.needs_reserve(size - int(FOR_ROOMS * self._reserve_bytes)):
+            raise DiskFull("the rest of the disk is for votes and hand-ins")
+        # A student's homework is in rooms outside of their class.
+        self._count(sender.address, realm or sender.realm, size)
 
     def _check_insert(self, _connection: Any, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:
         if context is not None and context.isinsert:

@@ -76,24 +76,25 @@ class TcpConnection:
         self._reservation.move(network, principal)
         self._upload.move(network, principal)
 
-    def yield_control(self, group: str = "upload") -> None:
+    def yield_control(self, *, ends_message: bool = False) -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""
         self.was_heard = True
-        if self.principal:
-            # Each of its requests waits for its turn anyway, and a second one would make every vote slower.
+        if ends_message and self.principal:
+            # Its request waits for a turn anyway, and a second one would make every vote slower.
             time.sleep(0)
         else:
-            self.wait_for_turn(group, group)
+            self.wait_for_turn("upload", "upload")
 
-    def wait_to_begin(self) -> None:
-        """Wait until the server has time for a new request. If there's room, newer connections can't push it out."""
+    def wait_to_begin(self, group: str) -> None:
+        """Wait until the server has time for something new. If there's room, newer connections can't push it out."""
+        self.was_heard = True
         if self._reservation.fits(self._reservation.size):
             self._reservation.keep()
-        self.yield_control("connection")
+        self.wait_for_turn(group, group)
         self._reservation.record(self._reservation.size, self.close)
 
-    def wait_for_turn(self, group: str, cause: str) -> None:
-        """Wait for the turn of this group of requests, or until the server closes the connection.
+    def wait_for_turn(self, group: str, cause: str) -> Sender:
+        """Wait for the turn of this group of requests, or until the server closes the connection. Return its sender.
 
         For ``cause``, see ``Meter.work_for``.
         """
@@ -101,6 +102,7 @@ class TcpConnection:
         self._processor.meter.work_for(sender, cause)
         with suppress(Refused):
             self._processor.wait_for_turn(sender, can_cancel=True)
+        return sender
 
     def reserve_while_idle(self) -> None:
         self._upload.release()
@@ -241,8 +243,13 @@ class LimitedReader:
             return b""
         self._is_line_too_long = len(line) == LINE_BYTES_MAX
         # Only the lines of a head are read with a limit, and only they are kept.
-        if size >= 0:
-            self._connection.count_line(len(line))
+        if size < 0:
+            return line
+        self._connection.count_line(len(line))
+        # The parser would make a header of each part, and none of them would be counted (RFC 9112, section 2.2).
+        if b"\r" in line[:-2]:
+            self._connection.close()
+            return b""
         return line
 
     def __getattr__(self, name: str) -> Any:

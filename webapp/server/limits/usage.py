@@ -124,3 +124,8 @@ def visitor_address() -> str:
 def visitor_principal() -> str:
     """Return the owner of the current request's access token, or ""."""
     return (visitor.get() or SERVER).principal
+
+
+def visitor_realm() -> str:
+    """Return the ID of the class that the current request counts for, or ""."""
+    return (visitor.get() or SERVER).realm

@@ -221,7 +221,7 @@ class _LimitedWebSocketMessage(RFC6455WebSocket.Message):
         self.finished = final
         self._bytes += data
         self._reserve(is_whole=False)
-        self._environ[CONNECTION].yield_control()
+        self._environ[CONNECTION].yield_control(ends_message=final and not self.opcode & _CONTROL)
 
     def getvalue(self) -> Any:
         self._reserve(is_whole=True)

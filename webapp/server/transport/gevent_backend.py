@@ -92,7 +92,8 @@ class _WebSocket:
             while event := self._receive():
                 if isinstance(event, events.CloseConnection) or self._environ[CONNECTION].is_closed:
                     break
-                self._environ[CONNECTION].yield_control()
+                ends_message = isinstance(event, events.Message) and event.message_finished
+                self._environ[CONNECTION].yield_control(ends_message=ends_message)
                 if isinstance(event, events.Ping):
                     self._send(event.response())
                 if not isinstance(event, events.Message):

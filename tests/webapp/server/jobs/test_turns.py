@@ -183,3 +183,13 @@ def test_a_turn_is_given_up_as_soon_as_the_server_closes_its_connection(monkeypa
     connection.close()
     waiting.join(60)
     assert (queue.refused, queue.turns.waiting, connection.on_close) == (["campus"], 0, [])
+
+
+def test_a_class_gets_an_extra_place_if_others_have_them_all() -> None:
+    queue = Queue(places=2)
+    for address in ("first", "second", "third"):
+        queue.come(address)
+    for class_id in ("class", "another"):
+        queue.come("campus", principal=f"{class_id} teacher/Ada")
+    assert queue.started == ["first", "second", "class"]
+    queue.turns.close()

@@ -66,6 +66,15 @@ order = run((request, Sender("campus", "search"), 0.04, 5), (request, student, 2
 assert order == ["search"] + ["replay"] * 50 + ["search"] * 4, order
 assert round(usage.of_account("class"), 6) == 100 * STRETCH_S
 
+def in_background():
+    for _ in range(50):
+        work("background", 2 * STRETCH_S)
+        processor.time_slice()
+
+usage._seconds.clear()
+usage.charge(student, 0.01)
+assert run((in_background,), (request, student)).index("replay") <= 2
+
 run((request, Sender("campus", "short"), 0.9 * STALL_S, 3), (request, Sender("campus", "long"), 2 * STALL_S))
 meter.report()
 assert [line for line in generate_latest(metrics.registry).splitlines() if b"stalls_total{" in line] == [

@@ -17,6 +17,7 @@ from webapp.store.database import Database
 RESERVE = 100_000
 PAGE = 4_096
 SIZE = 20_000
+HAND_IN = "no room at all"
 
 
 @pytest.mark.parametrize(
@@ -25,8 +26,10 @@ SIZE = 20_000
         (None, RESERVE + SIZE - PAGE, None),
         (None, RESERVE + SIZE - PAGE - 1, "disk_low"),
         (None, 9_999, "disk_full"),
-        ("class", 10_000, None),
-        ("class", 9_999, "disk_full"),
+        ("class", RESERVE // 2 + SIZE - PAGE, None),
+        ("class", RESERVE // 2 + SIZE - PAGE - 1, "disk_full"),
+        (HAND_IN, 10_000, None),
+        (HAND_IN, 9_999, "disk_full"),
     ],
 )
 def test_what_can_be_stored_in_the_reserve(
@@ -41,7 +44,8 @@ def test_what_can_be_stored_in_the_reserve(
             connection.exec_driver_sql(statement)
         refusal = None
         try:
-            limits.admit_to_room(realm, SIZE)
+            if realm != HAND_IN:
+                limits.admit_to_room(realm, SIZE)
             connection.execute(table("log", column("id")).insert().values(id=1))
         except Refused as refused:
             refusal = refused.code

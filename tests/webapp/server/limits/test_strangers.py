@@ -57,17 +57,19 @@ def test_a_student_joins_while_strangers_use_the_whole_share(lecture: Class) -> 
         assert student.ask("enter", {"token": lecture.join("Ada")})["accepted"]
 
 
-@pytest.mark.parametrize("is_removed", [False, True])
-def test_a_cookie_protects_a_new_socket_for_as_long_as_its_access_lasts(lecture: Class, is_removed: bool) -> None:
+@pytest.mark.parametrize("end", [None, "removal", "deletion"])
+def test_a_cookie_protects_a_new_socket_for_as_long_as_its_access_lasts(lecture: Class, end: str | None) -> None:
     token = lecture.join("Ada")
     cookie = cookie_of(lecture, token)
-    if is_removed:
+    if end == "removal":
         lecture.do("remove_members", members=["m1"])
+    elif end == "deletion":
+        assert lecture.call("DELETE").status == 200
     with ExitStack() as stack:
         student = stack.enter_context(Raw(lecture.server, header=cookie))
         for _ in range(MANY):
             stack.enter_context(Raw(lecture.server))
-        assert is_open(student) != is_removed
+        assert is_open(student) == (end is None)
 
 
 def test_that_cookie_gives_no_access(lecture: Class) -> None:

@@ -1,6 +1,7 @@
 """What a connection reserves at each stage of a request, when it pauses, and when it's closed."""
 
 import io
+from contextvars import Context
 
 import pytest
 
@@ -141,3 +142,23 @@ def test_nothing_is_read_after_a_line_that_is_too_long(connection: TcpConnection
 def test_an_error_while_reading_looks_like_the_end(connection: TcpConnection) -> None:
     unreadable = io.BufferedWriter(io.BytesIO())
     assert (LimitedReader(unreadable, connection).readline(), connection.is_closed) == (b"", True)
+
+
+@pytest.mark.parametrize(("line", "is_closed"), [(b"a: b\r\n", False), (b"a: b\n", False), (b"a: b\rc: d\r\n", True)])
+def test_a_line_cannot_hide_more_headers(connection: TcpConnection, line: bytes, is_closed: bool) -> None:
+    read = LimitedReader(io.BytesIO(line), connection).readline(100)
+    assert (read, connection.is_closed) == (b"" if is_closed else line, is_closed)
+
+
+@pytest.mark.parametrize(
+    ("principal", "ends_message", "group"), [("", True, "upload"), ("a/Mia", False, "upload"), ("a/Mia", True, None)]
+)
+def test_only_the_end_of_a_message_from_a_class_needs_no_turn(
+    connection: TcpConnection, principal: str, ends_message: bool, group: str | None
+) -> None:
+    def group_after_yielding() -> str | None:
+        connection.yield_control(ends_message=ends_message)
+        return connection._processor.meter.payer.group or None
+
+    connection.move("here", principal)
+    assert Context().run(group_after_yielding) == group
