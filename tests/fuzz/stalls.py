@@ -171,7 +171,7 @@ class Target:
         self._sender = None
 
     def _request(self, step: Step, body: Any, number: int) -> bool:
-        method, rule = step.action.split(" ")
+        method, rule = step.action.split(" ", 1)
         is_students = {step.action, step.name.removeprefix("class ")} & FOR_STUDENTS or _is_for_students(body)
         token = self._students[number % len(self._students)] if is_students else self._class.known.token
         path = self._class.path(f"{method} {re.sub('<(room|room_id|run_id)>', self._room, rule)}")

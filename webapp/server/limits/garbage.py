@@ -48,7 +48,10 @@ class Collector:
 
     def collect_if_grown(self) -> None:
         self._counted_peak = max(self._counted_peak, self._counted_bytes())
-        if self._uncounted_bytes() > self._own_bytes + UNEXPLAINED_BYTES_MAX:
+        if self._has_grown():
+            # It may only be gaps in the heap, and those are much quicker to give back.
+            system.trim_heap()
+        if self._has_grown():
             gc.collect()
             system.trim_heap()
             self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
@@ -57,6 +60,9 @@ class Collector:
         while True:
             sleep(CHECK_EVERY_S)
             self.collect_if_grown()
+
+    def _has_grown(self) -> bool:
+        return self._uncounted_bytes() > self._own_bytes + UNEXPLAINED_BYTES_MAX
 
     def _uncounted_bytes(self) -> int:
         return self._process.memory_info().rss - self._counted_peak
