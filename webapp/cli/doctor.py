@@ -166,8 +166,12 @@ def check_creators(settings: ServerSettings) -> Finding:
         return ok("Only teachers can create classes: with an account, or from a learning platform.")
     if settings.has_proxy or (settings.site and not leads_here(settings.site, settings.port)):
         return note(f"No one can create a class, except from a learning platform. {TURN_ON_ACCOUNTS}")
-    finding = ok if settings.host in ("127.0.0.1", "::1", "localhost") else note
-    return finding(f"Only someone at this computer can create a class. {TURN_ON_ACCOUNTS}")
+    if settings.host in ("127.0.0.1", "::1", "localhost"):
+        return ok("Only someone at this computer can create a class.")
+    return note(
+        "Only someone at this computer can create a class. Its links also work elsewhere. To let teachers create"
+        " classes at other computers, the site needs HTTPS and accounts. See /docs/guides/accounts/ on your site."
+    )
 
 
 def check_accounts(settings: ServerSettings) -> list[Finding]:

@@ -251,7 +251,7 @@ def test_settings_that_contradict_each_other(settings: ServerSettings, expected:
     [
         (ServerSettings(), "OK", "Only someone at this computer"),
         (ServerSettings(site="http://localhost:8000"), "OK", "Only someone at this computer"),
-        (ServerSettings(host="0.0.0.0"), "NOTE", "quorumscope accounts invite"),
+        (ServerSettings(host="0.0.0.0"), "NOTE", "needs HTTPS and accounts"),
         (ServerSettings(proxies=1), "NOTE", "No one can create a class"),
         (ServerSettings(site="http://q.example.org:8000"), "NOTE", "No one can create a class"),
         (ServerSettings(accounts="password"), "OK", "Only teachers"),
