@@ -19,7 +19,9 @@ _YOUNG_AFTER = 5_000
 _MIDDLE_AFTER = 3
 _NEVER = 2**31 - 1
 
+# How much the process may grow if ``Memory`` expects garbage, and otherwise. Caches and replays aren't counted exactly.
 UNEXPLAINED_BYTES_MAX = 6_000_000
+UNEXPECTED_BYTES_MAX = 40_000_000
 CHECK_EVERY_S = 0.25
 
 
@@ -46,12 +48,12 @@ class Collector:
         gc.enable()
         self._own_bytes = self._uncounted_bytes()
 
-    def collect_if_grown(self) -> None:
+    def collect_if_grown(self, bytes_max: int = UNEXPLAINED_BYTES_MAX) -> None:
         self._counted_peak = max(self._counted_peak, self._counted_bytes())
-        if self._has_grown():
+        if self._growth_bytes() > bytes_max:
             # It may only be gaps in the heap, and those are much quicker to give back.
             system.trim_heap()
-        if self._has_grown():
+        if self._growth_bytes() > bytes_max:
             gc.collect()
             system.trim_heap()
             self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
@@ -59,10 +61,10 @@ class Collector:
     def check_forever(self, sleep: Callable[[float], object]) -> None:
         while True:
             sleep(CHECK_EVERY_S)
-            self.collect_if_grown()
+            self.collect_if_grown(UNEXPECTED_BYTES_MAX)
 
-    def _has_grown(self) -> bool:
-        return self._uncounted_bytes() > self._own_bytes + UNEXPLAINED_BYTES_MAX
+    def _growth_bytes(self) -> float:
+        return self._uncounted_bytes() - self._own_bytes
 
     def _uncounted_bytes(self) -> int:
         return self._process.memory_info().rss - self._counted_peak
