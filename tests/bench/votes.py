@@ -6,6 +6,7 @@ is missing from the answers, the teacher's tally, or the stored log.
 
 A vote's cost includes the updates that it causes. CPU speed varies from minute to minute, so only compare figures from
 one run: with ``--compare``, other versions take turns with this checkout. Their losses are only printed.
+Last, it prints what a frame costs: for each viewer of the class cluster, and in sandboxes with one viewer each.
 """
 
 import argparse
@@ -29,6 +30,8 @@ from tests.support.server import CONSOLE, Server
 from webapp.system import raise_file_limit
 
 CHOICES = 4
+SANDBOXES = 40
+FRAMES_S = 3
 DATABASE = "rooms.sqlite3"
 
 # A page waits for as long as its connection lives. This only ends a benchmark that hangs.
@@ -84,6 +87,7 @@ class Lecture:
         self.server = server
         self.crowd = Crowd(server.address, answer_within_s=ANSWER_WITHIN_S, needs_pings=True)
         self.rounds: list[Round] = []
+        self.frames_us: dict[str, list[float]] = {"class": [], "sandboxes": []}
 
     async def begin(self, size: int) -> None:
         """Let the students join the class, connect, and enter the class cluster."""
@@ -98,6 +102,31 @@ class Lecture:
         async with spending(self.server.pid) as spent:
             self.students: list[Line] = await gathered(size, join)
         self.join_ms = spent.server_ms / size
+        self.learners: list[Line] = []
+
+    async def _open_sandbox(self, seed: int) -> Line:
+        line = await self.crowd.line()
+        await line.switch_room("open", seed=seed)
+        return line
+
+    async def measure_frames(self) -> None:
+        """Let the teacher write for a while, and then the learners in their sandboxes."""
+        self.learners = self.learners or await gathered(SANDBOXES, self._open_sandbox)
+        for name, actors, viewers, pause_s in (
+            ("class", [self.teacher], self.students, 0.25),
+            ("sandboxes", self.learners, self.learners, 0.5),
+        ):
+            frames_before = sum(line.frames for line in viewers)
+            async with spending(self.server.pid) as spent:
+                for number in range(round(FRAMES_S / pause_s)):
+                    await asyncio.gather(
+                        *(line.does("write", client="A", key="x", value=str(number)) for line in actors)
+                    )
+                    await asyncio.sleep(pause_s)
+                # Until the last write has arrived.
+                await asyncio.sleep(FRAMES_S)
+            frames = sum(line.frames for line in viewers) - frames_before
+            self.frames_us[name].append(1_000 * spent.server_ms / frames)
 
     async def hold_vote(self, share: float) -> None:
         """Ask a question, and let everyone answer while the server has this share of a core."""
@@ -173,7 +202,7 @@ class Lecture:
         return rows
 
     def end(self) -> None:
-        for line in (self.teacher, *self.students):
+        for line in (self.teacher, *self.students, *self.learners):
             line.drop()
 
 
@@ -206,6 +235,10 @@ async def run(lectures: list[Lecture], args: argparse.Namespace) -> None:
                 # Without its teacher, a lecture has no more rounds.
                 with suppress(ConnectionError):
                     await lecture.hold_vote(share)
+    for _ in range(args.rounds):
+        for lecture in lectures:
+            with suppress(ConnectionError):
+                await lecture.measure_frames()
     for lecture in lectures:
         lecture.end()
 
@@ -232,6 +265,11 @@ def main() -> None:
         asyncio.run(run(lectures, args))
 
     print(table(HEADS, [row for lecture in lectures for row in lecture.rows()]))
+    for lecture in lectures:
+        costs = [
+            f"{name} {median(us):.0f} ({min(us):.0f} to {max(us):.0f})" for name, us in lecture.frames_us.items() if us
+        ]
+        print(f"CPU per frame, µs, {lecture.name}: {', '.join(costs)}")
     own = lectures[0]
     print(f"Requests that this checkout asked to repeat: {own.crowd.waits}; {cores()}")
     has_ended_early = len(own.rounds) < 2 * args.rounds

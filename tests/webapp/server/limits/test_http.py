@@ -165,8 +165,9 @@ def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
         refusal = lines[0].ask(event, payload)["error"]
         assert refusal["code"] == "too_many_rooms", event
     assert lines[1].ask("start_over", {})["error"]["code"] == "too_many_rooms"
-    response = here.request("POST", "/classes", {"title": "One more"})
-    assert (response.status, response.error["code"]) == (429, "too_many_rooms")
+    # Classes have their own count, so that strangers can't keep a teacher from creating one.
+    statuses = [here.request("POST", "/classes", {"title": "One more"}).status for _ in range(5)]
+    assert statuses == [200, 200, 200, 200, 429]
     assert network().line().ask("open", {})["accepted"]
     wait(error["retry_s"])
     assert lines[0].ask("open", {})["accepted"]

@@ -94,8 +94,8 @@ def test_the_reserve_is_for_lectures_votes_joins_and_hand_ins(tmp_path: Path) ->
         assert stranger.ask("command", {"command": {"type": "pause"}})["accepted"]
         assert "disk's reserve" not in CliRunner().invoke(main, ["doctor"], env=server.environment).output
 
-    # All that's free is reserved now.
-    reserve_mb = 2 * shutil.disk_usage(tmp_path).free // 1_000_000
+    # A third of the reserve is gone now.
+    reserve_mb = 3 * shutil.disk_usage(tmp_path).free // 2_000_000
     if reserve_mb > 1_000_000:
         pytest.skip("this disk is larger than any reserve")
     with Server(tmp_path, QUORUMSCOPE_DISK_RESERVE=str(reserve_mb)) as server, Raw(server) as stranger:
