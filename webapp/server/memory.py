@@ -9,7 +9,6 @@ identifies, has an allowance, which isn't part of any network's share. A class's
 do its teachers, because anyone who has the join code can make up students.
 """
 
-import gc
 import math
 import time
 from collections import Counter, OrderedDict
@@ -39,8 +38,8 @@ TINY_BYTES = 16_000
 # Only things above this size can grow faster than evicted connections end.
 SMALL_BYTES = 200_000
 
-# After collecting garbage, wait this many times as long as it took.
-_COLLECTIONS_APART = 5
+# After trimming the heap, wait this many times as long as it took.
+_TRIMS_APART = 5
 
 # An estimate, because no one knows when there will be room.
 RETRY_S = 5
@@ -54,8 +53,7 @@ class Purpose(Struct, frozen=True, eq=False):
             share, there's still room for the purposes with a higher ceiling.
         allowance: How many bytes each principal has for this.
         of_group: The part of the server's limit that the allowances of a group, such as a class's students, can take.
-        leaves_garbage: Whether its memory may stay with the process until we collect it, and trim the heap.
-        has_cycles: Whether that needs Python's collector, which counts objects instead of bytes, and pauses everyone.
+        leaves_garbage: Whether its memory may stay with the process until we trim the heap.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
 
@@ -63,14 +61,12 @@ class Purpose(Struct, frozen=True, eq=False):
     allowance: float = 0
     of_group: float = 0.0
     leaves_garbage: bool = True
-    has_cycles: bool = True
     is_transfer: bool = False
 
 
 ROOM = Purpose(0.74)
 # These never use the share. Their ceiling is a part of their group's limit, and only applies above an allowance.
-# A lecture replaces hundreds at a time. A collection would take 0.3 s then, and find nothing.
-CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22, has_cycles=False)
+CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22)
 # A class's own state refuses no hand-in, so it has no limit here. Its principal is the class.
 CLASS = Purpose(1, allowance=math.inf, of_group=math.inf)
 # Enough for seven tabs, and for the largest class.
@@ -100,14 +96,8 @@ class Memory:
         full_share: How many bytes a network can have at most, outside of allowances.
     """
 
-    def __init__(
-        self,
-        megabytes: float = 0,
-        trim_heap: Callable[[], None] = lambda: None,
-        collect: Callable[[], object] = lambda: gc.collect(),
-    ) -> None:
+    def __init__(self, megabytes: float = 0, trim_heap: Callable[[], None] = lambda: None) -> None:
         self._trim_heap = trim_heap
-        self._collect = collect
         self.held = 0
         self._limit = megabytes * 1_000_000 or math.inf
         self._held_max = COUNTED * self._limit
@@ -120,8 +110,7 @@ class Memory:
         self._evictable = 0
         self._garbage: Counter[str] = Counter()
         self._all_garbage = 0
-        self._garbage_has_cycles = False
-        self._next_collection_s = 0.0
+        self._next_trim_s = 0.0
 
     @property
     def is_full(self) -> bool:
@@ -205,11 +194,10 @@ class Memory:
             if not _evict_oldest(largest, newcomer):
                 break
 
-    def _add_garbage(self, network: str, size: int, purpose: Purpose) -> None:
+    def _add_garbage(self, network: str, size: int) -> None:
         if size > TINY_BYTES and self._held_max < math.inf:
             self._garbage[network] += size
             self._all_garbage += size
-            self._garbage_has_cycles |= purpose.has_cycles
 
     def spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
@@ -217,22 +205,19 @@ class Memory:
         bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self.full_share
         return bytes_max - account.held - self._garbage[network]
 
-    def _collect_garbage_of(self, network: str) -> None:
-        """Collect garbage if this network's is in the way, or if all of them together have left much."""
+    def _trim_for(self, network: str) -> None:
+        """Trim the heap if this network's garbage is in the way, or if all of them together have left much."""
         is_worth_it = self._garbage[network] > NOT_YET_FREE * self.full_share / 2
         is_needed = (is_worth_it and self.spare_bytes(network) < 0) or self._all_garbage > self.full_share
-        if not is_needed or time.monotonic() < self._next_collection_s:
+        if not is_needed or time.monotonic() < self._next_trim_s:
             return
         began_s = time.process_time()
-        if self._garbage_has_cycles:
-            self._garbage_has_cycles = False
-            self._collect()
         # Large things don't fit into the gaps that small ones have left, so they would come on top of those.
         self._trim_heap()
         took_s = time.process_time() - began_s
         self._garbage.clear()
         self._all_garbage = 0
-        self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * took_s
+        self._next_trim_s = time.monotonic() + _TRIMS_APART * took_s
 
 
 def _evict_oldest(account: _MemoryAccount, spared: "Reservation", only: Purpose | None = None) -> bool:
@@ -302,7 +287,7 @@ class Reservation:
             fits = size <= memory.share(self.network) if on_evict else self.fits(size)
             if not fits or (is_large and self.purpose.is_transfer and memory.is_full):
                 raise memory_full()
-            memory._collect_garbage_of(self.network)
+            memory._trim_for(self.network)
             if is_large and size > self.size and memory.spare_bytes(self.network) < 0:
                 raise memory_full()
         self.record(size, on_evict)
@@ -312,11 +297,11 @@ class Reservation:
         memory = self._memory
         growth = size - self.size
         if growth < 0 and self.purpose.leaves_garbage:
-            memory._add_garbage(self.network, -growth, self.purpose)
+            memory._add_garbage(self.network, -growth)
         self._update(size, on_evict)
         if growth > 0:
             memory._evict_for(self)
-            memory._collect_garbage_of(self.network)
+            memory._trim_for(self.network)
 
     def offer(self, size: int) -> None:
         """Count bytes that no one needs now. Their owner checks ``is_evicted`` at each tick."""

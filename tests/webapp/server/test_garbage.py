@@ -12,7 +12,7 @@ import pytest
 from werkzeug.test import create_environ, run_wsgi_app
 
 from webapp.app import create_app
-from webapp.server.limits.garbage import UNEXPLAINED_BYTES_MAX, Collector
+from webapp.server.limits.garbage import CHECKS_IN_A_ROW, UNEXPLAINED_BYTES_MAX, Collector
 from webapp.settings import ServerSettings
 
 # A method, a path, and possibly a host.
@@ -70,13 +70,14 @@ def same_thresholds() -> Iterator[None]:
 
 @pytest.mark.usefixtures("same_thresholds")
 def test_a_full_collection_only_happens_if_nothing_explains_the_growth() -> None:
-    def collections_after(size: int, *, is_counted: bool) -> int:
+    def collections_after(size: int, *, is_counted: bool, checks: int = CHECKS_IN_A_ROW) -> int:
         # Unlike the heap, which may have gaps, a new mapping is sure to add memory.
         block = mmap.mmap(-1, size or 1)
         block.write(bytes(size))
         blocks.append(block)
         counted.append(size if is_counted else 0)
-        collector.collect_if_grown()
+        for _ in range(checks):
+            collector.collect_if_grown()
         return gc.get_stats()[-1]["collections"] - before
 
     blocks: list[mmap.mmap] = []
@@ -84,7 +85,11 @@ def test_a_full_collection_only_happens_if_nothing_explains_the_growth() -> None
     collector = Collector(lambda: sum(counted))
     collector.start()
     before = gc.get_stats()[-1]["collections"]
-    assert collections_after(5 * UNEXPLAINED_BYTES_MAX, is_counted=True) == 0
-    assert collections_after(5 * UNEXPLAINED_BYTES_MAX, is_counted=False) == 1
+    assert collections_after(2 * UNEXPLAINED_BYTES_MAX, is_counted=True) == 0
+    for _ in range(2):
+        assert collections_after(2 * UNEXPLAINED_BYTES_MAX, is_counted=False, checks=CHECKS_IN_A_ROW - 1) == 0
+        blocks.pop().close()
+        collector.collect_if_grown()
+    assert collections_after(2 * UNEXPLAINED_BYTES_MAX, is_counted=False) == 1
     # That has shown that it wasn't garbage.
     assert collections_after(0, is_counted=False) == 1

@@ -19,9 +19,10 @@ _YOUNG_AFTER = 5_000
 _MIDDLE_AFTER = 3
 _NEVER = 2**31 - 1
 
-# How much the process may grow if ``Memory`` expects garbage, and otherwise. Caches and replays aren't counted exactly.
-UNEXPLAINED_BYTES_MAX = 6_000_000
-UNEXPECTED_BYTES_MAX = 40_000_000
+# How much the process may grow. Caches and replays aren't counted exactly.
+UNEXPLAINED_BYTES_MAX = 30_000_000
+# The work of the moment, such as a large frame, is gone before this many checks have seen it. Garbage isn't.
+CHECKS_IN_A_ROW = 12
 CHECK_EVERY_S = 0.25
 
 
@@ -39,6 +40,7 @@ class Collector:
         self._counted_peak = 0
         # What it needs in addition, as far as collections have shown.
         self._own_bytes = math.inf
+        self._checks_too_large = 0
 
     def start(self) -> None:
         """Take over from Python. Everything that exists now stays in memory, so it's never visited again."""
@@ -48,12 +50,14 @@ class Collector:
         gc.enable()
         self._own_bytes = self._uncounted_bytes()
 
-    def collect_if_grown(self, bytes_max: int = UNEXPLAINED_BYTES_MAX) -> None:
+    def collect_if_grown(self) -> None:
+        """Check the process's size, and collect if it has been too large for a while."""
         self._counted_peak = max(self._counted_peak, self._counted_bytes())
-        if self._growth_bytes() > bytes_max:
+        if self._growth_bytes() > UNEXPLAINED_BYTES_MAX:
             # It may only be gaps in the heap, and those are much quicker to give back.
             system.trim_heap()
-        if self._growth_bytes() > bytes_max:
+        self._checks_too_large = self._checks_too_large + 1 if self._growth_bytes() > UNEXPLAINED_BYTES_MAX else 0
+        if self._checks_too_large >= CHECKS_IN_A_ROW:
             gc.collect()
             system.trim_heap()
             self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
@@ -61,7 +65,7 @@ class Collector:
     def check_forever(self, sleep: Callable[[float], object]) -> None:
         while True:
             sleep(CHECK_EVERY_S)
-            self.collect_if_grown(UNEXPECTED_BYTES_MAX)
+            self.collect_if_grown()
 
     def _growth_bytes(self) -> float:
         return self._uncounted_bytes() - self._own_bytes

@@ -2,7 +2,6 @@
 
 import gc
 import random
-import weakref
 from contextlib import suppress
 
 import pytest
@@ -182,27 +181,8 @@ def test_a_student_has_memory_whatever_strangers_hold(purpose: Purpose) -> None:
     Reservation(memory, purpose, "here", "class student/Mia").resize(150_000)
 
 
-def test_garbage_is_collected_before_its_memory_is_given_out_again() -> None:
-    memory = Memory(400)
-
-    def garbage() -> None:
-        pass
-
-    vars(garbage)["cycle"] = garbage
-    reference = weakref.ref(garbage)
-    gc.disable()
-    try:
-        del garbage
-        for is_still_there in (True, False):
-            room = Reservation(memory, ROOM, "here")
-            room.resize(40 * MB)
-            room.release()
-            assert (reference() is not None) == is_still_there
-    finally:
-        gc.enable()
-
-
-def test_a_class_that_replaces_its_rooms_gets_their_memory_back_without_a_collection() -> None:
+@pytest.mark.parametrize("purpose", [ROOM, CLASS_ROOM, SOCKET])
+def test_released_memory_comes_back_without_a_collection(purpose: Purpose) -> None:
     def full_collections() -> int:
         return gc.get_stats()[-1]["collections"]
 
@@ -212,7 +192,7 @@ def test_a_class_that_replaces_its_rooms_gets_their_memory_back_without_a_collec
     try:
         before = full_collections()
         for _ in range(100):
-            room = Reservation(memory, CLASS_ROOM, "here")
+            room = Reservation(memory, purpose, "here")
             room.record(MB)
             room.release()
     finally:

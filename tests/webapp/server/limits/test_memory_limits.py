@@ -1,7 +1,6 @@
 """Where exactly each limit of the memory lies. The server has 100 MB, so a network's share is 14 MB."""
 
 from bisect import bisect_left
-from types import SimpleNamespace
 
 import pytest
 
@@ -27,14 +26,8 @@ MB = 1_000_000
 
 @pytest.fixture(autouse=True)
 def clock(monkeypatch: pytest.MonkeyPatch) -> ManualTime:
-    """On this clock, collecting garbage takes two seconds."""
     clock = ManualTime()
-
-    def collect() -> None:
-        clock.now_s += 2
-
     monkeypatch.setattr(accounting, "time", clock)
-    monkeypatch.setattr(accounting, "gc", SimpleNamespace(collect=collect))
     return clock
 
 
@@ -106,7 +99,7 @@ def test_a_full_server_refuses_only_large_transfers() -> None:
 
 
 @pytest.mark.parametrize(
-    ("garbage", "purpose", "network", "needed", "is_collected"),
+    ("garbage", "purpose", "network", "needed", "is_trimmed"),
     [
         (2 * MB, ROOM, "here", 13_679_999, False),
         (2 * MB, ROOM, "here", 13_680_001, True),
@@ -116,20 +109,24 @@ def test_a_full_server_refuses_only_large_transfers() -> None:
         (14 * MB + 1, ROOM, "there", 1, True),
     ],
 )
-def test_garbage_is_only_collected_if_it_is_in_the_way(
-    garbage: int, purpose: Purpose, network: str, needed: int, is_collected: bool
+def test_the_heap_is_only_trimmed_if_garbage_is_in_the_way(
+    garbage: int, purpose: Purpose, network: str, needed: int, is_trimmed: bool
 ) -> None:
     trims = []
     memory = Memory(100, lambda: trims.append(1))
     holding(memory, 20 * MB).cancel()
     holding(memory, garbage, purpose, network=network).release()
     holding(memory, needed)
-    assert bool(trims) == is_collected
+    assert bool(trims) == is_trimmed
 
 
-def test_large_things_wait_for_the_next_collection(clock: ManualTime) -> None:
-    trims_s = []
-    memory = Memory(100, lambda: trims_s.append(clock.now_s))
+def test_large_things_wait_for_the_next_trim(clock: ManualTime) -> None:
+    def trim() -> None:
+        clock.now_s += 2
+        trims_s.append(clock.now_s)
+
+    trims_s: list[float] = []
+    memory = Memory(100, trim)
     room = holding(memory, MB)
     for _ in range(2):
         holding(memory, 16 * MB).release()
