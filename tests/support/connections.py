@@ -9,12 +9,16 @@ from webapp.server.monitoring import Metrics
 
 
 class NotingSocket:
-    def __init__(self) -> None:
+    def __init__(self, arrived: bytes = b"") -> None:
         self.timeouts: list[float | None] = []
         self.is_shut_down = False
+        self.arrived = arrived
 
     def settimeout(self, seconds: float | None) -> None:
         self.timeouts.append(seconds)
+
+    def recv(self, size: int, _flags: int) -> bytes:
+        return self.arrived[:size]
 
     def shutdown(self, _how: int) -> None:
         self.is_shut_down = True

@@ -99,7 +99,8 @@ class ApiCall(Struct, frozen=True):
         """Return the request's body. Raises ``too_long``."""
         content = self.stream.read(bytes_max + 1)
         if len(content) > bytes_max:
-            raise too_long
+            # A copy, because the traceback and this variable would keep each other, and the body, in memory.
+            raise Refused(too_long.code, too_long.field, **too_long.facts)
         return content
 
 

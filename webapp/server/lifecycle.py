@@ -67,7 +67,9 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
 
     signals = _receive_signals()
     connections_max = min(CONNECTIONS_MAX, open_files_max) - OTHER_FILES
-    connections = Connections(connections_max, settings.request_timeout_s, site.memory, site.processor)
+    connections = Connections(
+        connections_max, settings.request_timeout_s, site.memory, site.processor, site.sockets.principal_of
+    )
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
     requests = RequestTracker(app, connections, settings.proxies, site.sockets.principal_of, site.metrics)
     stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)

@@ -54,6 +54,8 @@ class Purpose(Struct, frozen=True, eq=False):
         allowance: How many bytes each principal has for this.
         of_group: The part of the server's limit that the allowances of a group, such as a class's students, can take.
         leaves_garbage: Whether its memory may stay with the process until we trim the heap.
+        has_cycles: Whether that may need Python's collector, which counts objects instead of bytes. Rooms break their
+            own cycles, but the libraries' errors can keep a connection or its body.
         is_transfer: Whether it's on its way to or from a client. If it's large, a full server refuses it.
     """
 
@@ -61,6 +63,7 @@ class Purpose(Struct, frozen=True, eq=False):
     allowance: float = 0
     of_group: float = 0.0
     leaves_garbage: bool = True
+    has_cycles: bool = False
     is_transfer: bool = False
 
 
@@ -70,10 +73,10 @@ CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22)
 # A class's own state refuses no hand-in, so it has no limit here. Its principal is the class.
 CLASS = Purpose(1, allowance=math.inf, of_group=math.inf)
 # Enough for seven tabs, and for the largest class.
-SOCKET = Purpose(0.8, allowance=500_000, of_group=0.25)
+SOCKET = Purpose(0.8, allowance=500_000, of_group=0.25, has_cycles=True)
 UNREAD_PACKETS = Purpose(0.9, allowance=4_000_000, of_group=0.1, leaves_garbage=False)
 LONG_WORK = Purpose(0.85, allowance=20_000_000, of_group=0.1, leaves_garbage=False)
-BODY = Purpose(0.9, allowance=10_000_000, of_group=0.05, is_transfer=True)
+BODY = Purpose(0.9, allowance=10_000_000, of_group=0.05, has_cycles=True, is_transfer=True)
 MESSAGE = Purpose(0.9, allowance=200_000, of_group=0.05, leaves_garbage=False, is_transfer=True)
 REQUEST = Purpose(0.9, allowance=500_000, of_group=0.15, leaves_garbage=False, is_transfer=True)
 
@@ -96,8 +99,14 @@ class Memory:
         full_share: How many bytes a network can have at most, outside of allowances.
     """
 
-    def __init__(self, megabytes: float = 0, trim_heap: Callable[[], None] = lambda: None) -> None:
+    def __init__(
+        self,
+        megabytes: float = 0,
+        trim_heap: Callable[[], None] = lambda: None,
+        collect: Callable[[], None] = lambda: None,
+    ) -> None:
         self._trim_heap = trim_heap
+        self._collect = collect
         self.held = 0
         self._limit = megabytes * 1_000_000 or math.inf
         self._held_max = COUNTED * self._limit
@@ -110,6 +119,7 @@ class Memory:
         self._evictable = 0
         self._garbage: Counter[str] = Counter()
         self._all_garbage = 0
+        self._garbage_with_cycles = 0
         self._next_trim_s = 0.0
 
     @property
@@ -194,10 +204,11 @@ class Memory:
             if not _evict_oldest(largest, newcomer):
                 break
 
-    def _add_garbage(self, network: str, size: int) -> None:
+    def _add_garbage(self, network: str, size: int, purpose: Purpose) -> None:
         if size > TINY_BYTES and self._held_max < math.inf:
             self._garbage[network] += size
             self._all_garbage += size
+            self._garbage_with_cycles += size if purpose.has_cycles else 0
 
     def spare_bytes(self, network: str) -> float:
         """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
@@ -212,6 +223,9 @@ class Memory:
         if not is_needed or time.monotonic() < self._next_trim_s:
             return
         began_s = time.process_time()
+        if self._garbage_with_cycles > NOT_YET_FREE * self.full_share:
+            self._garbage_with_cycles = 0
+            self._collect()
         # Large things don't fit into the gaps that small ones have left, so they would come on top of those.
         self._trim_heap()
         took_s = time.process_time() - began_s
@@ -297,7 +311,7 @@ class Reservation:
         memory = self._memory
         growth = size - self.size
         if growth < 0 and self.purpose.leaves_garbage:
-            memory._add_garbage(self.network, -growth)
+            memory._add_garbage(self.network, -growth, self.purpose)
         self._update(size, on_evict)
         if growth > 0:
             memory._evict_for(self)

@@ -100,7 +100,7 @@ class Site(Parts):
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
         self.collector = Collector(lambda: self.memory.held)
-        self.memory = Memory(settings.memory_mb, system.trim_heap)
+        self.memory = Memory(settings.memory_mb, system.trim_heap, self.collector.collect_after_connections)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(
             app, async_mode, self.policy, connection, self.limits, usage, self.metrics, settings.worker, page_version

@@ -29,6 +29,7 @@ STATUSES = {
     "GET /classes/unknown": 403,
     "POST /classes": 403,
     "POST /classes/find": 400,
+    "POST /history": 400,
 }
 
 
@@ -48,7 +49,9 @@ def test_no_request_needs_a_full_collection(tmp_path: Path) -> None:
         with closing(site), flask.request_started.connected_to(let_request_age, app):
             for line in STATUSES:
                 method, path, *host = line.split()
-                environ = create_environ(path, method=method) | {"HTTP_HOST": host[0] if host else "localhost"}
+                environ = create_environ(
+                    path, method=method, data=bytes(1_000_000), headers={"Authorization": "Bearer a.b"}
+                ) | {"HTTP_HOST": host[0] if host else "localhost"}
                 status = run_wsgi_app(app, environ, buffered=True)[1]
                 del environ
                 statuses[line] = int(status[:3])

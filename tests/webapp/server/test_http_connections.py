@@ -11,6 +11,7 @@ from webapp.server import CONNECTION, HAS_LEFT, SOCKETS
 from webapp.server.http import connections
 from webapp.server.http.connections import PIECE_BYTES, Connections, RequestTracker
 from webapp.server.limits import tcp
+from webapp.server.limits.scheduling import Processor
 from webapp.server.memory import ROOM, Memory, Reservation
 from webapp.server.monitoring import Metrics
 
@@ -194,3 +195,24 @@ def test_if_all_connections_are_busy_the_oldest_of_a_stranger_makes_room() -> No
             opened[0].move("10.0.0.1", "class/Mia")
             tracked.busy(("10.0.0.1", str(port)))
         assert [port for port, connection in enumerate(opened) if connection.is_closed] == [1]
+
+
+@pytest.mark.parametrize(
+    ("header", "is_class_waiting", "waits"),
+    [
+        ("Cookie: Mia", True, False),
+        ("authorization: Mia", True, False),
+        ("Cookie: x", True, True),
+        ("X: y", False, False),
+    ],
+)
+def test_while_a_class_waits_a_strangers_new_connection_needs_a_turn(
+    monkeypatch: pytest.MonkeyPatch, header: str, is_class_waiting: bool, waits: bool
+) -> None:
+    def principal_of(environ: dict[str, Any]) -> str:
+        return "class/Mia" if "Mia" in (environ.get("HTTP_COOKIE"), environ.get("HTTP_AUTHORIZATION")) else ""
+
+    monkeypatch.setattr(Processor, "is_class_waiting", is_class_waiting)
+    tracked = Connections(10, 0, Memory(), idle_processor(), principal_of)
+    with tracked.open(("10.0.0.1", 1), NotingSocket(f"GET / HTTP/1.1\r\n{header}\r\n\r\n".encode())) as connection:
+        assert connection.was_heard == waits

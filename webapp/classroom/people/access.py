@@ -6,6 +6,8 @@ someone else who gets the same student number after a restore. It's also signed,
 The IDs from version 2.0 aren't random: "" for a student, and for teachers, how often their link had been replaced.
 """
 
+from typing import Any
+
 from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, structs
 
@@ -70,14 +72,11 @@ class Tokens:
 
     def read(self, token: str) -> Access:
         """Return the access that a token stands for, even if it's been revoked. Raises Refused("bad_token")."""
-        try:
-            match self._serializer.loads(token):
-                case [str(class_id), "m", str(member), *token_id]:
-                    return Access(class_id, "student", member, *token_id)
-                case [str(class_id), str(letter), token_id, *next_id] if letter in _LINKS:
-                    return Access(class_id, _LINKS[letter], None, str(token_id), *next_id)
-        except (BadData, UnicodeError):
-            pass
+        match self._verified(token):
+            case [str(class_id), "m", str(member), *token_id]:
+                return Access(class_id, "student", member, *token_id)
+            case [str(class_id), str(letter), token_id, *next_id] if letter in _LINKS:
+                return Access(class_id, _LINKS[letter], None, str(token_id), *next_id)
         raise Refused("bad_token", "token")
 
     def seal(self, token: str, flags: list[bool]) -> str:
@@ -87,10 +86,7 @@ class Tokens:
 
     def unseal(self, cookie: str) -> tuple[str, list[bool]]:
         """Return what ``seal`` was given. Raises Refused("bad_token")."""
-        try:
-            payload, flags = self._serializer.loads(cookie, salt="cookie")
-        except (BadData, UnicodeError):
-            raise Refused("bad_token", "token") from None
+        payload, flags = self._verified(cookie, salt="cookie")
         return self._serializer.make_signer().sign(payload).decode(), flags
 
     def sign_priority(self, token: str) -> str:
@@ -99,9 +95,14 @@ class Tokens:
 
     def read_priority(self, cookie: str) -> Access:
         """Return whose cookie from ``sign_priority`` this is. Raises Refused("bad_token")."""
+        return Access(*self._verified(cookie, salt="priority"))
+
+    def _verified(self, signed: str, salt: str | None = None) -> Any:
         try:
-            return Access(*self._serializer.loads(cookie, salt="priority"))
-        except (BadData, UnicodeError):
+            return self._serializer.loads(signed, salt=salt)
+        except (BadData, UnicodeError) as error:
+            # The library keeps it in a variable. That cycle would keep the whole request in memory.
+            error.__traceback__ = None
             raise Refused("bad_token", "token") from None
 
 

@@ -5,6 +5,7 @@ two. WebSockets and requests that are being answered aren't idle. Only its memor
 """
 
 import io
+import re
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -45,6 +46,8 @@ IDLE_MIN = 0.1
 PIECE_BYTES = 16_384
 _REFUSAL_S = 0.001
 
+_CREDENTIALS = re.compile(r"\n(authorization|cookie): ([^\r\n]*)", re.IGNORECASE)
+
 
 class Connections:
     """All TCP connections of a server. If there are too many, strangers' go first, beginning with the idle ones.
@@ -54,9 +57,18 @@ class Connections:
     Args:
         most: The limit for all addresses together.
         timeout_s: How long a connection can be idle. 0 means forever.
+        principal_of: Returns who a request with these headers is from, or "".
     """
 
-    def __init__(self, most: int, timeout_s: int, memory: Memory, processor: Processor) -> None:
+    def __init__(
+        self,
+        most: int,
+        timeout_s: int,
+        memory: Memory,
+        processor: Processor,
+        principal_of: Callable[[WSGIEnvironment], str] = lambda _: "",
+    ) -> None:
+        self._principal_of = principal_of
         self._most = most
         self._timeout_s = timeout_s
         self._memory = memory
@@ -74,8 +86,8 @@ class Connections:
         try:
             self.idle(peer)
             connection.reserve_while_idle()
-            # Until a head is parsed, no one knows who it's from, and the library may refuse it before it gets a turn.
-            if self._processor.is_class_waiting:
+            # This also halves the memory of idle connections, because the library has no buffers for them yet.
+            if self._must_wait(connection.peek()):
                 connection.wait_to_begin("new connection")
             yield connection
         finally:
@@ -84,6 +96,13 @@ class Connections:
             if self._open.get(peer) is connection:
                 self.busy(peer)
                 del self._open[peer]
+
+    def _must_wait(self, head: bytes) -> bool:
+        """Return True if a class is waiting, and this isn't from one. The library would parse it out of turn."""
+        if not head or not self._processor.is_class_waiting:
+            return False
+        credentials = _CREDENTIALS.findall(head.decode("latin-1"))[:2]
+        return not self._principal_of({f"HTTP_{name.upper()}": value for name, value in credentials})
 
     def idle(self, peer: Peer) -> None:
         """Note that the server is waiting for the client's next request."""

@@ -21,6 +21,7 @@ _NEVER = 2**31 - 1
 
 # How much the process may grow. Caches and replays aren't counted exactly.
 UNEXPLAINED_BYTES_MAX = 30_000_000
+AFTER_CONNECTIONS_BYTES_MAX = 15_000_000
 # The work of the moment, such as a large frame, is gone before this many checks have seen it. Garbage isn't.
 CHECKS_IN_A_ROW = 12
 CHECK_EVERY_S = 0.25
@@ -52,15 +53,29 @@ class Collector:
 
     def collect_if_grown(self) -> None:
         """Check the process's size, and collect if it has been too large for a while."""
+        self._checks_too_large = self._checks_too_large + 1 if self._has_grown_by(UNEXPLAINED_BYTES_MAX) else 0
+        if self._checks_too_large >= CHECKS_IN_A_ROW:
+            self._collect_all()
+
+    def collect_after_connections(self) -> None:
+        """Collect now if many connections or large bodies have ended, and their memory hasn't come back."""
+        if self._has_grown_by(AFTER_CONNECTIONS_BYTES_MAX):
+            # Most of them are young, and that's quick.
+            gc.collect(1)
+        if self._has_grown_by(AFTER_CONNECTIONS_BYTES_MAX):
+            self._collect_all()
+
+    def _has_grown_by(self, size: int) -> bool:
         self._counted_peak = max(self._counted_peak, self._counted_bytes())
-        if self._growth_bytes() > UNEXPLAINED_BYTES_MAX:
+        if self._growth_bytes() > size:
             # It may only be gaps in the heap, and those are much quicker to give back.
             system.trim_heap()
-        self._checks_too_large = self._checks_too_large + 1 if self._growth_bytes() > UNEXPLAINED_BYTES_MAX else 0
-        if self._checks_too_large >= CHECKS_IN_A_ROW:
-            gc.collect()
-            system.trim_heap()
-            self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
+        return self._growth_bytes() > size
+
+    def _collect_all(self) -> None:
+        gc.collect()
+        system.trim_heap()
+        self._own_bytes = max(self._own_bytes, self._uncounted_bytes())
 
     def check_forever(self, sleep: Callable[[float], object]) -> None:
         while True:

@@ -30,6 +30,9 @@ CHECK_EVERY_S = 0.5
 # For the time of the server's own process. Its turns are short, and no one should wait for long.
 HALF_LIFE_S = 0.5
 
+# Strangers get a turn at least this often. A flood of new connections can use up their tenth without taking any.
+OTHERS_EVERY_S = 0.25
+
 # Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
 PLACES = 4
 WAITING_MAX = 2_000
@@ -76,9 +79,22 @@ class FairQueue:
 
     Each group has one place at a time. If there are several, one is always free for another account, and a class gets
     an extra one if others have them all.
+
+    Args:
+        others_every_s: However busy classes are, someone else gets a place after this long.
     """
 
-    def __init__(self, usage: Usage, places: int, waiting_max: float = math.inf) -> None:
+    def __init__(
+        self,
+        usage: Usage,
+        places: int,
+        waiting_max: float = math.inf,
+        others_every_s: float = math.inf,
+        clock: Callable[[], float] = time.monotonic,
+    ) -> None:
+        self._clock = clock
+        self._others_every_s = others_every_s
+        self._others_started_s = self._clock()
         self._usage = usage
         self._places = places
         self._places_of_account = max(1, places - 1)
@@ -182,6 +198,8 @@ class FairQueue:
             if turn is None:
                 return
             line = self._line_of(turn.visitor)
+            if line is self._others:
+                self._others_started_s = self._clock()
             groups = line[turn.account] = line.pop(turn.account)
             groups[turn.visitor.group] = groups.pop(turn.visitor.group)
             self._running.add(turn)
@@ -190,7 +208,8 @@ class FairQueue:
     def _next(self) -> Turn | None:
         """Return the first waiting turn whose account has a free place, and whose group has none yet."""
         if len(self._running) < self._places:
-            lines = self._lines()
+            are_others_due = self._clock() - self._others_started_s > self._others_every_s
+            lines = (self._server, self._others, self._classes) if are_others_due else self._lines()
         elif self._places > 1 and not any(turn.visitor.principal for turn in self._running):
             lines = (self._classes,)
         else:
@@ -286,7 +305,7 @@ class Processor(Turns):
         self.meter = meter
         self._spawn = spawn
         self._clock = clock
-        self._queue = FairQueue(usage, places=1)
+        self._queue = FairQueue(usage, places=1, others_every_s=OTHERS_EVERY_S, clock=clock)
         self._turn_began_s = clock()
 
     @property

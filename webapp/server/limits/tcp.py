@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from socket import SHUT_RDWR
+from socket import MSG_PEEK, SHUT_RDWR
 from typing import IO, Any
 
 from engine.model.outcomes import Refused
@@ -75,6 +75,12 @@ class TcpConnection:
         """Count its memory for the sender of the current request. Behind a proxy, only the headers say who that is."""
         self._reservation.move(network, principal)
         self._upload.move(network, principal)
+
+    def peek(self) -> bytes:
+        """Wait for the client's first data, and return it without reading it. It's empty after an error."""
+        with suppress(OSError):
+            return self.socket.recv(LINE_BYTES_MAX, MSG_PEEK)
+        return b""
 
     def yield_control(self, *, ends_message: bool = False) -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""

@@ -7,7 +7,6 @@ import warnings
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from functools import partial
-from socket import MSG_PEEK
 from types import SimpleNamespace
 from typing import Any
 from wsgiref.types import WSGIApplication, WSGIEnvironment
@@ -94,10 +93,6 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
         def __init__(self, connection: Any, server: Any) -> None:
             address, socket, _ = connection
             with opened(address, socket) as self._tracked:
-                # Wait for data before creating buffers. This halves the memory of idle connections.
-                with suppress(OSError):
-                    if not socket.recv(1, MSG_PEEK):
-                        return
                 try:
                     super().__init__(connection, server)
                 finally:

@@ -19,7 +19,7 @@ class Queue:
     def __init__(self, places: int, waiting_max: int = 1_000) -> None:
         self.now_s = 0.0
         self.usage = Usage(half_life_s=10, clock=lambda: self.now_s)
-        self.turns = FairQueue(self.usage, places, waiting_max)
+        self.turns = FairQueue(self.usage, places, waiting_max, others_every_s=5, clock=lambda: self.now_s)
         self.started: list[str] = []
         self.running: list[Turn] = []
         self.refused: list[str] = []
@@ -193,3 +193,13 @@ def test_a_class_gets_an_extra_place_if_others_have_them_all() -> None:
         queue.come("campus", principal=f"{class_id} teacher/Ada")
     assert queue.started == ["first", "second", "class"]
     queue.turns.close()
+
+
+def test_others_get_a_turn_now_and_then_whatever_they_have_used() -> None:
+    queue = Queue(places=1)
+    queue.usage.charge(Sender("flood"), 100)
+    for _ in range(3):
+        queue.come("campus", principal="class student/Mia")
+        queue.come("visitor")
+    queue.now_s = 6
+    assert queue.order() == ["visitor", "class", "class", "visitor", "visitor"]

@@ -222,3 +222,14 @@ def test_the_totals_are_those_of_the_reservations(seed: int) -> None:
     for reservation in made:
         reservation.release()
     assert vars(memory) == vars(Memory(40))
+
+
+@pytest.mark.parametrize(("purpose", "is_collected"), [(ROOM, False), (SOCKET, True), (BODY, True)])
+def test_only_connections_and_bodies_may_need_a_collection(purpose: Purpose, is_collected: bool) -> None:
+    collections: list[int] = []
+    memory = Memory(400, collect=lambda: collections.append(1))
+    for _ in range(100):
+        reservation = Reservation(memory, purpose, "here")
+        reservation.record(MB)
+        reservation.release()
+    assert bool(collections) == is_collected
