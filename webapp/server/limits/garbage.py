@@ -49,6 +49,8 @@ class Collector:
         gc.freeze()
         gc.set_threshold(_YOUNG_AFTER, _MIDDLE_AFTER, _NEVER)
         gc.enable()
+        # Otherwise, garbage could later fill the heap's gaps unnoticed.
+        system.trim_heap()
         self._own_bytes = self._uncounted_bytes()
 
     def collect_if_grown(self) -> None:
