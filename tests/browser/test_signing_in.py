@@ -23,6 +23,7 @@ from tests.support.browser.lecture_hall import (
 from tests.support.browser.pages import Open, address_of, agree, visit, watch
 from tests.support.classroom import Class, new_class
 from tests.support.server import Server
+from webapp.classroom.people.cookies import PRIORITY
 
 pytestmark = pytest.mark.browser
 
@@ -149,6 +150,11 @@ def test_the_next_student_does_not_inherit_a_solved_lesson(server: Server, open_
     assert page.evaluate("quorumscope.joined.room") != solved_room
 
 
+def sign_in_cookies(page: Page) -> list[str]:
+    """Return the names of a browser's cookies, except for the one that only lets its requests go first."""
+    return [cookie["name"] for cookie in page.context.cookies() if cookie["name"] != PRIORITY]
+
+
 def test_a_planted_cookie_changes_nothing(server: Server, open_page: Open) -> None:
     known, other = new_class(server), new_class(server)
     page = open_assignments(open_page, known, known.join("Fay"))
@@ -161,7 +167,7 @@ def test_a_planted_cookie_changes_nothing(server: Server, open_page: Open) -> No
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
     page.goto(home(known))
     works_as(page, "Fay")
-    assert len(page.context.cookies()) == 1
+    assert len(sign_in_cookies(page)) == 1
 
 
 def test_signing_out_ends_every_tab_of_a_teacher(server: Server, open_page: Open) -> None:
@@ -293,7 +299,7 @@ def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) ->
     expect(page.get_by_role("button", name="Remember me")).to_have_count(1)
     press(page, "Sign out")
     expect(page.locator(".notice")).to_contain_text("Signed out: Ann")
-    assert len(page.context.cookies()) == 1
+    assert len(sign_in_cookies(page)) == 1
     page.get_by_role("link", name="Continue as Bob").click()
     expect(dialog(page)).to_be_visible()
     page.keyboard.press("Enter")

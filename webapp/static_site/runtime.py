@@ -38,7 +38,8 @@ _SCRIPTS = {"lab.js": STATIC / "js/lab/worker.js", "loader.js": STATIC / "js/loc
 # What no browser imports.
 _SERVER_ONLY = re.compile(
     r"webapp/(accounts/|classroom/|cli/|system/|assignments/|lti/|content/exercises/|\w+/views|"
-    r"server/(?!__init__|endpoints|jobs/(__init__|plugins)|listeners|locks|memory|policy|requests))"
+    r"server/(?!__init__|endpoints|jobs/(__init__|plugins)|limits/(__init__|usage)"
+    r"|listeners|locks|memory|policy|requests))"
 )
 
 # Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.
