@@ -151,6 +151,8 @@ def test_the_keyboard_goes_through_the_requests_and_back_to_live(server: Server,
 def test_dragging_in_the_strip_goes_back_in_time(server: Server, open_page: Open) -> None:
     page = running(open_page, server)
     run_for(page, beats=4)
+    # The strip moves until the picture has caught up with the pause.
+    expect(where(page)).to_have_text("Paused")
     counts = titles(page)
     third_write = page.locator(".strip [data-operation=op5]").bounding_box()
     assert third_write
