@@ -20,7 +20,7 @@ from webapp.server.monitoring import Metrics
 
 STALL_S = 0.1
 
-# Whom the current task works for, and what it does.
+# The sender who pays for the current task, and what the task does.
 _UNASSIGNED = SERVER, "server"
 _charge: ContextVar[tuple[Sender, str]] = ContextVar("charge", default=_UNASSIGNED)
 
@@ -61,13 +61,13 @@ class Meter:
 
     @property
     def payer(self) -> Sender:
-        """Whom the current task works for."""
+        """The sender who pays for the current task."""
         sender, _ = _charge.get()
         return sender
 
     @property
     def has_payer(self) -> bool:
-        """Whether the current task has said whom it works for."""
+        """Whether the current task has named its payer."""
         return _charge.get() is not _UNASSIGNED
 
     def stretch_s(self) -> float:

@@ -1,4 +1,4 @@
-"""Classes go first, and otherwise whoever has used least. No one gets everything."""
+"""Classes go first, and otherwise the account that has used least. No one gets everything."""
 
 import threading
 import time
@@ -52,7 +52,7 @@ class Queue:
         self.settle(count)
 
     def order(self) -> list[str]:
-        """Let everyone have their turn, and return those after the first."""
+        """End all turns, and return the order of those after the first."""
         while self.running:
             self.end_one()
         return self.started[1:]

@@ -1,4 +1,4 @@
-"""Who goes first on the server's own process. That depends on green threads, so it needs a process."""
+"""The order of turns on the server's own process. That depends on green threads, so it needs a process."""
 
 import subprocess
 import sys

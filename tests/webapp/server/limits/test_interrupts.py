@@ -1,4 +1,4 @@
-"""Others have their turns while the engine works on a single long command. The tests check orders, not seconds."""
+"""Others run while the engine works on a single long command. The tests check orders, not seconds."""
 
 import json
 import select

@@ -1,4 +1,4 @@
-"""A server whose files are replaced goes on as far as it can, and says that it needs a restart."""
+"""A server whose files are replaced continues as far as it can, and says that it needs a restart."""
 
 import re
 import shutil
