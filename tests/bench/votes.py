@@ -4,8 +4,8 @@ All students come from one address, and watch the class cluster. The server has 
 has a whole core, and then while it only has a share of one. The benchmark fails if a connection closes, or if a vote
 is missing from the answers, the teacher's tally, or the stored log.
 
-A vote's cost includes the updates that it causes. CPU speed varies from minute to minute, so only compare figures from
-one run: with ``--compare``, other versions take turns with this checkout. Their losses are only printed.
+A vote's cost includes the updates that it causes. CPU speed varies from second to second, so only compare figures from
+one run: with ``--compare``, other versions work at the same time, on the same core. Their losses are only printed.
 Last, it prints what a frame costs: for each viewer of the class cluster, and in sandboxes with one viewer each.
 """
 
@@ -15,11 +15,12 @@ import sqlite3
 import sys
 import tempfile
 from collections import Counter
+from collections.abc import Awaitable, Iterable
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from itertools import groupby
 from pathlib import Path
-from statistics import median
+from statistics import fmean, median
 
 from msgspec import Struct
 
@@ -180,7 +181,7 @@ class Lecture:
             return Counter(choice for (choice,) in database.execute(query))
 
     def rows(self) -> list[list[object]]:
-        """Return a row for each share of a core. Times are medians, and votes are sums."""
+        """Return a row for each share of a core. Costs are means, so that rare work counts too. Votes are sums."""
         rows: list[list[object]] = []
         for share, same_share in groupby(self.rounds, key=lambda result: result.share):
             results = list(same_share)
@@ -189,7 +190,7 @@ class Lecture:
                 self.name,
                 f"{share:.0%}",
                 f"{median(result.answering.server for result in results):.0f}%",
-                f"{median(votes_ms):.2f} ({min(votes_ms):.2f} to {max(votes_ms):.2f})",
+                f"{fmean(votes_ms):.2f} ({min(votes_ms):.2f} to {max(votes_ms):.2f})",
                 f"{median(result.answering.seconds for result in results):.1f}",
                 results[-1].closed,
                 sum(result.votes for result in results),
@@ -225,20 +226,24 @@ def _start(command: str, data: Path) -> Server:
         return server.start()
 
 
+async def _together(rounds: Iterable[Awaitable[None]]) -> None:
+    async def unless_closed(one_round: Awaitable[None]) -> None:
+        # Without its teacher, a lecture has no more rounds.
+        with suppress(ConnectionError):
+            await one_round
+
+    await asyncio.gather(*map(unless_closed, rounds))
+
+
 async def run(lectures: list[Lecture], args: argparse.Namespace) -> None:
     for lecture in lectures:
         await lecture.begin(args.students)
         print(f"{lecture.name}: {args.students} students joined, with {lecture.join_ms:.1f} ms of CPU each", flush=True)
     for share in (1.0, args.share):
         for _ in range(args.rounds):
-            for lecture in lectures:
-                # Without its teacher, a lecture has no more rounds.
-                with suppress(ConnectionError):
-                    await lecture.hold_vote(share)
+            await _together(lecture.hold_vote(share) for lecture in lectures)
     for _ in range(args.rounds):
-        for lecture in lectures:
-            with suppress(ConnectionError):
-                await lecture.measure_frames()
+        await _together(lecture.measure_frames() for lecture in lectures)
     for lecture in lectures:
         lecture.end()
 
@@ -267,7 +272,7 @@ def main() -> None:
     print(table(HEADS, [row for lecture in lectures for row in lecture.rows()]))
     for lecture in lectures:
         costs = [
-            f"{name} {median(us):.0f} ({min(us):.0f} to {max(us):.0f})" for name, us in lecture.frames_us.items() if us
+            f"{name} {fmean(us):.0f} ({min(us):.0f} to {max(us):.0f})" for name, us in lecture.frames_us.items() if us
         ]
         print(f"CPU per frame, µs, {lecture.name}: {', '.join(costs)}")
     own = lectures[0]

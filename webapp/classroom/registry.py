@@ -628,5 +628,7 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
     if isinstance(first, events.StaffSeen) or (isinstance(first, events.MemberEdited) and first.by == "platform"):
         return
     size_max = LOG_MAX if actor == "teacher" else LOG_MAX - LOG_OF_TEACHERS
-    if classroom.size + len(new_events) > size_max:
+    room_before = size_max - len(new_events)
+    # The size takes a look at every student, so first see whether the log is long at all.
+    if classroom.state.seq > room_before and classroom.size > room_before:
         raise Refused("log_full", max=LOG_MAX)

@@ -72,8 +72,6 @@ class RoomTicker:
                 room.last_tick = self._ticks
                 with turns.charging(room.payer, "tick of a room"):
                     self._advance(room, wall_s)
-                    with rooms.lock:
-                        rooms.count_memory(room)
                 rooms.yield_now()
 
     def _without_memory(self) -> list[Room]:
@@ -192,9 +190,10 @@ class RoomTicker:
                         self._rooms.publish_changes(room)
                     if room.stall:
                         room.idle_until_s = wall_s + RETRY_PAUSE_S
-                        return
-                    if is_done:
+                    elif is_done:
                         room.skip()
+                    if is_done:
+                        self._rooms.count_memory(room)
                         return
                 except Exception:
                     # An error in one room must not stop the others. Unload it; its log brings it back.

@@ -442,6 +442,9 @@ class Run:
 
     def shrink(self, *, is_urgent: bool = False) -> None:
         """Free the memory of old operations. If it's urgent, that's worth more processor time."""
+        # Operations by hand are too few to be worth it.
+        if not self.has_had_traffic:
+            return
         for cluster in self.clusters:
             cluster.shrink(is_urgent=is_urgent)
 

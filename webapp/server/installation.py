@@ -15,7 +15,7 @@ from engine.model.outcomes import Refused
 from webapp.paths import CONTENT, TEMPLATES
 from webapp.server import logs
 
-CHECK_EVERY_S = 2.0
+CHECK_EVERY_S = 5.0
 # A page repeats a hand-in after this time, until the server has been restarted.
 RETRY_S = 10
 

@@ -171,7 +171,6 @@ class Site(Parts):
         while self._ticking_task == threading.get_ident():
             now_s = time.monotonic()
             self._late.observe(max(0.0, now_s - due_s))
-            self.processor.wait_for_turn(SERVER)
             try:
                 for tick in self.ticks:
                     tick()

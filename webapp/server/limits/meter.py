@@ -6,6 +6,7 @@ Green threads only take turns when one of them yields. A *stretch* is the time f
 
 import gc
 import logging
+import math
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -19,12 +20,33 @@ from webapp.server.limits.usage import SERVER, Sender, Usage
 from webapp.server.monitoring import Metrics
 
 STALL_S = 0.1
+EXACT_EVERY_S = 0.002
 
 # The sender who pays for the current task, and what the task does.
 _UNASSIGNED = SERVER, "server"
 _charge: ContextVar[tuple[Sender, str]] = ContextVar("charge", default=_UNASSIGNED)
 
 _log = logging.getLogger(__name__)
+
+
+class ProcessorClock:
+    """This thread's processor time in seconds. It's never more than ``EXACT_EVERY_S`` ahead, and never goes back.
+
+    Reading it exactly is a system call. A vote takes a dozen switches, so in between, the wall clock stands in.
+    """
+
+    def __init__(self) -> None:
+        self._wall_s = -math.inf
+        self._exact_s = self._latest_s = 0.0
+
+    def __call__(self) -> float:
+        since_s = time.perf_counter() - self._wall_s
+        if since_s > EXACT_EVERY_S:
+            self._exact_s = time.thread_time()
+            self._wall_s = time.perf_counter()
+            since_s = 0.0
+        self._latest_s = max(self._latest_s, self._exact_s + since_s)
+        return self._latest_s
 
 
 class Meter:
@@ -37,9 +59,9 @@ class Meter:
         longest_s: The longest stretch so far.
     """
 
-    def __init__(self, usage: Usage, metrics: Metrics, clock: Callable[[], float] = time.thread_time) -> None:
+    def __init__(self, usage: Usage, metrics: Metrics, clock: Callable[[], float] | None = None) -> None:
         self._usage = usage
-        self._clock = clock
+        self._clock = clock or ProcessorClock()
         self._stalls = metrics.counter("stalls", "Times that work has kept all others waiting, by cause.", "cause")
         metrics.gauge(
             "longest_stretch_seconds", "The longest that work has kept others waiting.", lambda: self.longest_s
@@ -95,7 +117,8 @@ class Meter:
         now_s = self._clock()
         seconds = now_s - self._charged_s
         sender, cause = self._current
-        self._usage.charge(sender, seconds)
+        if sender is not SERVER:
+            self._usage.charge(sender, seconds)
         if seconds > self._longest_part[0]:
             self._longest_part = seconds, cause
         self._charged_s = now_s

@@ -4,6 +4,7 @@
 ``LongWork`` for work that can't be a job, because its result stays in this process. That's mostly replaying a log.
 """
 
+import _thread
 import math
 import threading
 import time
@@ -99,7 +100,8 @@ class FairQueue:
         self._places = places
         self._places_of_account = max(1, places - 1)
         self._waiting_max = waiting_max
-        self._lock = threading.Lock()
+        # No task waits while it has this lock. So it needn't be a green one, which takes ten times as long.
+        self._lock = _thread.RLock()
         self._running: set[Turn] = set()
         self._server: _Line = {}
         self._classes: _Line = {}

@@ -8,7 +8,7 @@ from typing import IO, Any
 
 from engine.model.outcomes import Refused
 from webapp import system
-from webapp.server.limits.scheduling import Processor
+from webapp.server.limits.scheduling import STRETCH_S, Processor
 from webapp.server.limits.usage import Sender
 from webapp.server.memory import BODY, MESSAGE, REQUEST, TINY_BYTES, Memory, Reservation
 
@@ -85,11 +85,11 @@ class TcpConnection:
     def yield_control(self, *, ends_message: bool = False) -> None:
         """Let other tasks run, which neither library does as long as data keeps coming."""
         self.was_heard = True
-        if ends_message and self.principal:
-            # Its request waits for a turn anyway, and a second one would make every vote slower.
-            time.sleep(0)
-        else:
+        if not ends_message or not self.principal:
             self.wait_for_turn("upload", "upload")
+        elif self._processor.meter.stretch_s() > STRETCH_S:
+            # Most requests wait for a turn anyway, and a second one would make every vote slower.
+            time.sleep(0)
 
     def wait_to_begin(self, group: str) -> None:
         """Wait until the server has time for something new. If there's room, newer connections can't push it out."""

@@ -166,7 +166,7 @@ class _DirectSocket:
     @property
     def is_free(self) -> bool:
         """Whether the socket has taken all earlier messages."""
-        return not self._lock.locked()
+        return self._lock.counter > 0
 
     def write(self, message: bytes) -> None:
         """Send a WebSocket message, as ``framed`` returns it. Only call this while ``is_free`` is true.

@@ -3,9 +3,10 @@
     python -m tests.webapp.server.security.attack [WORD ...] [--command PATH/TO/quorumscope]
 
 The attacks are generated from the protocols' types of frames and packets, and from the site's own events and routes.
-Each gets a new server with the default limits, and comes from a few connections, and then from over a thousand. In the
-meantime, a student of another class at the same address hands in, and someone at another address loads a page. Some
-attacks have access to a class, and two combine the others on one server.
+Each gets a new server with the settings of the recipe for a public site, and comes from a few connections, and then
+from over a thousand. There's no proxy that would absorb any of it. In the meantime, a student of another class at the
+same address hands in, and someone at another address loads a page. Some attacks have access to a class, and two combine
+the others on one server.
 """
 
 import argparse
@@ -30,6 +31,7 @@ from msgspec import structs
 
 from tests.bench.large_rooms import ROOM, full_log
 from tests.bench.measuring import cpu_s, peak_megabytes
+from tests.support import ROOT
 from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, EXERCISE, Assigned
 from tests.support.classroom import call, chapter_of
 from tests.support.clients import Raw
@@ -125,6 +127,14 @@ def large_chapter(seed: int) -> dict[str, object]:
     return chapter_of(*items)
 
 
+def _settings_of_recipe() -> dict[str, str]:
+    """Return the recipe's settings, without the site's name and folder."""
+    lines = (ROOT / "docs/recipes/quorumscope.env").read_text().splitlines()
+    settings = dict(line.split("=", 1) for line in lines if not line.startswith("#"))
+    del settings["QUORUMSCOPE_SITE"], settings["QUORUMSCOPE_DATA"]
+    return settings
+
+
 class Target:
     """A site with a stranger's large room, a large class, one with made-up students, and an innocent class."""
 
@@ -133,7 +143,7 @@ class Target:
         self._command = command
         self._site = FullSite(folder)
         self._settings = {"PORT": self._site.settings["PORT"], "QUORUMSCOPE_ASYNC": async_mode}
-        with self._server() as self.server:
+        with self._server({}) as self.server:
             self._innocent = Assigned(self.server)
             # So many that the class isn't loaded in one step.
             self._students = cycle([self._innocent.known.join(f"Student {number}") for number in range(150)])
@@ -152,10 +162,9 @@ class Target:
         together = {TOGETHER: mixed(of_strangers), f"{TOGETHER}, {WITH_ACCESS}": mixed(list(self.attacks.values()))}
         self.attacks |= together | deleting
 
-    def _server(self, *, has_accounts: bool = False) -> Server:
-        optional = {name: value for name, value in self._site.settings.items() if name not in UNLIMITED}
+    def _server(self, settings: dict[str, str]) -> Server:
         data = self._folder / "data"
-        server = Server(data, **self._settings | (optional if has_accounts else {}))
+        server = Server(data, **self._settings | settings)
         if self._command:
             server.command = [self._command, "serve"]
             # Another version creates its own tables.
@@ -282,7 +291,10 @@ class Target:
     # Run
 
     def run(self, name: str) -> Outcome:
-        with self._server(has_accounts="/account" in name or "/lti" in name) as self.server:
+        settings = _settings_of_recipe()
+        if "/account" in name or "/lti" in name:
+            settings |= {variable: value for variable, value in self._site.settings.items() if variable not in UNLIMITED}
+        with self._server(settings) as self.server:
             assert call(self.server, "GET", "sandbox").status == 200
             added_mb_max = ADDED_WITH_ACCESS_MB_MAX if WITH_ACCESS in name else ADDED_MB_MAX
             before_mb = peak_megabytes(self.server)
