@@ -6,7 +6,7 @@ from typing import Any, Literal, TypeVar
 from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
 from engine.cluster.placement import Placement
 from engine.kernel.network import Message
-from engine.model.changes import NodeState, record_state
+from engine.model.changes import NodeState, TransferState, record_state
 from engine.model.outcomes import ProtocolError
 from engine.model.settings import Settings
 from engine.model.units import Us
@@ -86,8 +86,10 @@ class Node(Actor[S]):
         self.unreachable = {peer: began_us.get(peer, now_us) for peer in unreachable}
         self.stopped_peers = [peer for peer in self.stopped_peers if peer in self.unreachable]
 
-    def store(self, key: str, records: Siblings) -> None:
+    def store(self, key: str, records: Siblings, transfer: TransferState | None = None) -> None:
         """Replace the records of a key on the disk and in the picture. An empty tuple removes the key.
+
+        If no write has sent them, ``transfer`` says why they have changed.
 
         Raises:
             KeyError: The key to remove isn't stored.
@@ -95,6 +97,8 @@ class Node(Actor[S]):
         entity = f"{self.id}/{key}"
         before = self.storage.records.get(key, ())
         self.out.compare_copies(key, records or before)
+        if transfer and self.out.has_details:
+            self.out.show(self.id, transfer)
         if records:
             self.storage.records[key] = records
             self.out.show(entity, record_state(self.id, key, records, before))

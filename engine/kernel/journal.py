@@ -31,8 +31,8 @@ NOTES_KEPT_WITH_TRAFFIC = 24
 # Number of bytes to hash at a time.
 BLOCK = 4096
 
-# These follow from the settings, the nodes, and their records, so the digest leaves them out.
-_DERIVED = ("replicas", "superseded")
+# These follow from the settings, the nodes, their records, and the messages, so the digest leaves them out.
+_DERIVED = ("replicas", "superseded", "transfer")
 
 _DEFAULTS = {field.name: field.default for field in structs.fields(ClusterState)}
 _encoder = msgspec.json.Encoder()
@@ -189,11 +189,12 @@ def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> obje
 
 
 def _without_keys(change: Change) -> Change:
-    """Return a change of a message as the digest sees it. Its keys follow from the records, which the digest has."""
+    """Return a change of a message as the digest sees it. Its keys and its cause follow from the other changes."""
     message: Any = change.fields
     if message.count is None:
         return change
-    return structs.replace(change, fields=structs.replace(message, carried=msgspec.UNSET, requested=msgspec.UNSET))
+    fields = structs.replace(message, carried=msgspec.UNSET, requested=msgspec.UNSET, cause=msgspec.UNSET)
+    return structs.replace(change, fields=fields)
 
 
 def _without_vectors(change: Change) -> Change:

@@ -19,7 +19,7 @@ from engine.kernel.latency import PROFILES, Leg, Profile, as_mixture, without_ti
 from engine.kernel.links import Links
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import DELIVERY, Schedule
-from engine.model.changes import Fate, MessageState
+from engine.model.changes import Fate, MessageState, TransferCause
 from engine.model.datatypes import as_shown
 from engine.model.distance import End, are_apart, crossing_us
 from engine.model.units import Us
@@ -80,6 +80,10 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
         """Return the keys whose records a batch carries, and those that it asks for."""
         return (), ()
 
+    def batch_cause(self) -> TransferCause | None:
+        """Return what a batch is for, if its type suggests something else."""
+        return None
+
     def count(self) -> int | None:
         """Return the number of records, versions, or hashes in the message, or None if it has at most one record."""
         if self.counted:
@@ -128,6 +132,7 @@ class Envelope(Struct, frozen=True, gc=False):
             tuple(islice(carried, NAMED_KEYS_MAX)) if carried else UNSET,
             tuple(islice(requested, NAMED_KEYS_MAX)) if requested else UNSET,
             self.distance_us or UNSET,
+            (body.counted and body.batch_cause()) or UNSET,
         )
 
 

@@ -32,6 +32,7 @@ from engine.model.vectors import Vectors, vectors_of
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
+TransferCause: TypeAlias = Literal["gossip", "catch_up", "read_repair", "hint", "full_repair", "move", "drop"]
 
 
 class Threshold(Struct, frozen=True):
@@ -185,6 +186,25 @@ def record_state(node: str, key: str, records: Siblings, before: Siblings) -> Re
     return state if last.context is None else structs.replace(state, vectors=vectors_of(records, before))
 
 
+class TransferState(Struct, frozen=True, gc=False, tag_field="kind", tag="transfer"):
+    """Why the node in its id has just got a record of ``key`` that no write sent it, or dropped one.
+
+    The next change is that of the record. It came from ``source``, which is a client if that has repaired it.
+
+    - gossip: in a round, or by a timer. catch_up: the node asked for it when it restarted.
+    - read_repair: the ``operation`` found that the node lacked it. full_repair: a repair of all keys did.
+    - hint: the source had stored it for this node. If it's the node itself, the hint's target has left.
+    - move: it belongs here, because the nodes or n have changed.
+    - drop: the node is no longer a replica, and those that are have confirmed the record. There's no source.
+    """
+
+    kind: ClassVar[str] = "transfer"
+    key: str
+    cause: TransferCause
+    source: str | None
+    operation: str | None = None
+
+
 class HintState(Struct, frozen=True, gc=False, tag_field="kind", tag="hint"):
     """A hint: a record that ``holder`` stores and later delivers to ``target``. The id is ``holder/target/key``.
 
@@ -271,7 +291,7 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     ``bytes`` is its size as JSON. In Paxos, the ``version`` of a message is its ballot, except in a read's reply.
     A reply that turns a request down has a ``code`` for the reason. Gossip names the first 16 keys whose records it
     has ``carried``, and those that it has ``requested``. If it goes to the cluster's other end, it takes
-    ``distance_us`` longer.
+    ``distance_us`` longer. A catch-up and a move use the messages of gossip, and then name themselves as the ``cause``.
     """
 
     kind: ClassVar[str] = "message"
@@ -292,6 +312,7 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     carried: tuple[str, ...] | UnsetType = UNSET
     requested: tuple[str, ...] | UnsetType = UNSET
     distance_us: Us | UnsetType = UNSET
+    cause: TransferCause | UnsetType = UNSET
 
 
 class Answer(Struct, frozen=True, gc=False):
@@ -705,6 +726,7 @@ State: TypeAlias = (
     | NodeState
     | ClientState
     | RecordState
+    | TransferState
     | HintState
     | AcceptorState
     | ReplicasState

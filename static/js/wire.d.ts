@@ -486,6 +486,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "node"; readonly id: string; readonly fields: NodeState | null } |
   { readonly at_us: number; readonly kind: "client"; readonly id: string; readonly fields: ClientState | null } |
   { readonly at_us: number; readonly kind: "record"; readonly id: string; readonly fields: RecordState | null } |
+  { readonly at_us: number; readonly kind: "transfer"; readonly id: string; readonly fields: TransferState | null } |
   { readonly at_us: number; readonly kind: "hint"; readonly id: string; readonly fields: HintState | null } |
   { readonly at_us: number; readonly kind: "acceptor"; readonly id: string; readonly fields: AcceptorState | null } |
   { readonly at_us: number; readonly kind: "replicas"; readonly id: string; readonly fields: ReplicasState | null } |
@@ -2094,7 +2095,7 @@ export interface MerkleLeaf {
  * `bytes` is its size as JSON. In Paxos, the `version` of a message is its ballot, except in a read's reply.
  * A reply that turns a request down has a `code` for the reason. Gossip names the first 16 keys whose records it
  * has `carried`, and those that it has `requested`. If it goes to the cluster's other end, it takes
- * `distance_us` longer.
+ * `distance_us` longer. A catch-up and a move use the messages of gossip, and then name themselves as the `cause`.
  */
 export interface MessageState {
   readonly kind: "message";
@@ -2115,6 +2116,7 @@ export interface MessageState {
   readonly carried: readonly string[];
   readonly requested: readonly string[];
   readonly distance_us: number;
+  readonly cause: "catch_up" | "drop" | "full_repair" | "gossip" | "hint" | "move" | "read_repair";
 }
 
 /**
@@ -3554,6 +3556,25 @@ export interface TrafficStopState {
 }
 
 /**
+ * Why the node in its id has just got a record of `key` that no write sent it, or dropped one.
+ *
+ * The next change is that of the record. It came from `source`, which is a client if that has repaired it.
+ *
+ * - gossip: in a round, or by a timer. catch_up: the node asked for it when it restarted.
+ * - read_repair: the `operation` found that the node lacked it. full_repair: a repair of all keys did.
+ * - hint: the source had stored it for this node. If it's the node itself, the hint's target has left.
+ * - move: it belongs here, because the nodes or n have changed.
+ * - drop: the node is no longer a replica, and those that are have confirmed the record. There's no source.
+ */
+export interface TransferState {
+  readonly kind: "transfer";
+  readonly key: string;
+  readonly cause: "catch_up" | "drop" | "full_repair" | "gossip" | "hint" | "move" | "read_repair";
+  readonly source: string | null;
+  readonly operation: string | null;
+}
+
+/**
  * The share of the trials that are done, from 0 to 1.
  */
 export interface TrialProgress {
@@ -3789,6 +3810,7 @@ export interface States {
   readonly node: NodeState;
   readonly client: ClientState;
   readonly record: RecordState;
+  readonly transfer: TransferState;
   readonly hint: HintState;
   readonly acceptor: AcceptorState;
   readonly replicas: ReplicasState;

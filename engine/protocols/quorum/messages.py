@@ -6,10 +6,18 @@ from typing import TypeAlias
 from msgspec import UNSET, UnsetType
 
 from engine.cluster import Message
+from engine.model.changes import TransferCause
 from engine.model.values import Siblings, Version
 
 Flag: TypeAlias = bool | UnsetType
 """True or unset. An unset field adds nothing to a message's size, which is part of a run's digest."""
+
+
+def _cause(is_catch_up: Flag, change: int = 0) -> TransferCause | None:
+    """Return what an exchange is for, or None if it's gossip."""
+    if change:
+        return "move"
+    return "catch_up" if is_catch_up is True else None
 
 
 class RoundMessage(Message, frozen=True, gc=False, kw_only=True):
@@ -76,6 +84,9 @@ class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
     change: int = 0
     is_catch_up: Flag = UNSET
 
+    def batch_cause(self) -> TransferCause | None:
+        return _cause(self.is_catch_up, self.change)
+
 
 class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
     """Records that the recipient lacks, by key. The sender lacks the ``requested`` ones."""
@@ -90,6 +101,9 @@ class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
     def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
         return self.missed, self.requested
 
+    def batch_cause(self) -> TransferCause | None:
+        return _cause(self.is_catch_up, self.change)
+
 
 class GossipPush(Message, frozen=True, gc=False, kw_only=True):
     """Records that the recipient lacks.
@@ -103,6 +117,9 @@ class GossipPush(Message, frozen=True, gc=False, kw_only=True):
 
     def batch_keys(self) -> tuple[Collection[str], Collection[str]]:
         return self.missed, ()
+
+    def batch_cause(self) -> TransferCause | None:
+        return None if self.moved is None else "move"
 
 
 class TransferAck(Message, frozen=True, gc=False, kw_only=True):
@@ -123,6 +140,9 @@ class MerkleHashes(Message, frozen=True, gc=False, kw_only=True):
     hashes: dict[int, int]
     is_catch_up: Flag = UNSET
 
+    def batch_cause(self) -> TransferCause | None:
+        return _cause(self.is_catch_up)
+
 
 class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
     """The tree nodes whose hashes are different at the sender."""
@@ -132,6 +152,9 @@ class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
     level: int
     nodes: tuple[int, ...]
     is_catch_up: Flag = UNSET
+
+    def batch_cause(self) -> TransferCause | None:
+        return _cause(self.is_catch_up)
 
 
 class Handoff(Message, frozen=True, gc=False, kw_only=True):

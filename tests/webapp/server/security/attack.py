@@ -293,7 +293,9 @@ class Target:
     def run(self, name: str) -> Outcome:
         settings = _settings_of_recipe()
         if "/account" in name or "/lti" in name:
-            settings |= {variable: value for variable, value in self._site.settings.items() if variable not in UNLIMITED}
+            settings |= {
+                variable: value for variable, value in self._site.settings.items() if variable not in UNLIMITED
+            }
         with self._server(settings) as self.server:
             assert call(self.server, "GET", "sandbox").status == 200
             added_mb_max = ADDED_WITH_ACCESS_MB_MAX if WITH_ACCESS in name else ADDED_MB_MAX
