@@ -17,6 +17,7 @@ from engine.cluster import (
     handles_refusal,
     register_protocol,
 )
+from engine.model.changes import kept_instead
 from engine.model.settings import Setting
 from engine.model.values import Record, Version
 
@@ -38,5 +39,6 @@ __all__ = [
     "Version",
     "handles",
     "handles_refusal",
+    "kept_instead",
     "register_protocol",
 ]

@@ -148,6 +148,11 @@ class LiveConditions:
         listed = self._replicas.get(key)
         return list(listed.nodes) if listed else [node for node in self.nodes if self.is_replica(node, key)]
 
+    def read_sizes(self, key: str) -> tuple[int, int]:
+        """Return the n and r that a read of a key uses. While data moves, these are the old ones."""
+        listed = self._replicas.get(key)
+        return len(self._replicas_of(key)), (listed and listed.r) or self.settings.r
+
     def snapshot(self) -> Snapshot:
         settings = self.settings
         has_levels = "write_level" in protocol_of(settings).settings

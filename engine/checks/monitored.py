@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from engine.checks.broken_guarantees import LiveGuarantees
+from engine.checks.doubts import LiveDoubts
 from engine.checks.forgetting import Needed
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
@@ -41,6 +42,7 @@ class MonitoredCluster:
         self._verdict = LiveVerdict()
         self._reads = LiveReadReports()
         self._guarantees = LiveGuarantees()
+        self._doubts = LiveDoubts()
         self._sessions = LiveSessions()
         self._strip = LiveStrip()
         self._goals = LiveGoals(simulation.scenario)
@@ -100,7 +102,8 @@ class MonitoredCluster:
         if not changes:
             return 0
         # Each check adds its own changes. The goals come last, so that they can match those, too.
-        for check in (self._reads, self._sessions, self._verdict, self._guarantees, self._strip, self._goals):
+        checks = self._reads, self._sessions, self._verdict, self._guarantees, self._doubts, self._strip, self._goals
+        for check in checks:
             changes = check.watch(changes)
         self._undrained += changes
 
@@ -127,4 +130,4 @@ class MonitoredCluster:
         entities = [*self.simulation.snapshot(), *reads, *self._sessions.present(), *self._guarantees.present()]
         if verdict := self._verdict.present():
             entities.append(verdict)
-        return entities + self._strip.present() + self._goals.present()
+        return entities + self._doubts.present() + self._strip.present() + self._goals.present()

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine.checks.copies import records_in
 from engine.cluster import has_siblings, protocol_of
-from engine.model.changes import Change, ClusterState, OperationState, RecordState
+from engine.model.changes import Change, ClusterState, HintState, OperationState, RecordState
 from engine.model.operations import TOMBSTONE, writes
 from engine.model.values import Version
 
@@ -20,7 +20,7 @@ class _Before(Struct, frozen=True):
     highest_known: Version | None
 
 
-class _OkWrite(Struct, frozen=True):
+class OkWrite(Struct, frozen=True):
     """A write that got OK.
 
     Attributes:
@@ -29,6 +29,7 @@ class _OkWrite(Struct, frozen=True):
     """
 
     id: str
+    value: str
     version: Version | None
     before: _Before
     last_begun: int
@@ -39,7 +40,7 @@ class StaleCopies:
     """The last OK write of each key. It needs all changes of operations from the start, in order."""
 
     def __init__(self) -> None:
-        self._last_ok: dict[str, _OkWrite] = {}
+        self._last_ok: dict[str, OkWrite] = {}
         # By key: the highest version that has been acknowledged or read.
         self._highest_known: dict[str, Version] = {}
         self._in_progress: dict[str, _Before] = {}
@@ -68,10 +69,14 @@ class StaleCopies:
         if last and not follows_last and not _is_as_new(change.id, state.version, last, settings):
             return False
         may_vanish = state.value == TOMBSTONE or bool(state.ttl_us)
-        self._last_ok[state.key] = _OkWrite(change.id, state.version, before, self._last_begun, may_vanish)
+        value = state.value or TOMBSTONE
+        self._last_ok[state.key] = OkWrite(change.id, value, state.version, before, self._last_begun, may_vanish)
         return True
 
-    def is_stale(self, key: str, record: RecordState | None, settings: ClusterState) -> bool:
+    def last_ok(self, key: str) -> OkWrite | None:
+        return self._last_ok.get(key)
+
+    def is_stale(self, key: str, record: RecordState | HintState | None, settings: ClusterState) -> bool:
         """Return True if a node with this record, or with none, lacks the key's last OK write."""
         last = self._last_ok.get(key)
         if last is None:
@@ -81,7 +86,7 @@ class StaleCopies:
         return not any(_is_as_new(part.write, part.version, last, settings) for part in records_in(record))
 
 
-def _is_as_new(write: str, version: Version | None, last: _OkWrite, settings: ClusterState) -> bool:
+def _is_as_new(write: str, version: Version | None, last: OkWrite, settings: ClusterState) -> bool:
     """Return True if a write is the last OK one, or newer."""
     if write == last.id or _number(write) > last.last_begun:
         return True

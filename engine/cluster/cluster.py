@@ -41,6 +41,9 @@ from engine.model.scenario import Scenario
 from engine.model.settings import named
 from engine.model.vectors import superseded_writes
 
+# The key that a page shows at first. Its replicas are reported from the start, so that a learner can pick one to crash.
+FIRST_KEY = "x"
+
 
 class Cluster:
     """All nodes and clients, their settings, and their protocol.
@@ -77,6 +80,8 @@ class Cluster:
         for client in self.clients:
             self._show_client(client)
         self._start_protocol()
+        if journal.has_details:
+            self._show_replicas([FIRST_KEY])
         self.settle()
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
@@ -150,10 +155,11 @@ class Cluster:
         for key in keys:
             replicas = placements[0].replicas(key)
             pending = tuple(node for node in placements[-1].replicas(key) if node not in replicas)
-            state = ReplicasState(replicas, pending)
+            old_r = placements[0].r
+            state = ReplicasState(replicas, pending, UNSET if old_r == placements[-1].r else old_r)
             shown = self._shown_replicas.setdefault(key, None)
-            is_everywhere = self.nodes.keys() <= set(replicas)
-            if state != shown and (shown or not is_everywhere):
+            is_obvious = self.nodes.keys() <= set(replicas) and not state.r
+            if state != shown and (shown or not is_obvious):
                 self._shown_replicas[key] = state
                 self._journal.show(self._schedule.now_us, key, state)
 

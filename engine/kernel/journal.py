@@ -189,11 +189,12 @@ def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> obje
 
 
 def _without_keys(change: Change) -> Change:
-    """Return a change of a message as the digest sees it. Its keys and its cause follow from the other changes."""
+    """Return a change of a message as the digest sees it. What it leaves out follows from the other changes."""
     message: Any = change.fields
-    if message.count is None:
+    if message.count is None and not message.kept:
         return change
-    fields = structs.replace(message, carried=msgspec.UNSET, requested=msgspec.UNSET, cause=msgspec.UNSET)
+    unset = msgspec.UNSET
+    fields = structs.replace(message, carried=unset, requested=unset, cause=unset, kept=unset)
     return structs.replace(change, fields=fields)
 
 

@@ -10,7 +10,7 @@ from itertools import islice
 from typing import ClassVar, Literal
 
 import msgspec
-from msgspec import UNSET, Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from engine.kernel.copying import without
@@ -19,7 +19,7 @@ from engine.kernel.latency import PROFILES, Leg, Profile, as_mixture, without_ti
 from engine.kernel.links import Links
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import DELIVERY, Schedule
-from engine.model.changes import Fate, MessageState, TransferCause
+from engine.model.changes import Fate, Kept, MessageState, TransferCause
 from engine.model.datatypes import as_shown
 from engine.model.distance import End, are_apart, crossing_us
 from engine.model.units import Us
@@ -56,6 +56,8 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
     operation: str | None = None
     key: str | None = None
     records: Siblings = ()
+    # If an acknowledgment's sender has stored nothing: why. It's only for the picture, so it adds nothing to the size.
+    kept: Kept | UnsetType = UNSET
 
     def __init_subclass__(cls) -> None:
         cls.type = re.sub(r"(?<=.)(?=[A-Z])", "_", cls.__name__).lower()
@@ -124,7 +126,7 @@ class Envelope(Struct, frozen=True, gc=False):
             value,
             version,
             body.count(),
-            len(_encoder.encode(body)),
+            len(_encoder.encode(replace(body, kept=UNSET) if body.kept else body)),
             self.sent_us,
             self.due_us,
             fate,
@@ -133,6 +135,7 @@ class Envelope(Struct, frozen=True, gc=False):
             tuple(islice(requested, NAMED_KEYS_MAX)) if requested else UNSET,
             self.distance_us or UNSET,
             (body.counted and body.batch_cause()) or UNSET,
+            body.kept,
         )
 
 

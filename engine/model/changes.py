@@ -237,14 +237,16 @@ class AcceptorState(Struct, frozen=True, gc=False, tag_field="kind", tag="accept
 
 
 class ReplicasState(Struct, frozen=True, gc=False, tag_field="kind", tag="replicas"):
-    """The replicas of the key in its id. It exists once the key has had an operation, and some node isn't a replica.
+    """The replicas of the key in its id, once some node isn't one. Except for x, the key must have had an operation.
 
-    While data moves, ``nodes`` are the old ones, which still answer reads. The ``pending`` ones only get writes.
+    While data moves, ``nodes`` are the old ones, which still answer reads. The ``pending`` ones only get writes. If
+    ``r`` has changed too, this is the old one, which reads still use.
     """
 
     kind: ClassVar[str] = "replicas"
     nodes: tuple[str, ...]
     pending: tuple[str, ...]
+    r: int | UnsetType = UNSET
 
 
 class SupersededState(Struct, frozen=True, gc=False, tag_field="kind", tag="superseded"):
@@ -279,6 +281,30 @@ class LinkState(Struct, frozen=True, tag_field="kind", tag="link"):
     reorder: float
 
 
+class Kept(Struct, frozen=True, gc=False):
+    """Why a node acknowledges records of ``key`` without storing any.
+
+    It has the ``winners``, which supersede the ``loser``. Without a loser, it already had exactly what it got.
+    """
+
+    key: str
+    winners: tuple[Sibling, ...]
+    loser: Sibling | None
+
+
+def kept_instead(key: str, winners: Siblings, offered: Siblings) -> Kept | UnsetType:
+    """Return an acknowledgment's ``kept``: its node has kept the winners, and not stored the offered records.
+
+    Without winners, it has stored them.
+    """
+    if not winners or not offered:
+        return UNSET
+    versions = [record.version for record in winners]
+    losers = [Sibling(lost.value, lost.version, lost.write) for lost in offered if lost.version not in versions]
+    shown = tuple(Sibling(record.value, record.version, record.write) for record in winners)
+    return Kept(key, shown, losers[-1] if losers else None)
+
+
 class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message"):
     """A message. It ends as ``delivered``, ``refused``, or ``lost``, and then no longer changes.
 
@@ -292,6 +318,7 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     A reply that turns a request down has a ``code`` for the reason. Gossip names the first 16 keys whose records it
     has ``carried``, and those that it has ``requested``. If it goes to the cluster's other end, it takes
     ``distance_us`` longer. A catch-up and a move use the messages of gossip, and then name themselves as the ``cause``.
+    An acknowledgment says what its node has ``kept``, if it has stored nothing.
     """
 
     kind: ClassVar[str] = "message"
@@ -313,13 +340,15 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
     requested: tuple[str, ...] | UnsetType = UNSET
     distance_us: Us | UnsetType = UNSET
     cause: TransferCause | UnsetType = UNSET
+    kept: Kept | UnsetType = UNSET
 
 
 class Answer(Struct, frozen=True, gc=False):
     """One node's reply to an operation. It arrived at ``at_us``.
 
-    ``ack``: the node stored the write. ``value``: the reply to a read, where version and value are null if the node has
-    no record. ``refused``: the node is down. ``stale``: it rejects a ballot, because it has promised ``version``.
+    ``ack``: the node has the write, or one that supersedes it. ``value``: the reply to a read, where version and value
+    are null if the node has no record. ``refused``: the node is down. ``stale``: it rejects a ballot, because it has
+    promised ``version``.
     """
 
     node: str
@@ -673,6 +702,24 @@ class BrokenGuaranteeState(Struct, frozen=True, tag_field="kind", tag="broken_gu
     had_other_settings: bool = False
 
 
+class DoubtState(Struct, frozen=True, tag_field="kind", tag="doubt"):
+    """A row of the card that the settings promise, but that doesn't hold for the data now. The id is the guarantee.
+
+    It's about the last OK write of ``key``, which has this ``value``. For monotonic reads, it's about the newest value
+    that a read has returned.
+
+    - few_replicas: only ``count`` replicas have it, so a read can miss it.
+    - outranked: ``count`` replicas have it, and another has an older write with a higher version.
+    - few_disks: it's on ``count`` disks, which is fewer than a write needs now.
+    """
+
+    kind: ClassVar[str] = "doubt"
+    cause: Literal["few_replicas", "outranked", "few_disks"]
+    key: str
+    value: str
+    count: int
+
+
 class SessionState(Struct, frozen=True, tag_field="kind", tag="session"):
     """The latest read that violated one of a client's session guarantees. The id is ``client/guarantee``.
 
@@ -752,6 +799,7 @@ State: TypeAlias = (
     | StaleReadState
     | ReadReportState
     | BrokenGuaranteeState
+    | DoubtState
     | SessionState
     | GoalState
     | MeasureState

@@ -28,6 +28,7 @@ Kind: TypeAlias = Literal[
     "client",
     "cluster",
     "console",
+    "doubt",
     "hint",
     "link",
     "node",

@@ -147,8 +147,9 @@ class Attempt(Struct, frozen=True):
         return [node for node in all_nodes if node not in nodes]
 
 
-Overlap: TypeAlias = Literal["always", "in_one_datacenter", "not_always"]
-"""When the quorums of a write and a read overlap. "in_one_datacenter": if their coordinators are in the same one."""
+Overlap: TypeAlias = Literal["always", "in_one_datacenter", "without_fallbacks", "not_always"]
+"""When the quorums of a write and a read overlap. "in_one_datacenter": if their coordinators are in the same one.
+"without_fallbacks": they're large enough, but sloppy."""
 
 
 class Guarantees:
@@ -185,6 +186,10 @@ class Guarantees:
     def overlap(self, settings: ClusterState) -> Overlap:
         """Return whether every read hears from a node that has acknowledged any earlier write."""
         return "always" if self.shared(settings) else "not_always"
+
+    def can_read_from(self, nodes: Collection[str], settings: ClusterState) -> bool:
+        """Return True if it's known that a read can be OK with only what these replicas have."""
+        return False
 
     def is_possible(self, settings: ClusterState) -> bool:
         """Return False if reads or writes fail even while all nodes are up."""

@@ -192,6 +192,8 @@ export class App {
     this.comparedBranch = null;
     /** The key that reads, writes, and the picture are about. */
     this.key = "x";
+    /** Its replicas, if no frame has them yet. @type {import("./model/scene.js").UnusedKey | null} */
+    this.unusedKey = null;
     /**
      * The controls that the lesson has introduced so far; null: not a lesson, so show all.
      * @type {Set<string> | null}
@@ -505,7 +507,7 @@ export class App {
     const wall_ms = playhead.wall_ms();
     // An operation's quorum only makes sense next to the values of its key.
     const key = timeline.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
-    const scene = sceneAt(timeline, at_us, key);
+    const scene = sceneAt(timeline, at_us, key, this.unusedKey);
     if (!scene) return null;
     const otherScene = other && sceneAt(other.timeline, at_us, key);
 

@@ -26,6 +26,7 @@ import { BranchesButton } from "./rooms/time/branches.js";
 import { TimeControl, Travel } from "./rooms/time/time.js";
 import { Transport } from "./rooms/time/transport.js";
 import { TrafficControls } from "./rooms/traffic.js";
+import { UnusedKey } from "./rooms/unused_key.js";
 import { Stages, Views } from "./rooms/views.js";
 
 const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
@@ -90,6 +91,7 @@ export function parts(app) {
     ...(document.getElementById("let-it-run") ? [new TrafficControls(app, clients)] : []),
     new Stages(app, clients),
     new Views(app),
+    new UnusedKey(app),
     new TimeControl(app, travel),
     new Transport(app, travel),
     new Presentation(app),

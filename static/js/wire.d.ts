@@ -138,8 +138,9 @@ export interface AdvanceQuestion {
 /**
  * One node's reply to an operation. It arrived at `at_us`.
  *
- * `ack`: the node stored the write. `value`: the reply to a read, where version and value are null if the node has
- * no record. `refused`: the node is down. `stale`: it rejects a ballot, because it has promised `version`.
+ * `ack`: the node has the write, or one that supersedes it. `value`: the reply to a read, where version and value
+ * are null if the node has no record. `refused`: the node is down. `stale`: it rejects a ballot, because it has
+ * promised `version`.
  */
 export interface Answer {
   readonly node: string;
@@ -512,6 +513,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "stale_read"; readonly id: string; readonly fields: StaleReadState | null } |
   { readonly at_us: number; readonly kind: "read_report"; readonly id: string; readonly fields: ReadReportState | null } |
   { readonly at_us: number; readonly kind: "broken_guarantee"; readonly id: string; readonly fields: BrokenGuaranteeState | null } |
+  { readonly at_us: number; readonly kind: "doubt"; readonly id: string; readonly fields: DoubtState | null } |
   { readonly at_us: number; readonly kind: "session"; readonly id: string; readonly fields: SessionState | null } |
   { readonly at_us: number; readonly kind: "goal"; readonly id: string; readonly fields: GoalState | null } |
   { readonly at_us: number; readonly kind: "measure"; readonly id: string; readonly fields: MeasureState | null } |
@@ -1167,6 +1169,24 @@ export interface Done {
 }
 
 /**
+ * A row of the card that the settings promise, but that doesn't hold for the data now. The id is the guarantee.
+ *
+ * It's about the last OK write of `key`, which has this `value`. For monotonic reads, it's about the newest value
+ * that a read has returned.
+ *
+ * - few_replicas: only `count` replicas have it, so a read can miss it.
+ * - outranked: `count` replicas have it, and another has an older write with a higher version.
+ * - few_disks: it's on `count` disks, which is fewer than a write needs now.
+ */
+export interface DoubtState {
+  readonly kind: "doubt";
+  readonly cause: "few_disks" | "few_replicas" | "outranked";
+  readonly key: string;
+  readonly value: string;
+  readonly count: number;
+}
+
+/**
  * Drop a message.
  *
  * Refusals: `unknown_message`.
@@ -1755,6 +1775,17 @@ export interface JudgedSolution {
 }
 
 /**
+ * Why a node acknowledges records of `key` without storing any.
+ *
+ * It has the `winners`, which supersede the `loser`. Without a loser, it already had exactly what it got.
+ */
+export interface Kept {
+  readonly key: string;
+  readonly winners: readonly Sibling[];
+  readonly loser: Sibling | null;
+}
+
+/**
  * A token that has a cookie. It may have been revoked.
  *
  * Attributes:
@@ -2096,6 +2127,7 @@ export interface MerkleLeaf {
  * A reply that turns a request down has a `code` for the reason. Gossip names the first 16 keys whose records it
  * has `carried`, and those that it has `requested`. If it goes to the cluster's other end, it takes
  * `distance_us` longer. A catch-up and a move use the messages of gossip, and then name themselves as the `cause`.
+ * An acknowledgment says what its node has `kept`, if it has stored nothing.
  */
 export interface MessageState {
   readonly kind: "message";
@@ -2117,6 +2149,7 @@ export interface MessageState {
   readonly requested: readonly string[];
   readonly distance_us: number;
   readonly cause: "catch_up" | "drop" | "full_repair" | "gossip" | "hint" | "move" | "read_repair";
+  readonly kept: Kept;
 }
 
 /**
@@ -2589,7 +2622,7 @@ export interface QuorumStaleness {
  *     exceeds_n: Whether w + replies > n. With fallback nodes, that isn't enough. With levels, it doesn't decide.
  */
 export interface QuorumSum {
-  readonly overlap: "always" | "in_one_datacenter" | "not_always";
+  readonly overlap: "always" | "in_one_datacenter" | "not_always" | "without_fallbacks";
   readonly replies: number;
   readonly exceeds_n: boolean;
 }
@@ -2807,14 +2840,16 @@ export interface ReplaceMemberLink {
 }
 
 /**
- * The replicas of the key in its id. It exists once the key has had an operation, and some node isn't a replica.
+ * The replicas of the key in its id, once some node isn't one. Except for x, the key must have had an operation.
  *
- * While data moves, `nodes` are the old ones, which still answer reads. The `pending` ones only get writes.
+ * While data moves, `nodes` are the old ones, which still answer reads. The `pending` ones only get writes. If
+ * `r` has changed too, this is the old one, which reads still use.
  */
 export interface ReplicasState {
   readonly kind: "replicas";
   readonly nodes: readonly string[];
   readonly pending: readonly string[];
+  readonly r: number;
 }
 
 /**
@@ -3836,6 +3871,7 @@ export interface States {
   readonly stale_read: StaleReadState;
   readonly read_report: ReadReportState;
   readonly broken_guarantee: BrokenGuaranteeState;
+  readonly doubt: DoubtState;
   readonly session: SessionState;
   readonly goal: GoalState;
   readonly measure: MeasureState;

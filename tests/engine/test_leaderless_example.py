@@ -51,8 +51,9 @@ def random_run(strategy: str, seed: int) -> list[object]:
         sim.run_until(sim.now_us + rng.choice((0, 500, 3_000, 40_000)))
     kinds = MessageState, RecordState, OperationState
     changes = [change for change in sim.take_changes() if type(change.fields) in kinds]
-    # The built-in messages have more fields, so their sizes differ.
-    return [(change.at_us, change.id, structs.asdict(change.fields) | {"bytes": 0}) for change in changes]
+    # The built-in messages have more fields, so their sizes differ. The example doesn't say why it gossips.
+    ignored = {"bytes": 0, "cause": None}
+    return [(change.at_us, change.id, structs.asdict(change.fields) | ignored) for change in changes]
 
 
 @each_seed(30, fuzz=200)

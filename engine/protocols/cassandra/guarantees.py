@@ -7,7 +7,7 @@ A *rule* lists the *needs* of a guarantee, which are conditions on the settings.
 without some of them. The *card* shows the result on the page, with a code for its reason.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from itertools import permutations
 from typing import Any
 
@@ -223,6 +223,15 @@ class CassandraGuarantees(Guarantees):
         if self.shared(settings):
             return "always"
         return "in_one_datacenter" if _overlap_locally(settings, settings.write_level) else "not_always"
+
+    def can_read_from(self, nodes: Collection[str], settings: ClusterState) -> bool:
+        """Return True if these replicas are enough for the level of reads, with a coordinator anywhere."""
+        counts: dict[str | None, int] = {None: len(nodes)}
+        for datacenter in settings.datacenters:
+            counts[datacenter.name] = sum(node in nodes for node in datacenter.nodes)
+        places = [home.name for home in homes(settings)] or [None]
+        quorums = (block_for(settings.read_level, settings.n, settings.datacenters, local) for local in places)
+        return any(all(counts[place] >= needed for place, needed in quorum.items()) for quorum in quorums)
 
     def is_possible(self, settings: ClusterState) -> bool:
         return _spare_replicas(settings) >= 0

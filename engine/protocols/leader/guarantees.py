@@ -4,6 +4,7 @@ A *rule* lists the *needs* of a guarantee, which are conditions on the settings.
 without some of them. The *card* shows the result on the page, with a code for its reason.
 """
 
+from collections.abc import Collection
 from typing import Any
 
 from engine.model.changes import ClusterState
@@ -88,6 +89,12 @@ class LeaderGuarantees(Guarantees):
         spare_voters = settings.nodes - majority(settings.nodes) if settings.failover_us else 0
         reads = settings.nodes - 1 if settings.follower_reads else spare_voters
         return Survives(reads, min(spare_voters, settings.nodes - settings.w))
+
+    def can_read_from(self, nodes: Collection[str], settings: ClusterState) -> bool:
+        """Return True if one of these nodes can answer as a follower, or if they can elect one of themselves."""
+        if settings.follower_reads:
+            return bool(nodes)
+        return bool(settings.failover_us) and len(nodes) >= majority(settings.nodes)
 
     def reason(self, name: Guarantee, settings: ClusterState) -> str:
         """Return the card's code for why a guarantee holds, or for availability also why it doesn't."""

@@ -16,7 +16,10 @@ A *placement* has the members, and an *epoch* numbers it. While the members chan
 from collections.abc import Mapping
 from typing import Any, Literal
 
+from msgspec import UNSET
+
 from engine.cluster import ClientReply, ClientRequest, Invocation, Role, Timer, handles, handles_refusal
+from engine.model.changes import kept_instead
 from engine.model.settings import Settings, majority
 from engine.model.units import Us
 from engine.model.values import Record, Siblings, Version
@@ -449,7 +452,11 @@ class Leadership(Role):
     @handles(Append)
     def on_append(self, source: str, append: Append) -> None:
         storage = self.host.storage
+        entry = next((entry for entry in reversed(append.entries) if entry.key), None)
+        before = storage.records.get(entry.key, ()) if entry else ()
         accepted, matched = self._append(append)
+        # Entries that others have overtaken are in the log already.
+        has_kept = entry is not None and accepted and storage.records.get(entry.key) == before
         reply = AppendReply(
             operation=append.operation,
             ballot=storage.ballot,
@@ -457,6 +464,7 @@ class Leadership(Role):
             matched=matched,
             disk=storage.disk,
             epoch=append.epoch,
+            kept=kept_instead(entry.key, before, (entry.record,)) if entry and has_kept else UNSET,
         )
         self.out.send(source, reply)
 

@@ -4,6 +4,7 @@ A *rule* lists the *needs* of a guarantee, which are conditions on the settings.
 without some of them, and a *caveat* is an exception to a rule. The *card* shows the result, with a code for its reason.
 """
 
+from collections.abc import Collection
 from typing import Any
 
 from engine.model.changes import ClusterState
@@ -204,7 +205,11 @@ class QuorumGuarantees(Guarantees):
 
     def overlap(self, settings: ClusterState) -> Overlap:
         # A fallback node isn't one of the n replicas.
-        return "not_always" if settings.sloppy and _fallbacks(settings) else super().overlap(settings)
+        is_sloppy = settings.sloppy and _fallbacks(settings)
+        return "without_fallbacks" if is_sloppy and self.shared(settings) else super().overlap(settings)
+
+    def can_read_from(self, nodes: Collection[str], settings: ClusterState) -> bool:
+        return len(nodes) >= _replies(settings)
 
     def survives(self, settings: ClusterState) -> Survives:
         """Return how many nodes can be down, whichever they are, while reads and writes still succeed."""

@@ -5,6 +5,7 @@ import { startPops } from "../lib/dialogs.js";
 import { startHeader } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { CONSOLE, onFirstView, STRIPS } from "../rooms/on_demand.js";
+import { UnusedKey } from "../rooms/unused_key.js";
 import { Stages } from "../rooms/views.js";
 import { openClass } from "./classroom.js";
 import { passKeysToTeacher } from "./presenter_keys.js";
@@ -17,7 +18,12 @@ startPops();
 const opened = await openClass(boot, "viewer");
 if (opened) {
   const { app, classroom } = opened;
-  app.start([new Stages(app), new ProjectorStage(app, classroom), new ProjectorText(app, classroom)]);
+  app.start([
+    new Stages(app),
+    new UnusedKey(app),
+    new ProjectorStage(app, classroom),
+    new ProjectorText(app, classroom),
+  ]);
   app.permissions = new Set();
   for (const part of [CONSOLE, STRIPS]) app.add(onFirstView(app, part));
   startScreen();

@@ -464,7 +464,7 @@ function hasRoomForWords(band, dots, layout) {
 
 /** Return true if a message's words would only distract. @param {Dot} dot @param {Drawing} drawing */
 function isBeadEnough(
-  { state: { type, count, operation }, verdict, route, isTerse, isFaint, value },
+  { state: { type, count, operation, kept }, verdict, route, isTerse, isFaint, value },
   { picture, layout, lines },
 ) {
   if (layout.circle) {
@@ -472,7 +472,8 @@ function isBeadEnough(
     const prominent = [...lines.values()].filter(({ isProminent }) => isProminent);
     return isFaint || (!value && prominent.length * CIRCLE_ROOM > bottom - top);
   }
-  if (isTerse) return false;
+  // A check mark alone would say that the node has stored the write.
+  if (isTerse || kept?.loser) return false;
   // Low arches run close together, and all end at the same node.
   const isTight = layout.density !== "roomy" || (route.band === "arches" && layout.top - layout.ceiling < LOW_ARCHES);
   // Several nodes acknowledge at about the same time, and the check mark says it.

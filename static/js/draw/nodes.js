@@ -8,9 +8,11 @@
  * @import { Drawing, Mark, Tag } from "./stage_types.js"
  */
 import { guard, nothing, repeat, svg } from "lit";
-import { highestName, leads, sendsParts } from "../lib/protocols.js";
+import { hasSiblings, highestName, leads, merges, sendsParts } from "../lib/protocols.js";
 import { duration, t } from "../lib/words.js";
+import { lacksNews } from "../model/caption_parts.js";
 import { roleName } from "../model/descriptions.js";
+import { rivalNames } from "../model/kept.js";
 import { reads } from "../model/operations.js";
 import { shortName, valuesText } from "../model/values.js";
 import { divideForBallots, drawBallots } from "./ballots.js";
@@ -40,7 +42,7 @@ const DISC_WITH_NAME = 34;
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
-const PLAIN_STATUSES = ["newest", "empty", "role", "asking"];
+const PLAIN_STATUSES = ["newest", "empty", "role", "asking", "awaiting", "fresh"];
 const URGENT_TAGS = ["time-left", "slow", "clock-skew"];
 
 /** @param {Layout} layout */
@@ -340,17 +342,30 @@ function statusOf(node, picture) {
   const answered = earlierAnswer(node, picture);
   if (answered) return answered;
   if (shared.includes(id)) return newTag("both", t("node.both"), t("node.both_short"));
+  const kept = standing === "newest" && keptTag(id, picture);
+  if (kept) return kept;
   if (standing === "purged") return newTag("empty", t("node.purged"), t("node.purged_short"));
   // Its own copy of a write may still be in flight, so it's too early to call it behind.
   const isWriting = coordinatorOf(id, picture)?.operations.some(
     ({ decision, state: { type } }) => decision === "pending" && !reads(type),
   );
   if (node.isLeader || isWriting) return newTag("role", node.isLeader ? t("role.leader") : t("node.coordinator"));
+  // A write never reaches all nodes at the same moment, and that's no fault.
+  const isAwaiting = node.isAwaiting && lacksNews(node) && !isBlamed(id, picture);
+  if (isAwaiting) return newTag("awaiting", t("node.awaiting"), t("node.awaiting_short"), "…");
   const inGossip = !isBlamed(id, picture) && gossipStatus(node, picture);
   if (inGossip) return inGossip;
   // A follower's lag says more, because its leader is about to send it those writes.
   if (node.isWiped && !node.lag) return newTag(isBlamed(id, picture) ? "wiped blamed" : "wiped", t("node.wiped"));
+  // Next to the strip, “behind” would contradict the node's lane.
+  const isFresh = standing === "behind" && node.isFresh && !isBlamed(id, picture);
+  if (isFresh) return newTag("fresh", t("node.fresh"), t("node.fresh_short"));
   if (standing === "behind") return behindTag(node, picture);
+
+  if (standing === "aside") {
+    const withCopy = values.length ? [t("node.old_copy")] : [];
+    return newTag(standing, ...withCopy, t("node.aside"), t("node.aside_short"));
+  }
 
   const role = roleName({ role: state.role, term: null });
   // With two leaders, the nodes differ because they follow different ones.
@@ -359,7 +374,6 @@ function statusOf(node, picture) {
   if (role && standing !== "differs") return newTag("role", role);
   if (values.length > 1) return newTag("split", t("node.sibling_count", {}, values.length), t("node.siblings"));
   if (standing === "was_deleted") return newTag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
-  if (standing === "aside") return newTag(standing, t("node.aside"), t("node.aside_short"));
   // Nodes with the same sum may each lack a change that a third one has.
   if (standing === "differs" && sendsParts(picture.cluster))
     return newTag(standing, t("node.incomplete"), t("node.incomplete_short"));
@@ -385,6 +399,15 @@ function earlierAnswer({ id, standing }, { operation }) {
   if (!value) return newTag("answered blamed", t("node.answered_nothing"), t("node.had_nothing"));
   const facts = { value: value.version || valuesText([value]) };
   return newTag("answered blamed", t("node.answered", facts), t("node.had", facts));
+}
+
+/** Say why a node hasn't stored a write that it has just got; null: there was none. @param {string} id @param {Picture} picture @returns {Tag | null} */
+function keptTag(id, { kept, cluster }) {
+  const own = kept.find(({ node }) => node === id);
+  if (!own) return null;
+  const hasOrder = !hasSiblings(cluster) && !merges(cluster);
+  const why = hasOrder ? [t("node.beats", rivalNames(own)), t("node.beats_short", rivalNames(own))] : [];
+  return { ...newTag("informed", ...why, t("node.kept"), t("node.kept_short")), color: colorOfAll(own.winners) };
 }
 
 /** Say that a node is behind. @param {NodeCard} node @param {Picture} picture */

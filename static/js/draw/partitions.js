@@ -7,7 +7,8 @@
  * @import { Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
-import { t } from "../lib/words.js";
+import { protocolOf } from "../lib/protocols.js";
+import { hasText, t } from "../lib/words.js";
 import { xy } from "./geometry.js";
 import { label } from "./labels.js";
 import { bandOf } from "./layout.js";
@@ -17,7 +18,7 @@ import { cutsOf, pointsAlong } from "./routes.js";
 const TOOTH = 8;
 
 /** @type {Mark} */
-export function drawPartition({ picture: { sides, areas, coordinators }, layout }) {
+export function drawPartition({ picture: { sides, areas, coordinators, cluster }, layout }) {
   const cuts = cutsOf(layout, sides);
   const swing = Math.min(4, layout.gap / 4 + layout.padding / 2);
   const bottom = layout.isFolded ? bandOf("lane", layout).bottom : layout.bottom;
@@ -29,11 +30,12 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
 
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
   const labels = sides.map((side, i) => {
-    const verdict = verdictOf(side, coordinators);
+    const verdict = verdictOf(side, coordinators, cluster);
     if (!verdict || areas.length || layout.isFolded) return nothing;
     const all = side.nodes.length;
     const facts = { nodes: t(side.up < all ? "side.up" : "side.nodes", { all }, side.up) };
-    const wordings = [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""];
+    const codes = ["", "_short", "_tiny"].map((size) => `side.${verdict}${size}`).filter(hasText);
+    const wordings = [...codes.map((code) => t(code, facts)), ""];
 
     const left = edges[i] + 12;
     const right = edges[i + 1] - 12;
@@ -54,9 +56,9 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
 
 /**
  * Return which of several leaders a side has, or else whether it has enough nodes for a write; null: nothing to say.
- * @param {PartitionSide} side @param {Picture["coordinators"]} coordinators
+ * @param {PartitionSide} side @param {Picture["coordinators"]} coordinators @param {Picture["cluster"]} cluster
  */
-function verdictOf({ nodes, canWrite }, coordinators) {
+function verdictOf({ nodes, canWrite }, coordinators, cluster) {
   const leaders = coordinators?.filter(({ term }) => term) ?? [];
   const leader = leaders.findLast(({ node }) => nodes.includes(node));
   if (leader && leaders.length > 1) {
@@ -64,7 +66,9 @@ function verdictOf({ nodes, canWrite }, coordinators) {
     return leader.term === highestTerm ? "new_leader" : "old_leader";
   }
   if (canWrite === null) return null;
-  return canWrite ? "enough" : "too_few";
+  if (!canWrite) return "too_few";
+  // A client doesn't know about the cut, so it may pick a coordinator that it can't reach.
+  return protocolOf(cluster).has_coordinator ? "enough_via" : "enough";
 }
 
 /** Return a path that zigzags along some points. @param {Point[]} points @param {number} swing to each side */

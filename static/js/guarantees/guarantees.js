@@ -2,7 +2,7 @@
  * The guarantees card below n, w, and r. The engine decides what it says (engine/checks/guarantees.py).
  *
  * @import { App } from "../app.js"
- * @import { BrokenGuaranteeState, CardRow, ClusterState, GuaranteeTable } from "../wire.js"
+ * @import { BrokenGuaranteeState, CardRow, ClusterState, DoubtState, GuaranteeTable } from "../wire.js"
  * @import { CounterexampleDialog } from "./counterexample.js"
  */
 import { html, keyed, nothing } from "lit";
@@ -47,6 +47,8 @@ export class GuaranteesCard {
     this.hasTtl = false;
     /** The rows that the run has broken, up to the moment on screen. @type {Map<string, BrokenGuaranteeState>} */
     this.broken = new Map();
+    /** The rows that don't hold for the data of that moment. @type {Map<string, DoubtState>} */
+    this.doubts = new Map();
     app.classroom?.on(["class"], () => app.redraw());
   }
 
@@ -63,15 +65,17 @@ export class GuaranteesCard {
     else void this.load(cluster);
   }
 
-  /** Show which rows the run has broken. Add what's about compare-and-set or TTLs once the run has had one. */
+  /** Show the rows that are broken or in doubt. Add what's about compare-and-set or TTLs once the run has had one. */
   followRun() {
     const view = this.app.view;
     const operations = view?.scene.operations ?? [];
     const showsWinner = this.showsWinner || operations.some(([, { type }]) => typeOf(type).compares);
     const hasTtl = this.hasTtl || operations.some(([, { ttl_us }]) => ttl_us);
     const broken = new Map(view?.timeline.all("broken_guarantee", view.at_us));
-    if (showsWinner === this.showsWinner && hasTtl === this.hasTtl && haveSameEntries(broken, this.broken)) return;
-    Object.assign(this, { showsWinner, hasTtl, broken });
+    const doubts = new Map(view?.timeline.all("doubt", view.at_us));
+    const hasSameFindings = haveSameEntries(broken, this.broken) && haveSameEntries(doubts, this.doubts);
+    if (showsWinner === this.showsWinner && hasTtl === this.hasTtl && hasSameFindings) return;
+    Object.assign(this, { showsWinner, hasTtl, broken, doubts });
     this.render();
   }
 
@@ -168,20 +172,22 @@ export class GuaranteesCard {
     const search = this.search?.name === name ? this.search : null;
     // A warning already says that it can happen.
     const breach = holds === "no" ? undefined : this.breachOf(name);
-    if (breach?.operation) return this.brokenRow(row, breach);
+    const doubt = holds === "yes" ? this.doubts.get(name) : undefined;
+    // What can happen now matters more than what has happened with other settings.
+    const isOldNews = doubt && breach?.had_other_settings;
+    if (breach?.operation && !isOldNews) return this.brokenRow(row, breach);
+    if (doubt) return doubtedRow(row, doubtText(name, doubt));
     // After a promotion by hand, a row can be broken before any operation shows it.
-    const isInDoubt = holds === "yes" && breach !== undefined;
+    if (holds === "yes" && breach) return doubtedRow(row, t("guarantees.promoted"));
 
-    let footer;
-    if (isInDoubt) footer = html`<span class="soft">${t("guarantees.promoted")}</span>`;
-    else if (holds === "yes") footer = [this.readOneNote(row), this.caveats(row, cluster)];
-    else footer = this.searchButton(row, cluster);
+    const footer =
+      holds === "yes" ? [this.readOneNote(row), this.caveats(row, cluster)] : this.searchButton(row, cluster);
     // The other reasons are fine print, but clocks are easy to overlook.
     let reasonClass = reason === "clocks" ? "soft own-line" : "soft reason";
     if (search?.text) reasonClass = "soft";
     return signedRow(
       name,
-      isInDoubt ? "unproven" : holds,
+      holds,
       Boolean(search?.stop),
       html`<strong id="guarantee-${name}">${t(`guarantees.${holds}.${name}`, { reason }, count)}</strong>
         <span class=${reasonClass}>${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
@@ -258,6 +264,19 @@ export class GuaranteesCard {
 /** @param {Map<string, unknown>} a @param {Map<string, unknown>} b */
 function haveSameEntries(a, b) {
   return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);
+}
+
+/** Say why a row doesn't hold for the data that there is now. @param {string} name @param {DoubtState} doubt */
+function doubtText(name, { cause, key, value, count }) {
+  const what = t(name === "monotonic_reads" ? "guarantees.doubt.read" : "guarantees.doubt.write", { key, value });
+  return t(`guarantees.doubt.${cause}`, { what }, count);
+}
+
+/** Return a row that the settings promise, but that may not hold. @param {CardRow} row @param {string} why */
+function doubtedRow({ guarantee: name, reason, count }, why) {
+  const content = html`<strong id="guarantee-${name}">${t(`guarantees.yes.${name}`, { reason }, count)}</strong>
+    <span class="soft own-line">${why}</span>`;
+  return signedRow(name, "unproven", false, content);
 }
 
 /** @param {string} name @param {keyof typeof SIGNS} sign @param {boolean} isBusy @param {unknown} content */

@@ -63,6 +63,7 @@ import {
   whoIsDown,
 } from "./caption_parts.js";
 import { gossipCaption } from "./gossip_caption.js";
+import { aboutKept, keptCaption } from "./kept.js";
 import { reads, TOMBSTONE, typeOf } from "./operations.js";
 import { isLocal } from "./quorums.js";
 import { valuesText } from "./values.js";
@@ -92,7 +93,7 @@ export function captionOf(picture, { start = "", suggests = false } = {}) {
   if (operation) return operationCaption(picture, operation, suggests);
   if (!line) return startCaption(picture, start);
   if (picture.news) return tombstoneCaption(picture, picture.news);
-  return gossipCaption(picture, line) ?? noteCaption(picture, line.note, suggests);
+  return gossipCaption(picture, line) ?? keptCaption(picture) ?? noteCaption(picture, line.note, suggests);
 }
 
 /**
@@ -151,7 +152,7 @@ const reasonSentence = (code) => withPeriod(capitalized(textOr(`reason.${code}`,
 function operationCaption(picture, operation, suggests) {
   const { state, outcome } = operation;
   const draft = draftOf(picture, operation, suggests);
-  const ranked = rankedSentences(picture, operation, draft);
+  const ranked = [...rankedSentences(picture, operation, draft), aboutKept(picture, operation)].filter(Boolean);
   const earlier = aboutEarlierOperation(picture, state.client);
   const sentences = earlier ? [...ranked.slice(0, 1), earlier] : ranked.slice(0, 2);
   const namesKey = sentences.length > 0 && (picture.hasKeys || state.key !== picture.key);
@@ -342,7 +343,8 @@ function describePending(picture, operation) {
   const facts = factsOf(operation);
   if (state.via && !isHandled(picture, operation)) {
     const code = reads(state.type) ? "caption.asks_via" : "caption.sends_via";
-    return { code, sentences: [aboutDetour(picture, operation) || t("caption.via.detail", facts)] };
+    const cut = aboutCutOffVia(picture, operation);
+    return { code, sentences: [aboutDetour(picture, operation) || t("caption.via.detail", facts), cut] };
   }
   if (operation.isUnavailable) {
     const why = steps?.length ? reasonSentence("commit_unavailable") : t("caption.unavailable.why", facts);
@@ -553,7 +555,16 @@ function describeUnknown(picture, operation) {
   const facts = factsOf(operation);
   const reason = t(operation.state.code === "interrupted" ? "caption.interrupted" : "caption.unknown.detail", facts);
   const copies = aboutNodes("caption.stored", visibleHolders(picture, operation), facts);
-  return { code: "caption.unknown", sentences: [reason, copies] };
+  const cut = operation.state.code !== "interrupted" && aboutCutOffVia(picture, operation);
+  return { code: "caption.unknown", sentences: [joinSentences([cut, reason]), copies] };
+}
+
+/** Say that a cut is between a client and the node that it has asked; "": it isn't. @param {Picture} picture @param {Operation} operation */
+function aboutCutOffVia({ sides }, operation) {
+  const { client, via } = operation.state;
+  const side = sides.find(({ nodes }) => via !== null && nodes.includes(via));
+  const isCutOff = side && sides.some((other) => other !== side && other.clients.includes(client));
+  return isCutOff ? t("caption.via_cut_off", factsOf(operation)) : "";
 }
 
 /** @param {Picture} picture @param {Operation} operation @param {boolean} suggests @returns {Draft} */
@@ -761,18 +772,26 @@ function describeOverlap(picture, write, read) {
   if (counted.length === 1) return plainRead(...sentences);
   if (hidesRule) return plainRead(...sentences);
 
+  // The panel says that such quorums may not overlap.
+  const basis = overlapOf(write, read)?.basis;
+  if (basis === "sloppy" || basis === "too_small") return { code: "caption.overlap.this_time", sentences };
+
   const isDecisive = freshReplies.length < counted.length && freshReplies.every(({ node }) => shared.includes(node));
   return { code: `caption.overlap.${isDecisive ? "because" : "and"}`, sentences };
 }
 
+/** Return what the engine reports about the quorums of a write and a read. @param {Operation} write @param {Operation} read */
+const overlapOf = (write, read) => read.compared.find((compared) => compared.write === write.id)?.overlap;
+
 /** Say whether two quorums had to overlap, or only happened to. @param {Picture} picture @param {Operation} write @param {Operation} read */
 function overlapRule({ nodes }, write, read) {
-  const overlap = read.compared.find((compared) => compared.write === write.id)?.overlap;
+  const overlap = overlapOf(write, read);
   if (!overlap) return "";
   const { basis, n, w, r, places } = overlap;
   if (basis === "local") return t("caption.always_local", { w, r, n, place: places[0] });
   // If all replicas agree, any quorum would have found the value.
   if (basis === "too_small") return nodes.some(lacksNews) ? t("caption.luck") : "";
+  if (basis === "sloppy") return t("caption.sloppy");
   if (basis !== "sizes") return "";
 
   // Only name numbers that the reader can count on the stage.

@@ -71,11 +71,11 @@ export const valueName = (value) =>
 /** @param {Value} value */
 export const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
 
-/** Say which nodes are behind, or have purged their tombstone. @param {Picture} picture */
+/** Say which replicas are behind, or have purged their tombstone, and which other nodes have an old copy. @param {Picture} picture */
 export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
   const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
   const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
-  const replicas = nodes.filter(({ standing }) => standing !== "aside");
+  const replicas = nodes.filter(({ isReplica }) => isReplica);
   const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
   // Counters and sets can have the same value, but different changes.
   const areDifferent = distinctValues.size > 1 || replicas.some(lacksNews);
@@ -86,6 +86,8 @@ export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
   else if (hasSiblings(cluster)) sentence = t(areDifferent ? "caption.differ" : "caption.agree");
   else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");
 
+  const withOldCopy = idsWhere(nodes, ({ standing, values }) => standing === "aside" && values.length);
+  sentence = joinSentences([sentence, aboutNodes("caption.old_copy", withOldCopy)]);
   return hasKeys ? t("caption.for_key", { key, sentence }) : joinSentences([sentence, tie && aboutTie(tie)]);
 }
 

@@ -6,10 +6,11 @@
  * @import { Contents, Picture } from "./picture_types.js"
  * @import { Timeline } from "./timeline.js"
  */
-import { sendsParts, sendsWhole } from "../lib/protocols.js";
+import { merges, sendsParts, sendsWhole } from "../lib/protocols.js";
 import { hasText, readable, t } from "../lib/words.js";
 import { exchangesIn, mayInclude } from "./exchanges.js";
 import { isAhead } from "./gossip.js";
+import { winnersOf } from "./kept.js";
 import { signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { shortName, valuesOf } from "./values.js";
 
@@ -43,6 +44,7 @@ export function contentsOf(timeline, id, message, picture) {
     return { ...words(message, type, facts), about: ballot, verdict: BALLOTS[type] };
   }
   if (code) return { ...words(message, hasText(`carries.${code}`) ? code : "fail"), verdict: "no" };
+  if (message.kept) return keptContents(timeline, message, message.kept, picture);
 
   if (/^(gossip|merkle)_/.test(type)) return gossipContents(timeline, id, message, picture);
 
@@ -61,6 +63,20 @@ export function contentsOf(timeline, id, message, picture) {
 function words({ type, count }, code = type, facts = {}) {
   const text = hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type);
   return { value: null, text };
+}
+
+/**
+ * Describe the acknowledgment of a node that has stored nothing. It still counts, so it has a check mark.
+ * @param {Timeline} timeline @param {MessageState} message @param {NonNullable<MessageState["kept"]>} kept
+ * @param {Pick<Picture, "toValue">} picture @returns {Contents}
+ */
+function keptContents(timeline, message, kept, { toValue }) {
+  const winners = winnersOf(kept, toValue);
+  const isNamed = winners.length === 1 && !merges(timeline.at("cluster", "cluster", message.sent_us));
+  const common = /** @type {const} */ ({ about: isNamed ? winners[0] : null, verdict: "ok" });
+  if (!kept.loser) return { ...words(message, "had_it"), ...common };
+  const version = shortName(winners, [toValue(kept.loser.value, kept.loser.version)]);
+  return { ...words(message, isNamed ? "kept" : "kept_own", { version }), ...common };
 }
 
 /** Return true if a message answers a client without any value. @param {MessageState} message */

@@ -8,7 +8,7 @@
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { isLeading, leaderOf } from "./coordinators.js";
-import { compare, homeOf, writesIn } from "./scene.js";
+import { compare, cutLinks, homeOf, isAside, replicasAt, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
 import { valuesOf } from "./values.js";
@@ -25,6 +25,8 @@ export function nodeCards(shown, toValue, toBallot) {
   const { nodes, hints, records, key, cluster } = shown.scene;
   const leader = leaderOf(shown.scene);
   const standingOf = recordStandings(shown, key);
+  const awaiting = awaitingNodes(shown, standingOf);
+  const fresh = freshInStrip(shown);
 
   return nodes.map((node) => {
     const { id, state, record, replica } = node;
@@ -35,9 +37,12 @@ export function nodeCards(shown, toValue, toBallot) {
       values: record ? storedValues(record, cluster, toValue) : [],
       counter: record?.version.counter ?? 0,
       standing: record ? standingOf(record) : standingWithoutRecord(shown, node),
+      isAwaiting: awaiting.includes(id),
+      isFresh: fresh.includes(id),
       isLeader: isLeading(shown.scene, state),
       isWiped: replica !== false && !records.some((other) => other.node === id) && isStillWiped(shown, id),
       isHome: replica === true,
+      isReplica: replica !== false,
       rack: hasRacks ? Number(state.rack) + 1 : 0,
       lag: leader ? lagBehind(shown, leader, key, record) : 0,
       paxos: toBallot ? acceptorOf(shown, id, toValue, toBallot) : undefined,
@@ -61,13 +66,42 @@ export function recordStandings(shown, key) {
   const standingOf = hasSiblings(shown.scene.cluster)
     ? siblingStandings(shown, key, records)
     : orderedStandings(records);
+  const replicas = replicasAt(shown.timeline, shown.scene.at_us, key);
   return (record) => {
     // The leader's log decides, whatever numbers an earlier leader has used.
     if (record.write === leadersWrite) return "newest";
     if (leader) return lagBehind(shown, leader, key, record) > 0 ? "behind" : "differs";
     const standing = standingOf(record);
+    // Nothing is meant to update a node that isn't a replica.
+    if (standing !== "newest" && isAside(record.node, replicas)) return "aside";
     return standing !== "behind" && wasDeleted(record, shown) ? "was_deleted" : standing;
   };
+}
+
+/**
+ * Return the nodes to which a write is on its way that other nodes already have.
+ * @param {Shown} shown @param {(record: RecordState) => NodeCard["standing"]} standingOf
+ */
+function awaitingNodes({ timeline, scene }, standingOf) {
+  const records = scene.nodes.flatMap(({ record }) => record ?? []);
+  const isCurrent = (/** @type {RecordState} */ record) => ["newest", "differs"].includes(standingOf(record));
+  const currentWrites = new Set(records.filter(isCurrent).flatMap(writesIn));
+  const cut = cutLinks(scene);
+  return timeline.inFlight(scene.at_us).flatMap(([, { type, role, fate, operation, value, source, target }]) => {
+    const hasWrite = role === "request" && type !== "client_request" && value !== null;
+    if (!hasWrite || !operation || !currentWrites.has(operation)) return [];
+    const own = records.find(({ node }) => node === target);
+    const canArrive = fate === "in_flight" && !cut.has(`${source}>${target}`);
+    return canArrive && !(own && writesIn(own).includes(operation)) ? target : [];
+  });
+}
+
+/** Return the nodes whose lanes in the strip say that their copy of the key is fresh. @param {Shown} shown */
+function freshInStrip({ timeline, scene: { strip, key, at_us } }) {
+  if (strip?.key !== key || !strip.finds_stale) return [];
+  const pieces = timeline.all("lane", at_us).map(([, piece]) => piece);
+  const latest = new Map(pieces.sort((a, b) => a.from_us - b.from_us).map(({ node, copy }) => [node, copy]));
+  return [...latest.keys()].filter((node) => latest.get(node) === "fresh");
 }
 
 /** @param {RecordState[]} records @returns {(record: RecordState) => NodeCard["standing"]} */

@@ -19,6 +19,7 @@ import { clientName } from "../lib/words.js";
 import { ballotsIn, coordinatorsOf, runsPaxos, waitingTrails } from "./coordinators.js";
 import { focusAt, operationIn } from "./focus.js";
 import { gossipAt, NO_GOSSIP } from "./gossip.js";
+import { keptAt } from "./kept.js";
 import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
@@ -113,6 +114,7 @@ function describeMoment(shown) {
     news: newsOf(timeline, scene),
     operation,
     staleReply,
+    kept: keptAt(shown, { operation, line: focus.line }, toValue),
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),
     trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),

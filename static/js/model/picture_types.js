@@ -54,6 +54,7 @@
  * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
  * @property {{ node: string, cause: string, relation: string, write: Operation } | null} staleReply if a node is just
  *   giving the selected read an answer without this write: why it lacks it, and what the read will do with the write
+ * @property {KeptView[]} kept the nodes that have just got a write, and kept their own record instead
  * @property {boolean} isRushing whether it's a still of a run that plays too fast for messages
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
@@ -69,11 +70,15 @@
  * @property {Value[]} values several are siblings
  * @property {number} counter of its version; 0: it has none
  * @property {"newest" | "behind" | "differs" | "empty" | "aside" | "purged" | "was_deleted"} standing differs: another
- *   node has a value that may be newer, older, or concurrent; empty: no node has a value; aside: not a replica; purged:
- *   its tombstone is gone; was_deleted: nothing is newer, but a tombstone had replaced its value on some node
+ *   node has a value that may be newer, older, or concurrent; empty: no node has a value; aside: not a replica, with
+ *   no value or an old one; purged: its tombstone is gone; was_deleted: nothing is newer, but a tombstone had replaced its
+ *   value on some node
+ * @property {boolean} isAwaiting whether a write that it lacks is on its way to it
+ * @property {boolean} isFresh whether the strip says that it has the last OK write, even if it lacks one that isn't OK
  * @property {boolean} isLeader whether it believes that it leads. If it's down, only until another node has taken over
  * @property {boolean} isWiped whether it has lost its disk, and stored no value since
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
+ * @property {boolean} isReplica whether it's a replica of the key, or is becoming one
  * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {number} lag how many writes of the key it's behind the leader; 0: it isn't, or there's no leader
  * @property {{ promised: Value | null, accepted: Value | null, value: Value | null }} [paxos] its ballots, and the value
@@ -88,6 +93,9 @@
  * @property {VectorRow[]} rows
  * @property {Vector} merged it has the highest number of each column
  * @property {"open" | "concurrent" | "merged" | "replaced"} verdict open: the learner has to find it
+ *
+ * @typedef {{ node: string, winners: Value[], loser: Value, operations: (string | null)[] }} KeptView operations: the
+ *   one that brought the loser, and those that wrote the winners
  *
  * @typedef {object} ClientCard
  * @property {string} id

@@ -3,7 +3,7 @@
  *
  * @import { ClientState, ClusterState, ConsoleState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
  * @import { OperationState, PhaseState, RecordState, StripState, TrafficState, VerdictState } from "../wire.js"
- * @import { Version } from "../wire.js"
+ * @import { ReplicasState, Version } from "../wire.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
@@ -14,7 +14,7 @@
  * @property {RecordState | null} record what it stores for the selected key
  * @property {number} behind how many newer versions of the key exist on other nodes; 0: it's up to date
  * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, it's becoming one, or
- *   the key is unused
+ *   the engine hasn't said yet
  * @property {number} hints how many hints it stores for other nodes
  *
  * @typedef {object} SceneClient
@@ -41,6 +41,10 @@
  * @property {ConsoleState | null} session the console's; null: the run has none
  * @property {Map<string, number>} copies how many nodes store the record of each write
  *
+ * @typedef {Pick<ReplicasState, "nodes" | "pending">} Replicas
+ * @typedef {{ key: string, cluster: ClusterState, replicas: Replicas, isMoving: boolean }} UnusedKey the engine's answer about a key
+ *   that has had no operation, so that no frame has its replicas
+ *
  * @typedef {object} Between two nodes or clients, and both directions of their link
  * @property {LinkState | null} there null: no faults
  * @property {LinkState | null} back
@@ -55,9 +59,10 @@ const FIRST_KEY = "x";
 
 /**
  * Return the scene without the messages in flight, which move all the time. Return null before the first frame.
- * @param {Timeline} timeline @param {number} at_us @param {string} chosenKey @returns {Scene | null}
+ * @param {Timeline} timeline @param {number} at_us @param {string} chosenKey
+ * @param {UnusedKey | null} [unused] @returns {Scene | null}
  */
-export function sceneAt(timeline, at_us, chosenKey) {
+export function sceneAt(timeline, at_us, chosenKey, unused = null) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   if (!cluster) return null;
   const records = timeline.all("record", at_us).map(([, record]) => record);
@@ -72,7 +77,9 @@ export function sceneAt(timeline, at_us, chosenKey) {
   const usedKey = session ? operations[0]?.[1].key : records[0]?.key;
   const key = (isUnused && usedKey) || chosenKey;
 
-  const nodes = nodesAt(timeline, at_us, key, cluster, records, hints);
+  const isLookedUp = unused?.key === key && unused.cluster === cluster;
+  const replicas = replicasAt(timeline, at_us, key) ?? (isLookedUp ? unused.replicas : null);
+  const nodes = nodesAt(timeline, at_us, key, replicas, records, hints);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
   const clients = timeline
     .all("client", at_us)
@@ -162,19 +169,27 @@ export function stillBefore(timeline, at_us) {
 }
 
 /**
- * @param {Timeline} timeline @param {number} at_us @param {string} key @param {ClusterState} cluster
+ * Return the replicas of a key; null: all nodes are, or the key is unused.
+ * @param {Timeline} timeline @param {number} at_us @param {string} key
+ */
+export function replicasAt(timeline, at_us, key) {
+  return uses(timeline.at("cluster", "cluster", at_us), "n") ? timeline.at("replicas", key, at_us) : null;
+}
+
+/** Return true if a node isn't a replica, and isn't becoming one. @param {string} node @param {Replicas | null} replicas */
+export const isAside = (node, replicas) =>
+  replicas !== null && !replicas.nodes.includes(node) && !replicas.pending.includes(node);
+
+/**
+ * @param {Timeline} timeline @param {number} at_us @param {string} key @param {Replicas | null} replicas
  * @param {RecordState[]} records @param {HintState[]} hints
  * @returns {SceneNode[]}
  */
-function nodesAt(timeline, at_us, key, cluster, records, hints) {
+function nodesAt(timeline, at_us, key, replicas, records, hints) {
   const keyRecords = records.filter((record) => record.key === key);
   const versions = distinctNewestFirst(keyRecords.map((record) => record.version));
-  const replicas = timeline.at("replicas", key, at_us);
   const nodes = timeline.all("node", at_us);
-  const marksReplicas =
-    replicas &&
-    uses(cluster, "n") &&
-    nodes.some(([id]) => !replicas.nodes.includes(id) && !replicas.pending.includes(id));
+  const marksReplicas = replicas && nodes.some(([id]) => isAside(id, replicas));
   return nodes
     .sort(([, a], [, b]) => a.place - b.place)
     .map(([id, state], position) => {

@@ -322,6 +322,11 @@ function holdsNow(node, text) {
   const isSibling = (value) => value.includes(" by ") && node.text.includes(` ${value} `);
   return text.split(" and ").every((value) => isSibling(value) || values.some((held) => isValue(value, held)));
 }
+const keep = ({ nodes }, seen) =>
+  seen.among(
+    nodes,
+    seen.ids(({ values }) => values.length),
+  );
 const up = ({ count }, seen) => seen.ids(isRunning).length === Number(count);
 const has =
   (wanted) =>
@@ -382,6 +387,8 @@ const CLAIMS = {
   "caption.down": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.refused": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.behind": ({ nodes }, seen) => (nodes ? seen.are(nodes, seen.ids(isBehind)) : !seen.ids(isBehind).length),
+  "caption.old_copy": ({ nodes }, seen) =>
+    seen.fit(nodes, ({ standing, values }) => standing === "aside" && values.length),
   "caption.earlier.pending": earlier("in progress"),
   "caption.earlier.ok": earlier("OK"),
   "caption.earlier.stale": earlier("stale"),
@@ -476,9 +483,19 @@ const CLAIMS = {
   "caption.ok": ({ value }, seen) => seen.is("ok", "OK") && (!value || seen.shows(value)),
   "caption.enough": ({ nodes, needed }, seen) => seen.counted(nodes) && seen.counted(`${needed} nodes`),
   "caption.acknowledged": counted,
+  "caption.kept.ordered": keep,
+  "caption.kept.vectors": keep,
+  "caption.kept.merged": keep,
+  "caption.keeps": (facts, seen) =>
+    keep(facts, seen) && (facts.nodes.match(/n\d+/g) ?? []).every((id) => holdsNow(seen.node(id), facts.value)),
+  "caption.keeps_own": keep,
+  // tests/fuzz/truth.py compares these with the disks.
+  "caption.keeps.why.ordered": ({ version, older }) => version !== older,
+  "caption.keeps.why.vectors": (_, seen) => seen.nodes.some(({ values }) => values.length),
   "caption.hints": ({ nodes }, seen) => seen.fit(nodes, (node) => hasHint(node, seen.card.values[0])),
   "caption.unknown": (_, seen) => seen.is("unknown", "UNKNOWN"),
   "caption.unknown.detail": ({ via }, seen) => seen.via === via,
+  "caption.via_cut_off": ({ via }, seen) => seen.via === via && seen.cuts > 0,
   "caption.stored": (facts, seen) => seen.stores(facts),
   "caption.fails": (_, seen) => seen.is("fail", "FAIL"),
   "caption.fails.cut": (_, seen) => seen.is("fail", "FAIL") && seen.cuts > 0,
@@ -501,6 +518,7 @@ const CLAIMS = {
   "caption.siblings.detail": (_, seen) => seen.card.values.length > 1,
   "caption.overlap.because": overlaps,
   "caption.overlap.and": overlaps,
+  "caption.overlap.this_time": overlaps,
   "caption.shared": ({ nodes }, seen) =>
     seen.are(
       nodes,
