@@ -1,11 +1,11 @@
-"""The settings of a cluster, each declared once. Commands, checks, and the dialog are made from the declarations.
+"""The settings of a cluster, each declared once. Commands, checks, and the panel are made from the declarations.
 
 All protocols share one set, so that a comparison or a link can switch the strategy and keep the rest. Each protocol
 lists the ``Settings`` that it uses, and can add its own ``Setting`` (docs/guides/engine-protocol.md).
 """
 
 from collections.abc import Mapping
-from typing import Annotated, Any, Literal, TypeAlias, get_args
+from typing import Annotated, Any, Literal, TypeAlias, cast, get_args
 
 from msgspec import Meta, Struct, structs
 
@@ -26,21 +26,35 @@ NEAR_ROUND_TRIP_US = 3 * MS
 # A transaction takes four rounds, and three more if the commit of the one before is still on its way.
 ROUNDS_MAX = 7
 
-Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "deletes", "gossip", "network", "expert"]
-"""The sections of the dialog, in order. The quorums have sliders of their own."""
+Group: TypeAlias = Literal["quorums", "requests", "repair", "conflicts", "network"]
+"""The groups of the sandbox's panel, in order. The settings in quorums have their own controls, above the others."""
+
+# Protocols that were written for 3.1 may name these groups.
+_FORMER_GROUPS: dict[str, Group] = {
+    "replication": "requests",
+    "operations": "requests",
+    "expert": "requests",
+    "gossip": "repair",
+    "deletes": "conflicts",
+}
 
 
-def setting(group: Group, description: str, *, is_fixed: bool = False, needs: str = "", **limits: Any) -> Meta:
+def setting(
+    group: Group, description: str, *, is_fixed: bool = False, needs: str = "", in_panel: bool = True, **limits: Any
+) -> Meta:
     """Describe a setting.
 
     Args:
-        group: Its section in the dialog.
-        description: Its meaning, for the reference. The dialog's texts are ``setting.<name>`` in the catalog.
+        group: Its group in the panel.
+        description: Its meaning, for the reference. The panel's texts are ``setting.<name>`` in the catalog.
         is_fixed: Whether it decides how data is stored, so that it can't change after the first operation.
-        needs: Another setting. The dialog shows this one only while that one is on.
+        needs: Another setting. The panel shows this one only while that one is on.
+        in_panel: False if no lesson, starting point, or guide uses it. The panel then shows it only in a run that
+            has set it.
         limits: Its range, as for ``msgspec.Meta``.
     """
-    return Meta(description=description, extra={"group": group, "is_fixed": is_fixed, "needs": needs}, **limits)
+    extra = {"group": group, "is_fixed": is_fixed, "needs": needs, "in_panel": in_panel}
+    return Meta(description=description, extra=extra, **limits)
 
 
 Count: TypeAlias = Annotated[int, Meta(ge=1, le=NODES_MAX)]
@@ -60,7 +74,7 @@ class Settings(Struct, frozen=True, kw_only=True):
     """
 
     strategy: Annotated[
-        str, setting("replication", "The protocol, such as client, coordinator, or leader.", max_length=32)
+        str, setting("quorums", "The protocol, such as client, coordinator, or leader.", max_length=32)
     ] = "client"
     n: Annotated[Count, setting("quorums", "The number of replicas of each key.")]
     w: Annotated[Count, setting("quorums", "The number of acknowledgments that a write needs.")]
@@ -77,23 +91,29 @@ class Settings(Struct, frozen=True, kw_only=True):
     write_level: Annotated[WriteLevel, setting("quorums", "The consistency level of writes. It decides w.")] = "QUORUM"
     read_level: Annotated[ReadLevel, setting("quorums", "The consistency level of reads. It decides r.")] = "QUORUM"
     serial_level: Annotated[
-        SerialLevel, setting("operations", "Which majority decides a compare-and-set: of all or of local replicas.")
+        SerialLevel,
+        setting("requests", "Which majority decides a compare-and-set: of all or of local replicas.", in_panel=False),
     ] = "SERIAL"
     write_to: Annotated[
-        Literal["all", "exact"], setting("expert", "Send a write to all n replicas, or to exactly w random ones.")
+        Literal["all", "exact"], setting("requests", "Send a write to all n replicas, or to exactly w random ones.")
     ] = "all"
     read_from: Annotated[
         Literal["all", "exact", "one"],
-        setting("expert", "Send a read to all n replicas, to exactly r random ones, or to one random replica."),
+        setting("requests", "Send a read to all n replicas, to exactly r random ones, or to one random replica."),
     ] = "all"
-    follower_reads: Annotated[bool, setting("operations", "Any node can answer a read, not just the leader.")] = False
+    follower_reads: Annotated[
+        bool, setting("requests", "Any node can answer a read, not just the leader.", in_panel=False)
+    ] = False
     confirmed_reads: Annotated[
-        bool, setting("operations", "Before the leader answers a read, a majority confirms that it still leads.")
+        bool,
+        setting(
+            "requests", "Before the leader answers a read, a majority confirms that it still leads.", in_panel=False
+        ),
     ] = False
     session: Annotated[
         Literal["none", "sticky", "version"],
         setting(
-            "operations",
+            "requests",
             "What each client does so that its reads don't go back. sticky: they all ask the same replica, until it"
             " doesn't answer. version: it accepts nothing older than it has written or read, and asks other replicas.",
         ),
@@ -101,7 +121,7 @@ class Settings(Struct, frozen=True, kw_only=True):
     versions: Annotated[
         Literal["counter", "ask", "clock", "vector"],
         setting(
-            "replication",
+            "conflicts",
             "How versions are chosen. ask: the writer first asks r replicas for the latest version. counter: all"
             " writers share one counter, as if their clocks agreed perfectly. clock: wall-clock time, last write wins."
             " vector: version vectors, with siblings.",
@@ -110,12 +130,12 @@ class Settings(Struct, frozen=True, kw_only=True):
     ] = "ask"
     timestamps: Annotated[
         Literal["coordinator", "client"],
-        setting("expert", "The clock that gives a write its timestamp, if versions come from clocks."),
+        setting("conflicts", "The clock that gives a write its timestamp, if versions come from clocks."),
     ] = "coordinator"
     ties: Annotated[
         Literal["writer", "cassandra"],
         setting(
-            "expert",
+            "conflicts",
             "What wins if two timestamps are equal. writer: the writer with the higher name. cassandra: a delete, then"
             " the value that expires last, then the greater value.",
             is_fixed=True,
@@ -123,12 +143,12 @@ class Settings(Struct, frozen=True, kw_only=True):
     ] = "writer"
     datatype: Annotated[
         Datatype,
-        setting("replication", "What every key holds: a plain value (register), a counter, or a set.", is_fixed=True),
+        setting("conflicts", "What every key holds: a plain value (register), a counter, or a set.", is_fixed=True),
     ] = "register"
     merge: Annotated[
         Merge,
         setting(
-            "replication",
+            "conflicts",
             "How a counter or a set merges. It decides versions. crdt: a sum for each writer, or an observed-remove"
             " set. timestamps: as in Cassandra, the last write wins for each item of a set, and a counter is a CRDT."
             " With the others, a client changes the value that it knows, and writes all of it. siblings: a read returns"
@@ -144,8 +164,8 @@ class Settings(Struct, frozen=True, kw_only=True):
             " blocking: it answers only when enough replicas have its value, so the next read cannot miss it.",
         ),
     ] = "off"
-    sloppy: Annotated[bool, setting("repair", "Fallback nodes fill in for replicas that don't answer.")] = False
-    suspect_after_us: Annotated[Timeout, setting("repair", "The wait before a fallback.", needs="sloppy")] = 50 * MS
+    sloppy: Annotated[bool, setting("requests", "Fallback nodes fill in for replicas that don't answer.")] = False
+    suspect_after_us: Annotated[Timeout, setting("requests", "The wait before a fallback.", needs="sloppy")] = 50 * MS
     handoff_every_us: Annotated[Timeout, setting("repair", "How often hints are sent.", needs="sloppy")] = 100 * MS
     hint_window_us: Annotated[
         Span, setting("repair", "How long a replica gets hints, from its outage or its oldest hint. 0: no hints.")
@@ -156,29 +176,35 @@ class Settings(Struct, frozen=True, kw_only=True):
     tombstone_gc: Annotated[
         Literal["never", "timeout", "repair"],
         setting(
-            "deletes",
+            "conflicts",
             "When a tombstone may be purged. timeout: after the grace period. repair: after a repair that reached all"
             " replicas, and began at least an hour after the grace period.",
         ),
     ] = "never"
     gc_grace_us: Annotated[
-        Span, setting("deletes", "The grace period of tombstones. Hints expire with it.", needs="tombstone_gc")
+        Span,
+        setting(
+            "conflicts", "The grace period of tombstones. Hints expire with it.", needs="tombstone_gc", in_panel=False
+        ),
     ] = 10 * DAY
     auto_compaction: Annotated[
-        bool, setting("deletes", "Nodes purge as soon as they may, and not only by hand.", needs="tombstone_gc")
+        bool,
+        setting(
+            "conflicts", "Nodes purge as soon as they may, and not only by hand.", needs="tombstone_gc", in_panel=False
+        ),
     ] = True
-    gossip_every_us: Annotated[Period, setting("gossip", "How often each node gossips. 0: only by hand.")] = 0
-    catch_up_on_restart: Annotated[bool, setting("gossip", "A node that restarts pulls from all others.")] = False
-    gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("expert", "Which way records move.")] = "pull"
-    gossip_fanout: Annotated[Count, setting("expert", "The number of peers in each round.")] = 1
+    gossip_every_us: Annotated[Period, setting("repair", "How often each node gossips. 0: only by hand.")] = 0
+    catch_up_on_restart: Annotated[bool, setting("repair", "A node that restarts pulls from all others.")] = False
+    gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("repair", "Which way records move.")] = "pull"
+    gossip_fanout: Annotated[Count, setting("repair", "The number of peers in each round.")] = 1
     gossip_digest: Annotated[
-        GossipDigestKind, setting("expert", "What nodes compare: the versions of all keys, or Merkle trees.")
+        GossipDigestKind, setting("repair", "What nodes compare: the versions of all keys, or Merkle trees.")
     ] = "versions"
     failover_us: Annotated[Period, setting("network", "The election timeout. 0: failover is by hand.")] = 0
-    timeout_us: Annotated[Timeout, setting("operations", "How long an operation waits.")] = 200 * MS
-    retries: Annotated[int, setting("operations", "How many times a request is sent again.", ge=0, le=10)] = 0
+    timeout_us: Annotated[Timeout, setting("requests", "How long an operation waits.")] = 200 * MS
+    retries: Annotated[int, setting("requests", "How many times a request is sent again.", ge=0, le=10)] = 0
     speculate_after_us: Annotated[
-        Period, setting("operations", "How long a read waits before it asks one more replica. 0: it never does.")
+        Period, setting("requests", "How long a read waits before it asks one more replica. 0: it never does.")
     ] = 0
     detect_after_us: Annotated[
         Period, setting("network", "How long a node must be unreachable before the others know that it's down.")
@@ -197,8 +223,8 @@ class Settings(Struct, frozen=True, kw_only=True):
             le=DISTANCE_MAX_US,
         ),
     ] = 0
-    latency: Annotated[str, setting("expert", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
-    vnodes: Annotated[int, setting("expert", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16
+    latency: Annotated[str, setting("network", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
+    vnodes: Annotated[int, setting("requests", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16
 
     @property
     def quorums(self) -> tuple[int, int, int]:
@@ -238,7 +264,7 @@ class Setting(Struct, frozen=True):
         min: The smallest number.
         max: The largest number.
         choices: The values of a str, each up to 32 characters.
-        group: Its section on the page: replication, operations, repair, deletes, gossip, network, or expert.
+        group: Its group in the panel: requests, repair, conflicts, or network.
         is_fixed: Whether it can only be set before the first operation.
 
     Raises:
@@ -252,12 +278,12 @@ class Setting(Struct, frozen=True):
     min: int = 0
     max: int = 100
     choices: tuple[str, ...] = ()
-    group: Group = "replication"
+    group: str = "requests"
     is_fixed: bool = False
 
     def __post_init__(self) -> None:
         groups = [group for group in get_args(Group) if group != "quorums"]
-        if self.group not in groups:
+        if self.group not in [*groups, *_FORMER_GROUPS]:
             raise ValueError(f"the group of {self.name} must be one of {', '.join(groups)}")
         if isinstance(self.default, str) and not self.choices:
             raise ValueError(f"the default of {self.name} is a str, so it needs choices")
@@ -274,7 +300,8 @@ class Setting(Struct, frozen=True):
             kind = Literal[tuple(self.choices)]  # type: ignore[invalid-literal]
         elif isinstance(self.default, bool):
             kind = bool
-        return Annotated[kind, setting(self.group, self.help, is_fixed=self.is_fixed)]
+        group = _FORMER_GROUPS.get(self.group) or cast(Group, self.group)
+        return Annotated[kind, setting(group, self.help, is_fixed=self.is_fixed)]
 
     def check(self, value: object) -> None:
         """Raise Refused("invalid") unless this is one of its values."""

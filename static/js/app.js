@@ -20,8 +20,8 @@
  * @property {number | null} seed
  * @property {string | null} run
  * @property {{ name: string, title: string, claim: string, text: string, ends_us: number, is_start: boolean, relies_on: Record<string, unknown>, view: string | null }[]} scenarios
- * @property {{ name: string, group: string, is_fixed: boolean, needs: string, choices?: string[], min?: number,
- *   max?: number, switch?: boolean }[]} settings as they're declared (engine/model/settings.py)
+ * @property {{ name: string, group: string, is_fixed: boolean, needs: string, in_panel: boolean, defaults: unknown[],
+ *   choices?: string[], min?: number, max?: number, switch?: boolean }[]} settings as they're declared (engine/model/settings.py)
  * @property {{ min: number, max: number, default: number }} speed
  * @property {import("./wire.js").Frame} [first_frame] what a new room would begin with
  * @property {LessonPlan} [lesson]

@@ -19,7 +19,7 @@ import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
 import { CONSOLE, onFirstView, STRIPS } from "./rooms/on_demand.js";
 import { Presentation } from "./rooms/presentation.js";
-import { DistanceSlider } from "./rooms/settings/distance.js";
+import { DistanceNote } from "./rooms/settings/distance.js";
 import { NodeCount } from "./rooms/settings/node_count.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
@@ -53,6 +53,12 @@ const ON_DEMAND = [
     isNeeded: ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
     load: async () => (await import("./rooms/settings/levels.js")).LevelControls,
   },
+  {
+    // Until a new sandbox has its room, no setting can differ from its default.
+    isNeeded: (_, app) => app.introduced?.has("settings") ?? (app.joined !== null || isOpen("more-rows")),
+    load: async () => (await import("./rooms/settings/more_settings.js")).MoreSettings,
+    styles: "settings",
+  },
   { isNeeded: ({ scene }) => purges(scene.cluster), load: async () => (await import("./rooms/upkeep.js")).Upkeep },
   {
     isNeeded: () => isOpen("measure"),
@@ -73,9 +79,6 @@ export function parts(app) {
   onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
   onFirst(byId("choose", HTMLElement), "click", () =>
     import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))),
-  );
-  onFirst(byId("more-settings", HTMLElement), "toggle", () =>
-    import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))),
   );
   onFirst(byId("open-tables", HTMLElement), "click", () =>
     import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
@@ -104,7 +107,7 @@ export function parts(app) {
     clients,
     new SettingsControls(app),
     new NodeCount(app),
-    new DistanceSlider(app),
+    new DistanceNote(app),
     ...(document.getElementById("strategy") ? [new StrategySwitch(app)] : []),
     new ActiveFaults(app),
     ...ON_DEMAND.map((part) => onFirstView(app, part)),

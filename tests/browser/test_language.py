@@ -55,7 +55,7 @@ def unfold(page: Page) -> None:
     page.evaluate(
         "() => document.querySelectorAll('.panel details, dialog details').forEach((details) => (details.open = true))"
     )
-    expect(page.locator("#settings-list p").first).not_to_be_empty()
+    expect(page.locator(".setting-help p").first).not_to_be_empty()
 
 
 def menu_of(kind: str, name: str) -> Act:

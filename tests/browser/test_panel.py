@@ -4,12 +4,22 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, PHONE, Open, drawn, in_scheme, reveal
+from tests.support.browser.pages import DESKTOP, PHONE, Open, drawn, in_scheme, reveal, reveal_setting
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
 SMALL = {"width": 320, "height": 640}
+GROUPS = ("settings-requests", "settings-repair", "settings-conflicts", "settings-network")
+
+# The controls in the window, even the disabled ones. The site's menu, the nodes' labels on the clients' cards, and the
+# strip's marks don't count.
+FIRST_SCREEN = """() => [...document.querySelectorAll("button, summary, select, textarea, input, a[href]")]
+  .filter((control) => !control.closest(".places, .brand, .skip, #search-open, .strip"))
+  .filter((control) => control.checkVisibility({ visibilityProperty: true }))
+  .filter((control) => control.getBoundingClientRect().top < innerHeight)
+  .map((control) => control.id || control.ariaLabel || control.value || control.textContent.trim())"""
+CONTROLS_IN_3_1 = 39
 
 
 def until(page: Page, condition: str) -> None:
@@ -45,6 +55,32 @@ def test_the_panel_is_usable_with_many_clients_and_nodes(server: Server, open_pa
     page.keyboard.press("Enter")
     until(page, "scene.operations[0]?.[1].client === 'Z'")
     check_accessible(page, "#panel")
+
+
+# Settings
+
+
+def test_the_first_screen_has_no_more_controls_than_it_had_in_3_1(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+    expect(page.locator(".guarantee-rows")).to_be_visible()
+    expect(page.locator("#more-rows > summary")).to_be_in_viewport(ratio=1)
+    controls = page.evaluate(FIRST_SCREEN)
+    assert len(controls) <= CONTROLS_IN_3_1, controls
+
+
+@pytest.mark.parametrize("start", ["dynamo", "cassandra"])
+def test_each_group_is_two_clicks_away_and_fits_a_laptop(server: Server, open_page: Open, start: str) -> None:
+    page = open_page(f"{server.address}scenario/{start}")
+    # These bring more fields.
+    page.evaluate("quorumscope.actions.configure({ gossip_every_us: 60e6, tombstone_gc: 'timeout', gc_grace_us: 1e9 })")
+    page.click("#more-rows > summary")
+    for group in GROUPS:
+        expect(page.locator(f"#{group} > summary")).to_be_in_viewport(ratio=1)
+    for group in GROUPS:
+        page.click(f"#{group} > summary")
+        expect(page.locator(f"#{group} [data-explained]")).to_be_visible()
+        expect(page.locator(f"#{group}")).to_be_in_viewport(ratio=1)
+        expect(page.locator("#more-rows > [open]")).to_have_count(1)
 
 
 # Around the stage
@@ -122,11 +158,12 @@ def test_the_panel_and_its_dialogs_are_accessible(
     page.locator("#theme").select_option(theme)
     check("header")
     page.keyboard.press("Escape")
-    for card in ("how", "measure", "more-settings"):
+    for card in ("how", "measure", "faults", "settings-repair"):
         open_card(page, card)
+        check(f"#{card}")
     page.locator("#about summary").click()
     page.locator("#set-w").fill("1")
-    reveal(page, "#setting-latency").select_option("WAN")
+    reveal_setting(page, "latency").select_option("WAN")
     expect(page.get_by_role("button", name="Back to: ")).to_be_visible()
     check("#panel")
     page.click("#scenario")
@@ -152,7 +189,7 @@ def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> Non
         assert min(box["width"], box["height"]) >= 36
     # Labels that a narrow header hides are still there for screen readers.
     expect(page.get_by_role("button", name="Share")).to_be_visible()
-    for card in ("how", "measure", "more-settings"):
+    for card in ("how", "measure", "faults", *GROUPS):
         open_card(page, card)
-    expect(reveal(page, "#setting-latency")).to_be_visible()
-    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+        drawn(page)
+        assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

@@ -78,7 +78,7 @@ def test_going_back_to_live_ends_an_explanation_from_the_stage(server: Server, o
     # This is what a card's “Why?” does. That button is only there for a moment.
     page.evaluate("operation => quorumscope.revisit(operation, false)", stale)
     expect(page.locator(".headline")).to_contain_text("Ben’s read")
-    where(page).click()
+    page.click("#back-to-live")
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
@@ -179,7 +179,7 @@ def test_a_laptop_keeps_its_controls_and_requests_by_hand(server: Server, open_p
         return found
 
     before = controls()
-    assert all("catch-up" in ids for ids in before)
+    assert all("restart-all" in ids for ids in before)
     page.click("#let-it-run")
     run_for(page, beats=1)
     assert controls() == [ids - {"scrub"} | {"fast-forward"} for ids in before]

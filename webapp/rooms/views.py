@@ -9,6 +9,7 @@ import msgspec
 from flask import redirect, request, url_for
 from msgspec import Meta, Struct
 from msgspec import inspect as shapes
+from msgspec.structs import replace
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SCENARIOS
@@ -16,7 +17,7 @@ from engine.cluster import PROTOCOLS, declared_settings, first_settings
 from engine.kernel.latency import PROFILES
 from engine.model.commands import AddNode, Configure, RemoveNode
 from engine.model.scenario import Scenario
-from engine.model.settings import named
+from engine.model.settings import SETTINGS, named
 from engine.scenarios.starts import STARTS, in_sandbox
 from engine.simulation import SEED_MAX
 from webapp.rooms.broadcast import Broadcaster
@@ -183,12 +184,18 @@ def _lasting_settings(scenario: Scenario) -> dict[str, Any]:
 
 
 def settings() -> list[dict[str, Any]]:
-    """Return all cluster settings as they're declared, with ``choices``, ``min`` and ``max``, or ``switch``."""
+    """Return all cluster settings as they're declared, with ``choices``, ``min`` and ``max``, or ``switch``.
+
+    The built-in ones also have ``defaults``: their value in the engine, and in a new sandbox.
+    """
+    first = STARTS[0].scenario
+    clusters = [first_settings(replace(first, settings=Configure())), first_settings(in_sandbox(first))]
     descriptions = []
     for name, declaration in declared_settings().items():
         # A declaration is ``Annotated[type, ..., Meta]``.
         meta = get_args(declaration)[-1]
-        descriptions.append({"name": name} | meta.extra | _range(name, declaration))
+        defaults = [getattr(cluster, name) for cluster in clusters if name in SETTINGS]
+        descriptions.append({"name": name, "defaults": defaults} | meta.extra | _range(name, declaration))
     return descriptions
 
 

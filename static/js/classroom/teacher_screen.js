@@ -64,7 +64,9 @@ export class TeacherScreen {
     classroom.on(["access_ended"], () => this.leave());
     onClick("projector", () => this.openProjector());
     onClick("all-settings", () => {
-      byId("all-settings").ariaExpanded = String(document.body.toggleAttribute("data-settings"));
+      const isShown = document.body.toggleAttribute("data-settings");
+      byId("all-settings").ariaExpanded = String(isShown);
+      byId("more-rows").toggleAttribute("open", isShown);
       app.redraw();
     });
     byId("quorum").parentElement?.prepend(byId("all-settings"));

@@ -1,5 +1,5 @@
 /**
- * The most important settings: n, w, and r with their guarantees, and gossip.
+ * The most important settings: n, w, and r with their guarantees, and the button for a round of gossip.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { ClusterState } from "../wire.js"
@@ -11,8 +11,6 @@ import { leads, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { RequestedSettings } from "../rooms/settings/requested.js";
 
-/** The interval of automatic gossip. It's long enough to follow at normal speed. */
-const GOSSIP_EVERY_US = 20_000;
 const NAMES = /** @type {const} */ (["n", "w", "r"]);
 
 /** @implements {Part} */
@@ -25,9 +23,6 @@ export class SettingsControls {
     this.r = byId("set-r", HTMLInputElement);
     this.fixedR = byId("fixed-r", HTMLElement);
     this.reset = byId("quorum-was", HTMLButtonElement);
-    this.gossipRun = byId("gossip-run", HTMLInputElement);
-    this.catchUp = byId("catch-up", HTMLButtonElement);
-    this.gossip_every_us = GOSSIP_EVERY_US;
     /** The run's first values. @type {Quorum} */
     this.first = { n: 0, w: 0, r: 0 };
     /** @type {ClusterState | null} */
@@ -55,14 +50,6 @@ export class SettingsControls {
       if (canAsk) void actions.gossip();
       else toast(t("gossip.no_one"));
     });
-    this.catchUp.addEventListener("click", () => {
-      const isOn = this.catchUp.getAttribute("aria-checked") === "true";
-      void this.requested.send({ catch_up_on_restart: !isOn });
-    });
-    this.gossipRun.addEventListener(
-      "change",
-      () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }),
-    );
   }
 
   /** The first draw can't wait for its turn: until then, moving one slider would send wrong values for the others. */
@@ -111,21 +98,7 @@ export class SettingsControls {
     const isUnchanged = first.n === n && first.w === w && first.r === r;
     this.reset.hidden = !hasAllSliders || isUnchanged;
     setText(this.reset, t("quorum.was", this.first));
-    this.drawGossip(shown);
-  }
-
-  /** @param {ClusterState} cluster */
-  drawGossip(cluster) {
-    const { gossip_every_us } = cluster;
-    for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
-    this.catchUp.hidden = !uses(cluster, "catch_up_on_restart");
-    this.catchUp.setAttribute("aria-checked", String(cluster.catch_up_on_restart));
-    this.gossipRun.checked = gossip_every_us > 0;
-    if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
-    setText(
-      byId("gossip-every", HTMLElement),
-      gossip_every_us > 0 ? t("gossip.every", { ms: gossip_every_us / 1000 }) : "",
-    );
+    byId("gossip", HTMLElement).hidden = !uses(shown, "gossip_every_us");
   }
 
   /** Move the sliders, and show the guarantees of these sizes. @param {Quorum} quorum */

@@ -10,6 +10,7 @@
 
 import { announce, spokenText } from "../lib/announcer.js";
 import { byId, setText } from "../lib/dom.js";
+import { openRow } from "../lib/rows.js";
 import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
@@ -17,6 +18,7 @@ import { hasReadBars, showFigures } from "./figures.js";
 import { withVectorQuestion, withVectorTable } from "./vectors.js";
 
 const SETTING = "settings:";
+const SHORT_NAMES = new Map([["catch-up", `${SETTING}catch_up_on_restart`]]);
 /** Controls that a step's text tells the learner to look at. They're among the frame's details. */
 const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
 /** The stage on which each cluster of a comparison is. */
@@ -43,8 +45,6 @@ export class Controls {
     this.course = course;
     this.limit = limit;
     this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
-    this.settings = byId("more-settings", HTMLDetailsElement);
-    setText(/** @type {HTMLElement} */ (this.settings.querySelector("h2")), t("lesson.settings"));
     this.last_shown = "";
     course.onChange(() => this.show());
     this.show();
@@ -73,7 +73,10 @@ export class Controls {
     // The lesson introduces a thing's actions first, and its details later.
     byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
     // Expand what the learner needs in this step.
-    if (controlsOf([step]).has("settings")) this.settings.open = true;
+    const needed = controlsOf([step]);
+    const { group } = app.boot.settings.find(({ name }) => needed.has(SETTING + name)) ?? {};
+    const row = document.getElementById(`settings-${group}`);
+    if (row) openRow(row);
     limitPicture(app, step, document.querySelector(`#prose [data-step="${step.id}"]`));
   }
 }
@@ -100,7 +103,7 @@ export function limitPicture(app, step, text) {
 
 /** @param {LessonStep[]} steps @param {Set<string> | null} [limit] */
 function controlsOf(steps, limit = null) {
-  const names = steps.flatMap(({ controls }) => controls);
+  const names = steps.flatMap(({ controls }) => controls).map((name) => SHORT_NAMES.get(name) ?? name);
   if (names.some((name) => name.startsWith(SETTING))) names.push("settings");
   return new Set(names.filter((name) => limit?.has(name) ?? true));
 }

@@ -1,4 +1,4 @@
-/** The panel's rows: sections that expand in place. */
+/** The panel's rows: sections that expand in place. Of those in More settings, one is open at a time. */
 import { byId, isRendered } from "./dom.js";
 
 /** @param {() => void} onChange */
@@ -7,6 +7,7 @@ export function startRows(onChange) {
     row.addEventListener("toggle", onChange);
     // The rows are at the end of the panel, so their content would open out of sight.
     row.firstElementChild?.addEventListener("click", () => {
+      closeOthers(row);
       // On a slow device, the next press can come before the next frame. Don't scroll away from its result.
       let isLatest = true;
       document.addEventListener("click", () => (isLatest = false), { capture: true, once: true });
@@ -25,7 +26,19 @@ export function showRow(id) {
   const outer = row.parentElement;
   if (outer instanceof HTMLDetailsElement) outer.open = true;
   if (!isRendered(row)) return null;
-  row.open = true;
+  openRow(row);
   row.scrollIntoView({ block: "nearest" });
   return row.querySelector("summary");
+}
+
+/** @param {Element} row */
+export function openRow(row) {
+  closeOthers(row);
+  row.setAttribute("open", "");
+}
+
+/** @param {Element} row */
+function closeOthers(row) {
+  if (row.parentElement?.id !== "more-rows") return;
+  for (const other of row.parentElement.children) if (other !== row) other.removeAttribute("open");
 }

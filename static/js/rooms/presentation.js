@@ -7,6 +7,8 @@
 import { closePops } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { hasLevels, sizesOf } from "../lib/protocols.js";
+import { showRow } from "../lib/rows.js";
+import { loadStyles } from "../lib/styles.js";
 import { isStalled } from "../lib/theme.js";
 import { t, textOr } from "../lib/words.js";
 
@@ -15,17 +17,24 @@ const POINTING_MS = 1800;
 
 export const isPresenting = () => document.documentElement.classList.contains("presenting");
 
-/** A button opens the panel's card with n, w, and r. That shrinks the stage, so doing anything else closes it. */
-function startQuorumMenu() {
-  const opener = document.getElementById("present-quorum");
-  if (!opener) return;
-  const expand = (/** @type {boolean} */ on) => opener.setAttribute("aria-expanded", String(on));
-  opener.addEventListener("click", () => expand(opener.getAttribute("aria-expanded") !== "true"));
-  // Any earlier, and the stage would move away under the pointer.
-  for (const type of ["click", "keyup"])
-    document.addEventListener(type, ({ target }) => {
-      if (target instanceof Element && !target.closest("#present-quorum, .quorum-card")) expand(false);
-    });
+/** Two buttons bring the panel back, next to the stage: one at its top, and one at its groups of settings. */
+function startTools() {
+  if (!document.getElementById("present-tools")) return;
+  const quorum = byId("present-quorum", HTMLButtonElement);
+  const settings = byId("present-settings", HTMLButtonElement);
+  const expand = (/** @type {HTMLElement | null} */ opener) => {
+    for (const button of [quorum, settings]) button.setAttribute("aria-expanded", String(button === opener));
+    document.body.classList.toggle("shows-panel", opener !== null);
+    if (opener === settings) showRow("more-rows");
+    else byId("panel", HTMLElement).scrollTop = 0;
+  };
+  for (const button of [quorum, settings])
+    button.addEventListener("click", () => expand(button.getAttribute("aria-expanded") === "true" ? null : button));
+  byId("present-close", HTMLButtonElement).addEventListener("click", () => {
+    quorum.focus();
+    expand(null);
+  });
+  byId("present-compare", HTMLButtonElement).addEventListener("click", () => byId("open-compare", HTMLElement).click());
 }
 
 /** @implements {Part} */
@@ -33,6 +42,8 @@ export class Presentation {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
+    /** @type {Promise<unknown> | null} */
+    this.styles = null;
     for (const id of ["present", "end-presenting"])
       byId(id, HTMLButtonElement).addEventListener("click", () => void this.toggle());
     document.addEventListener("present", () => void this.toggle());
@@ -42,7 +53,7 @@ export class Presentation {
       if (event.key === "Escape" && !document.fullscreenElement && !document.querySelector("dialog[open]"))
         this.show(false);
     });
-    startQuorumMenu();
+    startTools();
     let timer = 0;
     for (const type of ["pointermove", "pointerdown"])
       addEventListener(type, () => {
@@ -61,8 +72,14 @@ export class Presentation {
     this.app.redraw();
   }
 
+  loadStyles() {
+    this.styles ??= loadStyles("presenting");
+    return this.styles;
+  }
+
   async toggle() {
     closePops();
+    await this.loadStyles();
     const on = !isPresenting();
     if (document.fullscreenElement) await document.exitFullscreen();
     this.show(on);
@@ -70,8 +87,10 @@ export class Presentation {
     if (on) await document.documentElement.requestFullscreen?.().catch(() => undefined);
   }
 
-  /** Name the settings, because the panel is hidden. @param {View} view */
+  /** Name the settings, because the panel is usually hidden. @param {View} view */
   draw({ scene: { cluster }, hidesThreshold }) {
+    // The first picture doesn't wait for them, and presenting doesn't need a connection later.
+    if (this.app.joined) void this.loadStyles();
     const quorums = hasLevels(cluster)
       ? [`${cluster.write_level} + ${cluster.read_level}`]
       : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);

@@ -25,7 +25,6 @@ test("a label cuts off its data center, and the panel sets levels and copies", a
   await page.press(".stage-actions[data-client=B] [data-do=read]", "ONE");
   await until(() => page.scene.operations[0][1].level === "ONE");
 
-  await page.expand("#more-settings");
   await page.shows("#how-many-nodes", "9 nodes");
   await page.fill("#add-node-to", "Tokyo");
   await page.press("#add-node");

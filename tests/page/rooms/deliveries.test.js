@@ -7,7 +7,7 @@ const write = { type: "write", client: "A", key: "x", value: "pear" };
 /** Open a page with five write requests in flight, and list them. */
 async function open() {
   const page = await openPage(await runAt(0.1, [[0, write]]));
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.press("#choose");
   const rows = (text = "") => page.all("#deliveries-list > li").filter(({ textContent }) => textContent.includes(text));
   await until(() => rows().length === 5);

@@ -145,7 +145,7 @@ test("a part that fails doesn’t stop the page", async () => {
     },
   });
   await page.command({ type: "crash", node: "n1" });
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.shows("#conditions-list button", "n1 is down");
   await until(() => page.errors.length);
   assert.ok(page.errors.splice(0).every((error) => error.includes("on purpose")));

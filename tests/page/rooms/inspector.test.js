@@ -187,7 +187,7 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   await page.shows("#inspector .facts", /x = pear v1/);
   await act(page, "hold");
   await page.shows(SUMMARY, "held");
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.shows("#conditions-list button", "1 message held");
   await act(page, "duplicate");
   await until(() => page.all("#stage g.message").length === 6);
@@ -242,7 +242,7 @@ test("a link can be cut one way, and be made lossy", async () => {
   assert.equal(page.document.activeElement, page.one("#inspector-title"));
   await act(page, "cut_there");
   await page.shows("#inspector .facts", "n1 → n2cutn2 → n1no faults");
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.shows("#conditions-list button", "n1 → n2: cut");
 
   await expand(page, "More actions");
@@ -274,7 +274,7 @@ test("links that a partition cuts stay cut until it heals", async () => {
   const page = sandbox;
   await select(page, "node", "n2");
   await act(page, "cut_off");
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.press("#conditions-list button", "network cut: n1 n3 n4 n5 Ada Ben | n2");
   await page.shows(SUMMARY, "cut by a partition");
   assert.equal(page.one("[data-action=cut_both]").title, "This link is cut by a partition. Heal the partition first.");

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { openPage, runAt, textOf, until } from "../../support/page/page.js";
 
 const page = await openPage();
-await page.expand("#more-settings");
+await page.expand("#faults");
 const conditions = "#conditions-list button";
 
 /**

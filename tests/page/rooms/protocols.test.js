@@ -8,23 +8,16 @@ const chain = await sandbox("chain");
 test("the page only offers what a protocol has", async () => {
   await chain.shows("#guarantees", "This protocol states no guarantees.");
   await chain.expand("#how");
-  await chain.expand("#more-settings");
-  await chain.shows("#means-strategy", "Writes pass from the head");
+  await chain.shows("#strategy-means", "Writes pass from the head");
+  assert.equal(chain.one("#strategy :checked").value, "chain");
   await chain.shows("#nodes-note", "nodes can’t join or leave");
-  await chain.press("details.setting-group > summary");
-  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #catch-up, #add-node, #remove-node");
-  assert.deepEqual(
-    chain.all("#settings-list :is(input, select)").map(({ id, type }) => id || type),
-    [
-      "setting-strategy",
-      "setting-resend_us",
-      "range",
-      "setting-timeout_us",
-      "setting-retries",
-      "setting-distance_us",
-      "setting-latency",
-    ],
-  );
+  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #add-node, #remove-node");
+  await chain.expand("#settings-requests");
+  await chain.gone("#settings-repair, #settings-conflicts");
+  const fields = () => chain.all(".setting-group :is(input, select)").map(({ id, type }) => id || type);
+  assert.deepEqual(fields(), ["setting-timeout_us", "setting-retries", "setting-resend_us", "range"]);
+  await chain.expand("#settings-network");
+  assert.deepEqual(fields(), ["setting-distance_us", "range", "setting-latency"]);
   chain.app.selection.select("node", "n5");
   await chain.shows("#inspector", /\btail\b/);
   await chain.gone("[data-action=gossip], [data-action=promote]");
@@ -100,13 +93,26 @@ test("a protocol that keeps its quorum to itself gets no counts, round trips, or
   }
 });
 
+test("the switch offers the protocols from files", async () => {
+  const page = await openPage();
+  await page.press("#strategy label", "chain replication");
+  await until(() => page.scene.cluster.strategy === "chain");
+});
+
 test("a new setting appears in its group, even without words", async () => {
   const page = await sandbox("rumor_mill");
-  page.app.boot.settings.push({ name: "lease_us", group: "leases", is_fixed: false, needs: "", min: 0, max: 9000 });
+  page.app.boot.settings.push({
+    name: "lease_us",
+    group: "network",
+    in_panel: true,
+    defaults: [2000],
+    min: 0,
+    max: 9000,
+  });
   page.app.boot.protocols.find(({ name }) => name === "rumor_mill").settings.push("lease_us");
   page.scene.cluster.lease_us = 2000;
-  await page.expand("#more-settings");
-  await page.shows(".setting-group", /^Leases Lease \(ms\)/);
+  await page.expand("#settings-network");
+  await page.shows("#settings-network label", "Lease (ms)");
   assert.equal(page.one("#setting-lease_us").value, "2");
 });
 

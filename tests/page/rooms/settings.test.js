@@ -1,7 +1,7 @@
 /** Settings and clients in the panel. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "../../support/page/page.js";
+import { openPage, runAt, until } from "../../support/page/page.js";
 
 const page = await openPage();
 await fast();
@@ -25,10 +25,11 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
 });
 
 test("the distance says who is far from whom, and can be changed", async () => {
-  await page.reads("#distance", "Distance 2.5 ms Ada is far from n4–n5, Ben from n1–n2.");
-  await page.fill("#set-distance", "0");
-  await page.reads("#distance", "Distance 0 ms All nodes are equally near.");
-  await page.fill("#set-distance", "2500");
+  await page.reads("#distance", "Ada is far from n4–n5, Ben from n1–n2.");
+  await page.expand("#settings-network");
+  await page.fill("#settings-network [type=range]", "0");
+  await page.reads("#distance", "All nodes are equally near.");
+  await page.fill("#setting-distance_us", "2.5");
   await page.shows("#caption", "A write to the other end of the cluster now takes 2.5 ms longer");
 });
 
@@ -43,35 +44,76 @@ test("a message to a far node says why it's slow", async () => {
 });
 
 test("the guarantee depends on other settings", async () => {
-  await page.expand("#more-settings");
   await setting("sloppy", true);
   await page.command({ type: "configure", write_to: "exact" });
   await page.shows("#guarantees", "Reads might be stale Fallback nodes count, too.");
   await page.command({ type: "configure", write_to: "all" });
   await setting("sloppy", false);
-  await page.press("details.setting-group > summary");
   await setting("read_from", "one");
   await page.shows("#overlap", "3 + 1 ≤ 5");
-  await setting("strategy", "leader");
+  await page.press("#strategy [value=leader]");
   await page.shows("#guarantees", "The same leader handles every operation");
   await page.gone("#set-r, #setting-sloppy");
-  page.one("#setting-follower_reads");
-  await setting("strategy", "client");
+  await page.shows("#changed-settings", "Read targets: one replica (no effect here)");
+  await page.press("#strategy [value=client]");
   await setting("read_from", "all");
 });
 
-test("each setting explains its value, and goes back to its first one", async () => {
-  await page.shows(".more-setting", "A read doesn’t update any replicas.");
-  await setting("read_repair", "blocking");
-  await page.shows(".more-setting", "A read answers only when enough replicas have its value");
-  await page.press(".more-setting button", "Back to: off");
+test("one group is open at a time, and each setting has one field", async () => {
+  const names = [];
+  for (const group of ["requests", "repair", "conflicts", "network"]) {
+    await page.expand(`#settings-${group}`);
+    assert.equal(page.all("#more-rows > [open]").length, 1);
+    names.push(...page.all("[id^=setting-]").map(({ id }) => id.replace("setting-", "")));
+  }
+  assert.deepEqual(names, [...new Set(names)]);
+  for (const name of ["sloppy", "read_repair", "catch_up_on_restart", "versions", "latency"])
+    assert.ok(names.includes(name), name);
+  // These have their own controls, or no effect on this cluster.
+  for (const name of ["strategy", "n", "ties", "vnodes"]) assert.ok(!names.includes(name), name);
+});
+
+test("a setting that isn't in the panel is shown once it's set, and can be reset", async () => {
+  const led = await openPage("scenario/one-leader");
+  await led.expand("#settings-requests");
+  await until(() => led.one("#setting-timeout_us"));
+  await led.gone("#setting-confirmed_reads, #changed-settings");
+  await led.command({ type: "configure", confirmed_reads: true });
+  await until(() => led.one("#setting-confirmed_reads").checked);
+  await led.press("#more-rows > summary");
+  await led.reads("#changed-settings", "Confirmed reads: on Back to: off");
+  await led.reads("#changed-count", "1 changed");
+  await led.press("#changed-settings button");
+  await until(() => !led.scene.cluster.confirmed_reads);
+  await led.gone("#changed-settings");
+});
+
+test("what a link has set is shown, and what a starting point has set isn't", async () => {
+  const linked = await openPage(await runAt(1, [[0, { type: "configure", gc_grace_us: 5000, retries: 2 }]]));
+  await linked.shows("#changed-settings", /Grace period \(ms\): 5 .*Retries: 2 Back to: 0/);
+  for (const { name } of page.app.boot.scenarios.filter(({ is_start }) => is_start)) {
+    await linked.press("#scenario");
+    await linked.press(`[data-scenario=${name}]`);
+    await until(() => linked.app.joined.scenario === name && linked.app.due.size === 0);
+    await linked.gone("#changed-settings");
+  }
+});
+
+test("each setting explains its value, and goes back to its default", async () => {
+  await page.expand("#settings-repair");
+  await page.shows("[data-explained]", "A read doesn’t update any replicas.");
+  await page.press("#setting-read_repair [value=blocking]");
+  await page.shows("[data-explained]", "A read answers only when enough replicas have its value");
+  await page.press("#changed-settings button", "Back to: off");
   await until(() => page.scene.cluster.read_repair === "off");
-  await page.gone(".more-setting button");
+  await page.gone("#changed-settings");
 
   // Times are in ms, and can have decimals.
+  await page.expand("#settings-requests");
   await page.fill("#setting-timeout_us", "80.5");
+  await page.shows("[data-explained]", "How long an operation waits");
   await until(() => page.scene.cluster.timeout_us === 80_500);
-  const back = await until(() => page.all(".more-setting button")[0]);
+  const back = await until(() => page.all("#changed-settings button")[0]);
   back.focus();
   back.click();
   await until(() => page.scene.cluster.timeout_us === 6000);
@@ -96,15 +138,16 @@ test("automatic gossip updates a node that missed a write", async () => {
   await until(() => latest()?.outcome === "ok" && page.app.timeline.inFlight(page.scene.at_us).length === 0);
   await page.command({ type: "restart", node: "n5" });
   assert.equal(versions(), "11110");
+  await page.expand("#settings-repair");
   await page.press("#gossip-run");
-  await page.shows("#gossip-every", "20");
+  await until(() => page.one("#setting-gossip_every_us").value === "20");
   await until(() => versions() === "11111");
   await page.press("#gossip-run");
 });
 
 test("with Catch up on restart, a node that missed a write needs no round of gossip", async () => {
   const versionOn = (/** @type {string} */ id) => page.scene.records.find(({ node }) => node === id)?.version.counter;
-  await page.press("#catch-up[aria-checked=false]");
+  await setting("catch_up_on_restart", true);
   await until(() => page.scene.cluster.catch_up_on_restart && !page.scene.cluster.gossip_every_us);
   await page.command({ type: "crash", node: "n5" });
   await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
@@ -112,8 +155,7 @@ test("with Catch up on restart, a node that missed a write needs no round of gos
   assert.equal(versionOn("n5"), 1);
   await page.command({ type: "restart", node: "n5" });
   await until(() => versionOn("n5") === 2);
-  await page.press("#catch-up[aria-checked=true]");
-  await until(() => !page.scene.cluster.catch_up_on_restart);
+  await setting("catch_up_on_restart", false);
 });
 
 test("nodes and clients can be added", async () => {
@@ -232,6 +274,7 @@ test("a coordinator can be chosen", async () => {
  * @param {string | boolean} value
  */
 async function setting(name, value) {
+  await page.expand(`#settings-${page.app.boot.settings.find((declared) => declared.name === name).group}`);
   const field = await until(() => page.all(`#setting-${name}`)[0]);
   if (typeof value === "boolean") {
     if (field.checked !== value) field.click();

@@ -55,7 +55,7 @@ test("a cell of the map sets r and w", async () => {
 test("small quorums are only always fresh without a distance, and the map says so", async () => {
   assert.match(textOf(cell(1, 1)), /r = 1: 3\d% of reads are fresh/);
   await page.gone("#map-all-fresh");
-  await page.fill("#set-distance", "0");
+  await page.command({ type: "configure", distance_us: 0 });
   await page.shows("#map-all-fresh", "To see stale reads, add distance.");
   assert.match(textOf(cell(1, 1)), /r = 1: 100% of reads are fresh/);
 });

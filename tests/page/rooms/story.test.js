@@ -211,7 +211,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
     ]),
   );
   assert.match(page.one("#stage g.node[data-node=n6]").getAttribute("aria-description"), /^n6 is joining/);
-  await page.expand("#more-settings");
+  await page.expand("#faults");
   await page.press("#conditions-list button", "n6 is joining");
   await page.shows("#inspector-summary", "joining: gets its data before it answers reads");
   page.one("#more > summary").click();

@@ -26,8 +26,8 @@ test("steps lead to events and operations, and back to live", async () => {
   await page.press("#turn-on");
   await page.shows("#where", /^Live$/);
   await page.press("#back");
-  await until(() => page.one("#where").getAttribute("aria-label") === "In the past: back to live");
-  await page.press("#where");
+  await until(() => page.one("#back-to-live").getAttribute("aria-label") === "In the past: back to live");
+  await page.press("#back-to-live");
   await page.shows("#where", /^Live$/);
 });
 

@@ -25,7 +25,7 @@ from engine.model.commands import (
     Wipe,
     Write,
 )
-from tests.support.browser.pages import reveal
+from tests.support.browser.pages import reveal, reveal_setting
 
 # Count the commands that the server has accepted from this page.
 WATCH = """() => {
@@ -346,13 +346,16 @@ class Gestures:
                 continue
             if name in ("n", "w", "r"):
                 self.device.slide(reveal(self.page, f"#set-{name}", self.device.press), value)
+            elif name == "strategy":
+                self.device.check(reveal(self.page, f"#strategy [value={value}]", self.device.press))
             elif name.endswith("_level"):
                 self.device.choose(reveal(self.page, f"#set-{name}", self.device.press), value)
             else:
-                reveal(self.page, "#settings-list", self.device.press)
-                # The field is blank until it's drawn.
-                expect(self.page.locator(f"#means-{name}")).not_to_be_empty()
-                self.device.choose(self.page.locator(f"#setting-{name}"), str(value))
+                field = reveal_setting(self.page, name, self.device.press)
+                if field.get_attribute("role") == "radiogroup":
+                    self.device.check(field.locator(f"[value={value}]"))
+                else:
+                    self.device.choose(field, str(value))
             self.page.wait_for_function(
                 "([name, value]) => quorumscope.run.timeline.at('cluster', 'cluster', Infinity)[name] === value",
                 arg=[name, value],

@@ -11,7 +11,7 @@ from playwright.sync_api import BrowserContext, Locator, Page, expect
 from engine.model.commands import Crash, EnterLine, OperationCommand, Partition, Restart
 from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
-from tests.support.browser.pages import address_of, reveal, watch
+from tests.support.browser.pages import address_of, reveal_setting, watch
 from tests.support.server import Server
 from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.lessons.experiment import Cue, LessonStep
@@ -188,6 +188,7 @@ class Learner:
         if self.place:
             expect(self.section).to_be_focused()
         names = {name for step in self.steps[: self.place + 1] for name in step.controls}
+        names = {"settings:catch_up_on_restart" if name == "catch-up" else name for name in names}
         names |= {"settings" for name in names if name.startswith("settings:")}
         for of, is_in, is_visible in self.page.evaluate(CONTROLS):
             is_required = bool(names.intersection(of))
@@ -196,7 +197,7 @@ class Learner:
         for name in names - {"nodes", "inspector"} if not self.step.is_goal else ():
             if setting := re.fullmatch("settings:(.+)", name):
                 self._close_offered_card()
-                expect(reveal(self.page, f"#setting-{setting[1]}", self.device.press)).to_be_visible()
+                expect(reveal_setting(self.page, setting[1], self.device.press)).to_be_visible()
                 self.gestures.close_details()
             elif name not in ALWAYS_THERE:
                 assert any(name in of for of, *_ in self.page.evaluate(CONTROLS)), f"no control is called {name}"

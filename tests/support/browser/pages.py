@@ -157,6 +157,13 @@ def reveal(page: Page, selector: str, press: Callable[[Locator], None] = _click_
     return control
 
 
+def reveal_setting(page: Page, name: str, press: Callable[[Locator], None] = _click_at_start) -> Locator:
+    """Open a setting's group, and return its field."""
+    group = page.evaluate("name => quorumscope.boot.settings.find((setting) => setting.name === name).group", name)
+    reveal(page, f"#fields-{group}", press)
+    return page.locator(f"#setting-{name}")
+
+
 def faster(page: Page, log10: float = -2) -> None:
     """Set the speed slider, and leave the layout as it is: -2 is 1 ms in a tenth of a second."""
     expect(page.locator("#speed")).to_be_enabled()

@@ -107,12 +107,14 @@ def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> Non
 
 def test_every_setting_has_a_control_in_the_order_of_the_source() -> None:
     controls = {control.pop("name"): control for control in settings()}
-    usual = {"is_fixed": False, "needs": ""}
+    defaults = {name: control.pop("defaults") for name, control in controls.items()}
+    assert (defaults["versions"], defaults["distance_us"]) == (["ask", "counter"], [0, 2500])
+    usual = {"is_fixed": False, "needs": "", "in_panel": True}
     assert controls["w"] == usual | {"group": "quorums", "min": 1, "max": 50}
-    assert controls["sloppy"] == usual | {"group": "repair", "switch": True}
+    assert controls["sloppy"] == usual | {"group": "requests", "switch": True}
     choices = ["counter", "ask", "clock", "vector"]
-    assert controls["versions"] == usual | {"group": "replication", "is_fixed": True, "choices": choices}
-    assert controls["gossip_every_us"] == usual | {"group": "gossip", "min": 0, "max": 60_000_000}
+    assert controls["versions"] == usual | {"group": "conflicts", "is_fixed": True, "choices": choices}
+    assert controls["gossip_every_us"] == usual | {"group": "repair", "min": 0, "max": 60_000_000}
     assert controls["strategy"]["choices"][:3] == ["client", "coordinator", "leader"]
     assert "WAN" in controls["latency"]["choices"]
 

@@ -1,35 +1,24 @@
 /**
- * The distance between the cluster's ends, and who is far from whom.
+ * Who is far from whom. It's next to n, w, and r, because it explains why small quorums give stale reads.
  *
  * @import { App, Part, View } from "../../app.js"
  */
 import { byId, setText } from "../../lib/dom.js";
-import { clientName, duration, t } from "../../lib/words.js";
-import { RequestedSettings } from "./requested.js";
+import { clientName, t } from "../../lib/words.js";
 
 /** @implements {Part} */
-export class DistanceSlider {
+export class DistanceNote {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.requested = new RequestedSettings(app);
-    this.slider = byId("set-distance", HTMLInputElement);
-    this.slider.max = String(app.boot.settings.find(({ name }) => name === "distance_us")?.max);
-    const chosen = () => ({ distance_us: Number(this.slider.value) });
-    this.slider.addEventListener("input", () => this.requested.hold(chosen()));
-    this.slider.addEventListener("change", () => void this.requested.send(chosen()));
+    this.note = byId("distance", HTMLElement);
   }
 
   /** @param {View} view */
-  draw(view) {
-    const { distance_us, datacenters } = this.requested.shownIn(view);
+  draw({ scene: { cluster, clients } }) {
     // Lessons have no distance, and several data centers have their own.
-    const isUnused = datacenters.length > 1 || (Boolean(this.app.introduced) && !distance_us);
-    byId("distance", HTMLElement).hidden = isUnused;
-    if (this.slider.value !== String(distance_us)) this.slider.value = String(distance_us);
-    this.slider.setAttribute("aria-valuetext", duration(distance_us));
-    setText(byId("show-distance", HTMLElement), duration(distance_us));
-    setText(byId("distance-means", HTMLElement), whoIsFar(view.scene.clients));
+    this.note.hidden = cluster.datacenters.length > 1 || (Boolean(this.app.introduced) && !cluster.distance_us);
+    setText(this.note, whoIsFar(clients));
   }
 }
 

@@ -9,7 +9,7 @@ import { html, live, nothing } from "lit";
 import { unlessTyped } from "../../lib/templates.js";
 import { isLevel, isTime, valueText } from "../../model/setting_names.js";
 
-/** This group of settings has its own sliders. */
+/** This group of settings has its own controls. */
 export const QUORUM_GROUP = "quorums";
 
 /**

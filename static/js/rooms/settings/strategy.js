@@ -3,9 +3,12 @@
  *
  * @import { App, Part, View } from "../../app.js"
  */
+import { html } from "lit";
 import { byId, setText } from "../../lib/dom.js";
-import { protocolOf } from "../../lib/protocols.js";
+import { protocolOf, protocols } from "../../lib/protocols.js";
+import { show } from "../../lib/templates.js";
 import { t, textOr } from "../../lib/words.js";
+import { valueText } from "../../model/setting_names.js";
 import { RequestedSettings } from "./requested.js";
 
 /** @implements {Part} */
@@ -14,6 +17,7 @@ export class StrategySwitch {
   constructor(app) {
     this.app = app;
     this.requested = new RequestedSettings(app);
+    addProtocols(app);
     this.fields = [...byId("strategy", HTMLElement).querySelectorAll("input")];
     for (const field of this.fields) field.addEventListener("change", () => void this.choose(field.value));
   }
@@ -30,13 +34,20 @@ export class StrategySwitch {
   /** @param {View} view */
   draw(view) {
     const { strategy } = this.requested.shownIn(view);
-    const option = optionFor(strategy);
+    const option = this.fields.some(({ value }) => value === strategy) ? strategy : optionFor(strategy);
     for (const field of this.fields) field.checked = field.value === option;
-    setText(
-      byId("strategy-means", HTMLElement),
-      textOr(`strategy.${strategy}.means`, t("strategy.other", { strategy })),
-    );
+    const ownWords = textOr(`setting.strategy.${strategy}`, t("strategy.other", { strategy }));
+    setText(byId("strategy-means", HTMLElement), textOr(`strategy.${strategy}.means`, ownWords));
   }
+}
+
+/** Add an option for each protocol from a file. The built-in ones have a starting point. @param {App} app */
+function addProtocols({ boot }) {
+  const added = protocols.filter(({ name }) => !boot.scenarios.some(({ relies_on }) => relies_on.strategy === name));
+  const option = (/** @type {{ name: string }} */ { name }) =>
+    html`<label><input type="radio" name="strategy" value=${name}>${valueText({ name: "strategy" }, name)}</label>`;
+  const segments = /** @type {HTMLElement} */ (byId("strategy", HTMLElement).querySelector(".segments"));
+  if (added.length) show(added.map(option), segments);
 }
 
 /** Return who sends a write in any protocol, including those that the switch doesn't offer. @param {string} strategy */

@@ -24,7 +24,8 @@ export class Transport {
   constructor(app, travel) {
     this.app = app;
     this.travel = travel;
-    this.where = byId("where", HTMLButtonElement);
+    this.where = byId("where", HTMLElement);
+    this.backToLive = byId("back-to-live", HTMLButtonElement);
     this.speed = byId("speed", HTMLInputElement);
     /** Whether the user is moving the speed's slider. Then nothing else changes it. */
     this.isDragged = false;
@@ -33,7 +34,7 @@ export class Transport {
       back: "back",
       "turn-back": "turnBack",
       "turn-on": "turnForward",
-      where: "live",
+      "back-to-live": "live",
     });
     for (const [id, move] of Object.entries(buttons))
       byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
@@ -84,10 +85,10 @@ export class Transport {
     const where = isLive ? this.presentState : "past";
     if (this.where.dataset.where === where) return;
     this.where.dataset.where = where;
-    const text = t(WHERE_CODES[where]);
-    setText(this.where, text);
-    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${t("time.back_to_live")}`);
-    this.where.title = isLive ? "" : t("time.back_to_live");
+    setText(this.where, t(WHERE_CODES[where]));
+    // Move the focus before the button disappears.
+    if (isLive && document.activeElement === this.backToLive) byId("run", HTMLElement).focus();
+    this.backToLive.hidden = isLive;
   }
 
   get presentState() {
