@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Error, Page, expect
 
+from engine.model import commands as c
 from engine.scenarios import STARTS
 from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
@@ -33,6 +34,7 @@ from webapp.i18n.translations import TRANSLATIONS
 from webapp.incidents.catalog import INCIDENTS
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import OUTLINE
+from webapp.runs.commands import RoomCommand
 
 pytestmark = pytest.mark.browser
 
@@ -329,6 +331,37 @@ def test_the_sandbox(visitor: Visitor, name: str) -> None:
         page.evaluate("command => quorumscope.connection.command(command)", command)
         page.evaluate(PASS, 200)
         visitor.measure(page, action, from_us=from_us)
+    visitor.check()
+
+
+MISSED: list[tuple[float, RoomCommand]] = [
+    (0, c.Write("A", "x", "apple")),
+    (3, c.Crash("n4")),
+    (3, c.Crash("n5")),
+    (4, c.Write("A", "x", "berry")),
+    (8, c.RestartAll()),
+]
+# By their cause, runs that end with the arrows of transfers.
+TRANSFERS: dict[str, list[tuple[float, RoomCommand]]] = {
+    "read_repair": [(0, c.Configure(read_repair="async")), *MISSED, (9, c.Read("B", "x"))],
+    "full_repair": [*MISSED, (9, c.Repair("n1"))],
+    "move": [(0, c.Write("A", "x", "apple")), (4, c.AddNode())],
+    "hint": [
+        (0, c.Configure(n=3, w=3, r=1, sloppy=True)),
+        (0, c.Crash("n1")),
+        (0, c.Crash("n2")),
+        (1, c.Write("A", "x", "apple")),
+        (30, c.RestartAll()),
+    ],
+}
+
+
+@each(TRANSFERS, sample="read_repair")
+def test_the_trace_of_a_transfer(visitor: Visitor, name: str) -> None:
+    address = link(visitor.server, *TRANSFERS[name], until_ms=300)
+    page = visitor.open(address.removeprefix(visitor.server.address))
+    page.wait_for_selector(f".exchange[data-cause={name}]", state="attached")
+    visitor.measure(page, name, from_us=TRANSFERS[name][-1][0] * 1000)
     visitor.check()
 
 

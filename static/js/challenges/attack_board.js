@@ -377,5 +377,5 @@ function factsOf({ target, turn }, result) {
   const step = turn + 1;
   if (state?.kind !== "message") return { target: clientName(target), type: "", step };
   const route = t("challenges.message", { source: clientName(state.source), target: clientName(state.target) });
-  return { target: route, type: messageName(state.type), step };
+  return { target: route, type: messageName(state.type, state.cause), step };
 }

@@ -1,8 +1,9 @@
 /**
  * What gossip leaves on the stage: a thick arrow where it has brought news, and a thin line with the reason where it
- * hasn't. A node's status says the same in words. Messages in flight are in messages.js.
+ * hasn't. A node's status says the same in words. A repair, a hint, and a move leave the same arrow, with their cause.
+ * Messages in flight are in messages.js.
  *
- * @import { ExchangeView, Miss, NodeCard, Picture, Update } from "../model/picture_types.js"
+ * @import { ExchangeView, Miss, NodeCard, Picture, TransferView, Update } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
  * @import { Line } from "./gossip_lines.js"
  * @import { Drawing, Mark, Result, Tag } from "./stage_types.js"
@@ -10,7 +11,7 @@
  * @typedef {Pick<Drawing, "picture" | "layout" | "lines" | "isSmall">} Setting
  */
 import { guard, nothing, repeat, svg } from "lit";
-import { t } from "../lib/words.js";
+import { t, withClientNames } from "../lib/words.js";
 import { lacksNews } from "../model/caption_parts.js";
 import { RUMOR_NODES } from "../model/gossip.js";
 import { shortName, valuesText } from "../model/values.js";
@@ -41,16 +42,16 @@ export const colorOfAll = (values) => colorOf(values.length === 1 ? values[0] : 
 /** @type {Mark} */
 export function drawGossip({ results, layout }) {
   /** @param {Result} result */
-  const drawLine = ({ id, route, link, told, color, reach, cross }) => {
+  const drawLine = ({ id, route, link, told, color, reach, cross, cause }) => {
     const isThick = told && route.band === "lane" && !layout.circle && layout.detail !== "bar";
     const scale = isThick || layout.detail === "bar" ? 1.6 : 1;
-    const head = svg`<path class="arrowhead" d=${arrowhead(route, layout, told ? scale : 1)}></path>`;
+    const head = told ? svg`<path class="arrowhead" d=${arrowhead(route, layout, scale)}></path>` : nothing;
     const solid = pathOf(route, isThick || cross ? Math.min(ALMOST, reach) : 1);
     return svg`<g class=${classes(`trail exchange ${route.band}`, { news: told, faint: !told })} data-path=${id}
-      data-trail=${link} data-told=${told || nothing} data-color=${color}>
+      data-trail=${link} data-told=${told || nothing} data-cause=${cause ?? nothing} data-color=${color}>
       ${told ? svg`<path class="casing" d=${solid}></path>` : nothing}
       <path class="wire ahead" d=${reach < 1 ? pathOf(route) : solid}></path><path class="wire" d=${solid}></path>
-      ${!cross || reach < 1 ? head : nothing}</g>`;
+      ${head}</g>`;
   };
   const arrowsLast = results.toSorted((a, b) => Number(!b.told) - Number(!a.told));
   return repeat(
@@ -64,7 +65,7 @@ export function drawGossip({ results, layout }) {
 export const drawGossipTags = ({ results, layout }) =>
   results.map(({ cross, tag }) => [cross ? lostMark(cross, layout) : nothing, tag?.template ?? nothing]);
 
-/** Return what the exchanges have left behind so far. @param {Setting} drawing @returns {Result[]} */
+/** Return what the exchanges and transfers have left behind so far. @param {Setting} drawing @returns {Result[]} */
 export function resultsOf(drawing) {
   const { picture, layout, lines, isSmall } = drawing;
   // Earlier results choose first, so that their labels stay in place.
@@ -76,6 +77,7 @@ export function resultsOf(drawing) {
       const line = lines.get(exchange.id);
       return line ? resultsOn(line, exchange, drawing) : [];
     });
+  results.push(...picture.transfers.flatMap((transfer) => arrowOf(transfer, drawing)));
   if (isSmall || layout.circle || results.length > TAGS_MAX) return results;
 
   const tips = results.map(({ cross, route }) => cross ?? pointAt(route, 1));
@@ -120,21 +122,23 @@ function resultsOn(line, exchange, { picture, layout }) {
   const facts = { node, partner, target: stop?.target ?? "" };
   const wordings = isProminent ? [t(`gossip.miss.${reason}`, facts), t(`gossip.miss.${reason}_short`, facts)] : [];
   if (!stop) {
-    // Like the line of a question that a fault has stopped, it points from the caller to its peer.
-    const result = {
-      ...along({ source: node, target: partner }),
-      route: line.route,
-      told: "",
-      color: "none",
-      wordings,
-      reach: 1,
-    };
+    const result = { ...along({ source: node, target: partner }), told: "", color: "none", wordings, reach: 1 };
     return layout.circle ? [] : [result];
   }
   const way = along(stop);
   const reach = reason === "cut" ? cutAt(layout, picture.sides, way.route) : thrown(stop.part);
   const cross = reason === "frozen" ? undefined : pointAt(way.route, reach);
   return [{ ...way, told: "", color: isProminent ? "fail" : "none", wordings, reach, cross }];
+}
+
+/** @param {TransferView} transfer @param {Setting} drawing @returns {Result[]} */
+function arrowOf({ id, cause, source, target, values, before, keyCount }, { lines }) {
+  const line = lines.get(id);
+  if (!line) return [];
+  const what = values.length ? shortName(values, before) : t("transfer.keys", {}, keyCount);
+  const wordings = [t(`transfer.${cause}`, { what }), t(`transfer.${cause}_short`)];
+  const link = `${source}>${target}`;
+  return [{ id, line, route: line.route, link, told: target, cause, color: colorOfAll(values), wordings, reach: 1 }];
 }
 
 /**
@@ -181,12 +185,30 @@ function tagOf({ id, link, line, route, reach, wordings, color, told }, taken, {
 }
 
 /** Return the update that has brought a node what it stores. @param {NodeCard} node @param {Picture} picture */
-export function updateOf({ id, values }, { gossip }) {
-  const updates = gossip.exchanges.flatMap((exchange) => exchange.updates).filter(({ target }) => target === id);
-  return updates.find((update) => update.isKept && valuesText(update.values) === valuesText(values));
+export function updateOf({ id, values }, { gossip, transfers }) {
+  const updates = [...gossip.exchanges.flatMap((exchange) => exchange.updates), ...transfers];
+  return updates.find(
+    (update) => update.target === id && update.isKept && valuesText(update.values) === valuesText(values),
+  );
 }
 
-/** Return what a node says about its part in gossip; null: nothing. @param {NodeCard} node @param {Picture} picture @returns {Tag | null} */
+/** Say what has brought a node its value, or that it has dropped it; null: no transfer has. @param {NodeCard} node @param {Picture} picture @returns {Tag | null} */
+function transferStatus(node, picture) {
+  const { id, standing, values } = node;
+  const { transfers } = picture;
+  const hasDropped = transfers.some(({ cause, target, before }) => cause === "drop" && target === id && before.length);
+  if (hasDropped) return { name: "aside", wordings: [t("node.dropped"), t("node.dropped_short")] };
+
+  const update = standing === "newest" && updateOf(node, picture);
+  const transfer = transfers.find((candidate) => candidate === update);
+  if (!transfer) return null;
+  const { cause, source } = transfer;
+  const facts = withClientNames({ source });
+  const long = source === id ? [] : [t(`node.by.${cause}`, facts)];
+  return { name: "informed transferred", wordings: [...long, t(`node.by.${cause}_short`)], color: colorOfAll(values) };
+}
+
+/** Return what a node says about its part in gossip or a transfer; null: nothing. @param {NodeCard} node @param {Picture} picture @returns {Tag | null} */
 export function gossipStatus(node, picture) {
   const { id, standing } = node;
   const { exchanges, round } = picture.gossip;
@@ -196,6 +218,8 @@ export function gossipStatus(node, picture) {
     wordings: [t(`node.${code}`, facts), t(`node.${code}_short`, facts)],
     color: colorOfAll(values),
   });
+  const transferred = transferStatus(node, picture);
+  if (transferred) return transferred;
   const update = standing === "newest" && updateOf(node, picture);
   if (update) return colored("got_it", { source: update.source }, update.values);
 

@@ -2,7 +2,7 @@
  * The line of each gossip exchange. Its question goes out on it, and its answer comes back on it. Pure.
  *
  * Exchanges that matter hang in the lane, and the others stay above the row as long as they fit there. A line is chosen
- * when its question leaves, and never changes.
+ * when its question leaves, and never changes. A repair, a hint, or a move keeps the usual path of its message.
  *
  * @import { ExchangeView, Picture } from "../model/picture_types.js"
  * @import { Box, Point } from "./geometry.js"
@@ -24,7 +24,7 @@
  * @property {boolean} isProminent
  * @property {Point[]} [points] along the route, once they were needed
  *
- * @typedef {Map<string, Line>} Lines by exchange
+ * @typedef {Map<string, Line>} Lines by exchange or transfer
  */
 import { center, distance } from "./geometry.js";
 import { around } from "./labels.js";
@@ -61,9 +61,11 @@ export function linesOf(layout, picture) {
   const exchanges = picture.gossip.exchanges.filter(({ caller, peer }) =>
     [caller, peer].every((node) => layout.places.has(node)),
   );
-  const signature = exchanges
-    .map(({ id, caller, peer, matters, isProminent }) => [id, caller, peer, matters, isProminent])
-    .join();
+  const transfers = picture.transfers.filter(({ hasArrow }) => hasArrow);
+  const signature = [
+    exchanges.map(({ id, caller, peer, matters, isProminent }) => [id, caller, peer, matters, isProminent]),
+    transfers.map(({ id }) => id),
+  ].join();
   const cached = cache.get(layout);
   if (cached?.signature === signature) return cached.lines;
 
@@ -78,6 +80,10 @@ export function linesOf(layout, picture) {
     const track = tracks.find((candidate) => candidate.exchange === exchange);
     const route = track ? routeAlong(track, layout) : routeOf({ layout, picture }, caller, peer);
     if (route) lines.set(id, { caller, route, matters, isProminent });
+  }
+  for (const { id, source, target } of transfers) {
+    const route = routeOf({ layout, picture }, source, target);
+    if (route) lines.set(id, { caller: source, route, matters: true, isProminent: false });
   }
   cache.set(layout, { signature, lines });
   return lines;

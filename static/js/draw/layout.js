@@ -50,6 +50,7 @@
  * @property {number} wrapHeight the part of that for a second line, if a card is too narrow for one; 0: none
  * @property {number} buttonRows on each card; 0: there are no buttons, or they don't fit
  * @property {number} socketHeight
+ * @property {boolean} [hasTwoWayArches] whether each direction between two nodes has its own arch
  * @property {boolean} [isFolded] whether the cards have made room for gossip (gossip_layout.js)
  * @property {{ middle: Point, row: Place[], aside: Box, hasTree: boolean }} [circle] that of a rumor; row: where its
  *   nodes usually are; aside: the room for its curve, and for its tree if that fits
@@ -102,6 +103,11 @@ const ARCH_SHARES = { never: 0, rarely: 0.32, rounds: 0.44, often: 0.44, countin
 const TWO_ARCHES = { roomy: 49, tight: 40, least: 40 };
 /** Paths need this height. Only the rest goes to larger nodes. For readable buttons, `low` will do. */
 const PATHS = { usual: 124, counting: 150, low: 76 };
+/**
+ * Paxos has four rounds in the arches, and one short path for each client. So the arches get this share of both bands, if
+ * that leaves the lane room for a label. From `twoWay` on, rivals' messages needn't meet on one arch.
+ */
+const PAXOS_PATHS = { share: 0.76, lane: 30, twoWay: 64 };
 /** The lane keeps this height above the sockets, even if nothing is left for the arches. */
 const LANE_MIN = 16;
 
@@ -162,13 +168,17 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     : plan.arches === "rounds";
   const archesMax = needsLane && !rowPlan.foot && !ceiling ? TWO_ARCHES[density] : Infinity;
   const archesHeight = Math.min(clamp(pathsHeight * archShare, bands.arches, archesMax), pathsHeight - laneMin);
-  const top = ceiling + Math.round(Math.max(1, archesHeight));
+  const wrap = WRAP[density];
+  const wrapHeight = card.width < (plan.hasSkews ? wrap.widthWithSkew : wrap.width) ? wrap.height : 0;
+  const isPaxos = rowPlan.foot === "paxos";
+  const bothBands = pathsHeight + LANE_RESERVE[density] - wrapHeight - bands.socket / 2;
+  const paxosHeight =
+    isPaxos && clientIds.length ? Math.min(bothBands * PAXOS_PATHS.share, bothBands - PAXOS_PATHS.lane) : 0;
+  const top = ceiling + Math.round(Math.max(1, archesHeight, paxosHeight));
 
   const nodeHeight = bands.node + extras.node + statusHeight;
   const nodeShape = { y: top, width: node.width, height: nodeHeight, isClient: false };
   const nodes = centeredRow(nodeIds, nodeShape, node.width + node.gap, width);
-  const wrap = WRAP[density];
-  const wrapHeight = card.width < (plan.hasSkews ? wrap.widthWithSkew : wrap.width) ? wrap.height : 0;
   const headHeight = bands.card + wrapHeight;
   const cardHeight = headHeight + buttonsHeightOf(buttonRows);
   const cardShape = { y: height - bands.end - cardHeight, width: card.width, height: cardHeight, isClient: true };
@@ -193,6 +203,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     headHeight,
     wrapHeight,
     buttonRows,
+    hasTwoWayArches: isPaxos && top - ceiling >= PAXOS_PATHS.twoWay,
     socketHeight: cardSize === "tiny" ? 10 : bands.socket,
   };
 }

@@ -25,7 +25,9 @@ const IDLE = { nodes: 7, lines: 32, archesHeight: 46 };
 const APART = 8;
 /** The bar at which a refused request stops: its distance from the node in each band, and its width. */
 const BAR = { lane: 9, arches: 4, width: 24 };
-/** The words next to that bar. They need a node of at least this width. */
+/** The width of the bar that shows the direction of a link's fault. */
+const FAULT_BAR = 10;
+/** The words next to the bar of a refusal. They need a node of at least this width. */
 const BAR_LABEL = { size: 12, weight: 600, anchor: /** @type {const} */ ("start") };
 const BAR_LABEL_ROOM = 130;
 /** The space between a path and a label next to it. A lost message's cross fits there. */
@@ -93,8 +95,8 @@ export function drawLinks(drawing) {
       aria-label=${t("stage.link", withClientNames({ source, target, what }))}
       aria-pressed=${isPicture ? nothing : isSelected}>
       ${rect("target", around(pointAt(route, 0.5), TARGET_MIN, TARGET_MIN), 0)}
-      <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
-      ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
+      <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(toCard(route, id, layout))}></path>
+      ${state ? svg`<path class="stop" d=${faultBar(route)}></path>` : nothing}
       ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;
   };
   const signature = JSON.stringify([
@@ -103,7 +105,22 @@ export function drawLinks(drawing) {
     picture.sides,
     picture.coordinators?.map(({ node }) => node),
   ]);
-  return guard([layout, signature], () => repeat(links, ([id]) => id, draw));
+  // No other link may run over the label of a fault.
+  const faultyLast = [...links].sort(([, a], [, b]) => Number(a !== null) - Number(b !== null));
+  return guard([layout, signature], () => repeat(faultyLast, ([id]) => id, draw));
+}
+
+/** Continue a link's route to the edge of its card, which may have no socket there. @param {Route} route @param {string} id @param {Drawing["layout"]} layout */
+function toCard(route, id, layout) {
+  const [source, target] = endsOf(id).map((end) => layout.places.get(end));
+  if (source?.isClient) return { ...route, from: { ...route.from, y: source.y } };
+  return target?.isClient ? { ...route, to: { ...route.to, y: target.y } } : route;
+}
+
+/** Return the SVG path of the bar at the end that a link's messages may not reach. @param {Route} route */
+function faultBar(route) {
+  const { x, y } = route.to;
+  return `M${x - FAULT_BAR / 2} ${y + backwardAtEnd(route) * 3}h${FAULT_BAR}`;
 }
 
 /** Return the CSS class of a link. @param {LinkState | null} state */
@@ -224,7 +241,7 @@ export function lostMark(at, layout) {
 function refusedTrail(trail, route, drawing) {
   const { source, target } = trail;
   return svg`<g class="trail broken refused" data-trail=${`${source}>${target}`} data-color="fail">
-    <path class="wire" d=${pathOf(route)}></path><path class="arrowhead" d=${arrowhead(route, drawing.layout)}></path>
+    <path class="wire" d=${pathOf(route)}></path>
     ${refusedMark(trail, route, drawing)}</g>`;
 }
 

@@ -60,9 +60,10 @@
  */
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
-import { t, textOr } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { exchangesIn } from "../model/exchanges.js";
 import { ACKS, contentsOf } from "../model/message_contents.js";
+import { messageName } from "../model/message_descriptions.js";
 import { simultaneousWrites } from "../model/operation_pictures.js";
 import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
@@ -345,7 +346,7 @@ export class Messages {
    */
   describe(placement, isSelected, { layout, isPicture }) {
     const { dot, view, look, isShort } = placement;
-    const { type, source, target, sent_us, due_us, fate, role } = dot.state;
+    const { type, source, target, sent_us, due_us, fate, role, cause } = dot.state;
     const signature = `${look} ${isShort} ${fate} ${due_us} ${isSelected}`;
     if (signature === view.signature) return;
     view.signature = signature;
@@ -370,7 +371,7 @@ export class Messages {
       "data-due-us": due_us,
     });
     if (isPicture) return;
-    const facts = { message: dot.id, type: textOr(`message.${type}`, type), source, target };
+    const facts = { message: dot.id, type: messageName(type, cause), source, target };
     // The name contains the message's words, so that voice control finds it. Words in parentheses may be ignored.
     const words = dot.value ? valuesText([dot.value]) : dot.text;
     const shortWords = isShort && !words.includes(dot.shortText) ? `, ${dot.shortText}` : "";

@@ -24,8 +24,8 @@ const STUB = 9;
 const NUMBER_RADIUS = 11;
 /** The room above the highest arch, for half of a message's label. */
 const HEADROOM = 13;
-/** The height of the highest arch at most, and that of the lowest as a part of it. */
-const ARCH = { heightMax: 130, lowest: 0.42 };
+/** The height of the highest arch at most, and that of the lowest as a part of it, with one arch for two nodes or two. */
+const ARCH = { heightMax: 130, lowest: [0.42, 0.25] };
 /** With less room than this above the nodes, arches would be too close to tell apart, so they merge. */
 const NESTING_MIN = 36;
 /** The distance between a node's ports for arches, and that between the outermost ones at most, as parts of its width. */
@@ -99,15 +99,18 @@ function arch(layout, a, b, aside) {
   const { ceiling, top, nodes, density } = layout;
   const room = top - ceiling;
   const isMerged = density === "least" || room < NESTING_MIN || nodes.length < 3;
+  const ways = layout.hasTwoWayArches ? 2 : 1;
+  const level = ways * (Math.abs(b.index - a.index) - 1) + (b.index < a.index ? ways - 1 : 0);
+  const topLevel = ways * (nodes.length - 1) - 1;
   // From 0 for neighbors to 1 for the outermost nodes.
-  const span = isMerged ? 1 : (Math.abs(b.index - a.index) - 1) / (nodes.length - 2);
+  const span = isMerged ? 1 : level / topLevel;
   const highest = Math.min(ARCH.heightMax, room - Math.min(HEADROOM, room / 3));
-  const lowest = Math.max(STUB + 4, highest * ARCH.lowest);
+  const lowest = Math.max(STUB + 4, highest * ARCH.lowest[ways - 1]);
   const height = lowest + (highest - lowest) * span - aside;
 
   const direction = Math.sign(b.index - a.index);
   // Few arches need few ports, so these stay near the middle. That leaves the shortest arch room for a label.
-  const spread = isMerged ? 0 : Math.min(PORTS.spreadMax, PORTS.pitch * (nodes.length - 2));
+  const spread = isMerged ? 0 : Math.min(PORTS.spreadMax, (PORTS.pitch * topLevel) / ways);
   const inward = direction * (a.width * spread * (0.5 - span) + aside);
   return bow(layout, "arches", center(a).x + inward, center(b).x - inward, height);
 }
@@ -215,7 +218,11 @@ export function along(route, isUpward = false) {
   return curves.map(([start, ...rest]) => `V${start.y}C${rest.map(xy).join(" ")}`).join("");
 }
 
-/** Return the SVG path of the arrowhead at a route's end. @param {Route} route @param {Layout} layout */
+/**
+ * Return the SVG path of the arrowhead at a route's end. It has one meaning: that end gets what the line carries. So only
+ * a message in flight has one, and a line that has delivered something.
+ * @param {Route} route @param {Layout} layout
+ */
 export function arrowhead(route, { detail }, scale = 1) {
   const { to } = route;
   const stubStart = pointAt(route, 1);

@@ -26,8 +26,9 @@
  * @typedef {Shown & Extras} Drawing all that a mark may depend on
  * @typedef {(drawing: Drawing) => unknown} Mark returns the SVG template of its layer
  *
- * @typedef {object} Result what a gossip exchange has left on its line
- * @property {string} id of its exchange
+ * @typedef {object} Result what a gossip exchange or a transfer has left on its line
+ * @property {string} id of its exchange or transfer
+ * @property {string} [cause] that of its transfer
  * @property {Line} line
  * @property {Route} route
  * @property {string} link its direction, as `source>target`

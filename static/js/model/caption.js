@@ -66,6 +66,7 @@ import { gossipCaption } from "./gossip_caption.js";
 import { aboutKept, keptCaption } from "./kept.js";
 import { reads, TOMBSTONE, typeOf } from "./operations.js";
 import { isLocal } from "./quorums.js";
+import { aboutDrops, rebalancingCaption, repairedBy } from "./transfer_caption.js";
 import { valuesText } from "./values.js";
 
 /** Notes that say what an operation does about a node that doesn't answer. */
@@ -93,7 +94,9 @@ export function captionOf(picture, { start = "", suggests = false } = {}) {
   if (operation) return operationCaption(picture, operation, suggests);
   if (!line) return startCaption(picture, start);
   if (picture.news) return tombstoneCaption(picture, picture.news);
-  return gossipCaption(picture, line) ?? keptCaption(picture) ?? noteCaption(picture, line.note, suggests);
+  if (picture.isRebalancing) return rebalancingCaption(picture);
+  const usual = gossipCaption(picture, line) ?? keptCaption(picture) ?? noteCaption(picture, line.note, suggests);
+  return { ...usual, detail: joinSentences([usual.detail, aboutDrops(picture)]) };
 }
 
 /**
@@ -212,7 +215,8 @@ function rankedSentences(picture, operation, draft) {
   const { via, attempt, type, outcome } = operation.state;
   const mayCountTwice = via && attempt > 1 && typeOf(type).datatype === "counter" && sendsParts(picture.cluster);
   const sentences = [mayCountTwice && t("caption.resent"), ...draft.sentences].filter(Boolean);
-  const second = aboutSession(picture, operation) || (outcome === "ok" && aboutRivals(picture, operation));
+  const second =
+    aboutSession(picture, operation) || (outcome === "ok" && aboutRivals(picture, operation)) || aboutDrops(picture);
   return second ? [...sentences.slice(0, 1), second] : sentences;
 }
 
@@ -700,10 +704,14 @@ function describeRead(picture, read) {
   return plainRead(aboutNodes("caption.newest", quorum), repairs);
 }
 
-/** Say which nodes a read repairs, if that's the latest news. @param {Picture} picture @param {Operation} read */
-function aboutRepairs({ line, notes }, read) {
-  if (line?.note.code !== "repairs") return "";
-  const nodes = notes.filter(({ code }) => code === "repairs").map(({ facts }) => String(facts.node));
+/** Say which nodes a read is repairing, or has repaired; "": none. @param {Picture} picture @param {Operation} read */
+function aboutRepairs(picture, read) {
+  // If someone has selected the read, they ask about its answer. Its arrows show the repair.
+  if (!picture.line) return "";
+  const repaired = repairedBy(picture, read.id);
+  const notes = picture.line.note.code === "repairs" ? notesWith(picture, "repairs") : [];
+  const nodes = notes.map(({ facts }) => String(facts.node));
+  if (nodes.every((node) => repaired.includes(node))) return aboutNodes("caption.repaired", repaired, factsOf(read));
   return aboutNodes("caption.repairs", [...new Set(nodes)], factsOf(read));
 }
 

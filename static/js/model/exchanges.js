@@ -94,8 +94,6 @@ class Exchanges {
     this.noteCount = 0;
     /** The exchanges that began at the same moment as the latest one, except second tries. @type {Exchange[]} */
     this.together = [];
-    /** Those of the latest catch-up; null: another exchange has begun since. @type {Exchange[] | null} */
-    this.catchUp = null;
     /** What each message has changed at its target, if anything. @type {Map<Flight, EntityVersion[]>} */
     this.stored = new Map();
     /** In time order. @type {Round[]} */
@@ -136,10 +134,11 @@ class Exchanges {
     return exchange.isCatchUp || !cluster ? "pull" : cluster.gossip_mode;
   }
 
-  /** Sort a message in. Data that moves to a new replica has the same types, but is in no exchange. @param {Flight} flight */
+  /** Sort a message in. Data that moves to a new replica is in no exchange. @param {Flight} flight */
   add(flight) {
     const [{ fields: message, order }] = flight.versions;
-    if (!(message?.type in ANSWERS) || message.operation || order < this.timeline.fromOrder) return;
+    if (!(message?.type in ANSWERS) || message.operation || message.cause === "move" || order < this.timeline.fromOrder)
+      return;
     const exchange = this.begunBy(flight) ?? this.answeredBy(flight) ?? this.copiedBy(flight);
     if (!exchange) return;
 
@@ -195,22 +194,16 @@ class Exchanges {
     const { timeline } = this;
     if (noteBefore(timeline, order)?.code !== "gossip_asks") return undefined;
     const { source: caller, target: peer } = fields;
+    const isCatchUp = fields.cause === "catch_up";
     /** @type {Exchange} */
-    const exchange = { id, call: id, caller, peer, began_us: from_us, isCatchUp: false, round: null, flights: [] };
+    const exchange = { id, call: id, caller, peer, began_us: from_us, isCatchUp, round: null, flights: [] };
     const cause = noteBefore(timeline, order - 1);
-    if (cause?.code === "gossip_refused" && cause.facts.node === caller && cause.at_us === from_us) {
+    if (!isCatchUp && cause?.code === "gossip_refused" && cause.facts.node === caller && cause.at_us === from_us) {
       const refused = this.byPair.get(pairOf(caller, cause.facts.peer))?.findLast((other) => other.caller === caller);
       if (!refused?.isCatchUp) return { ...exchange, round: refused?.round ?? null };
     }
 
     if (this.together[0]?.began_us !== from_us) this.together = [];
-    // A catch-up lasts until it has asked each peer once.
-    if (cause?.code === "gossip_catches_up") this.catchUp = [];
-    const isSequel = (/** @type {Exchange} */ other) =>
-      other.caller === caller && other.began_us === from_us && other.peer !== peer;
-    if (this.catchUp?.every(isSequel)) this.catchUp.push(exchange);
-    else this.catchUp = null;
-    exchange.isCatchUp = this.catchUp !== null;
     exchange.round = this.roundOf(exchange, order);
     this.together.push(exchange);
     return exchange;

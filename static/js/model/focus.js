@@ -34,8 +34,8 @@ const ASKS = new Set(["gossip_asks", "gossip_alone", "catches_up", "recovers"]);
 const SEQUELS = new Set(["catches_up", "recovers", "node_joined"]);
 const CAUSES = new Set(["node_up", "node_down", "steps_down"]);
 const HOLDS = new Set(["held", "released", "duplicated"]);
-/** Data that moves to other nodes looks like gossip, but belongs to no round. */
-const MOVES = new Set(["node_joins", "node_leaves", "moves", "settings"]);
+/** The notes about storing records, which gossip shares with data that moves. */
+const STORED = new Set(["gossip_pulled", "gossip_received"]);
 
 /** Return true if a note or a message is part of gossip, or of what followers do instead. @param {string} name */
 export const isGossip = (name) =>
@@ -53,7 +53,9 @@ export const operationIn = ({ note }) => (note.code === "write_lost" ? undefined
  * @returns {Focus}
  */
 export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations = false, prepared_us = 0 } = {}) {
-  const lines = timeline.notesBy(at_us, SEARCHED).filter((line) => line.at_us >= prepared_us);
+  const lines = timeline
+    .notesBy(at_us, SEARCHED)
+    .filter((line) => line.at_us >= prepared_us && !isMove(timeline, line));
   const isByHand = (/** @type {LogLine} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
   // Clients come first.
   const [, operation] = timeline.operationsBy(at_us, 1)[0] ?? [];
@@ -62,7 +64,7 @@ export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations =
   /** @param {LogLine} line @param {number} i */
   const matters = (line, i) => {
     const { code } = line.note;
-    if (code === "moves" || isSequel(line, lines) || isLoggedAgain(timeline, line)) return false;
+    if (isSequel(line, lines) || isLoggedAgain(timeline, line)) return false;
     if (HOLDS.has(code)) return !hidesHolds;
     if (hidesOperations && operationIn(line)) return false;
     const isGossipResult = code.startsWith("gossip") && isGossip(code) && !ASKS.has(code);
@@ -87,6 +89,12 @@ export function focusAt(timeline, at_us, { hidesHolds = false, hidesOperations =
   if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
   const round = lastRound(linesSoFar);
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
+}
+
+/** Return true if a line is about data that moves. Its transfers tell that. @param {Timeline} timeline @param {LogLine} line */
+function isMove(timeline, { note: { code, facts }, order }) {
+  if (!STORED.has(code)) return code === "moves";
+  return timeline.before("transfer", String(facts.node), order)?.cause === "move";
 }
 
 /**
@@ -124,7 +132,7 @@ function askTogether({ note, at_us }, previous) {
 function lastRound(lines) {
   const start = lines.findLast(({ note: { code } }, i) => {
     const isRetry = lines[i - 1]?.note.code === "gossip_refused";
-    return MOVES.has(code) || (ASKS.has(code) && !isRetry);
+    return ASKS.has(code) && !isRetry;
   });
   return lines.filter(({ at_us, note }) => at_us >= (start?.at_us ?? 0) && isGossip(note.code));
 }

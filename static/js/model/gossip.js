@@ -83,16 +83,22 @@ function hasOperationDuring({ scene, timeline }, { order }) {
   );
 }
 
-/** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */
-function newsSince({ scene: { at_us, operations, cluster }, timeline, prepared_us = 0 }) {
+/** Return when the last move was made that clears the stage; -1: never. @param {Moment} moment */
+export function lastMoveAt({ scene: { at_us, operations }, timeline }) {
   const command = timeline
     .notesBy(at_us, NOTES_MAX)
     .findLast(({ note }) => COMMANDED.has(note.code) && !ENDINGS.includes(note.code));
-  const moved_us = Math.max(command?.at_us ?? -1, operations[0]?.[1].invoked_us ?? -1);
+  return Math.max(command?.at_us ?? -1, operations[0]?.[1].invoked_us ?? -1);
+}
+
+/** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */
+function newsSince(moment) {
+  const { scene, timeline, prepared_us = 0 } = moment;
+  const { at_us, cluster } = scene;
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
   const lastPeriod_us = cluster.gossip_every_us ? changed_us - cluster.gossip_every_us : 0;
-  return Math.max(prepared_us, moved_us + 1, lastPeriod_us);
+  return Math.max(prepared_us, lastMoveAt(moment) + 1, lastPeriod_us);
 }
 
 /** Return when a round's last message ended; Infinity: one is on its way. @param {Round} round @param {number} at_us */
@@ -214,20 +220,28 @@ export function updatesBy(moment, { id, flights }) {
     const changes = exchangesIn(timeline).stored.get(flight);
     if (!changes || changes[0].at_us > scene.at_us) return [];
     const change = changes.find(({ fields }) => fields.key === scene.key);
-    const before = change ? recordBefore(moment, target, change.order) : null;
-    const after = change?.fields ?? null;
-    return {
-      source,
-      target,
-      at_us: changes[0].at_us,
-      values: valuesIn(moment, after && senderRecord(moment, flight)),
-      writes: extraWrites(after, before),
-      isKept: after !== null && after === timeline.at("record", `${target}/${scene.key}`, scene.at_us),
-      before: valuesIn(moment, before),
-      isReplaced: before !== null && isReplacedBy(before, after),
-      keyCount: changes.length,
-    };
+    const ofKey = change && { order: change.order, after: change.fields, sent: senderRecord(moment, flight) };
+    return describeUpdate(moment, { source, target, at_us: changes[0].at_us, keyCount: changes.length }, ofKey);
   });
+}
+
+/**
+ * @param {Moment} moment @param {Pick<Update, "source" | "target" | "at_us" | "keyCount">} arrival
+ * @param {{ order: number, sent: RecordState | null, after: RecordState | null }} [change] that of the key on the stage
+ * @returns {Update}
+ */
+export function describeUpdate(moment, arrival, change) {
+  const { timeline, scene } = moment;
+  const before = change ? recordBefore(moment, arrival.target, change.order) : null;
+  const after = change?.after ?? null;
+  return {
+    ...arrival,
+    values: valuesIn(moment, change?.sent ?? null),
+    writes: extraWrites(after, before),
+    isKept: after !== null && after === timeline.at("record", `${arrival.target}/${scene.key}`, scene.at_us),
+    before: valuesIn(moment, before),
+    isReplaced: before !== null && after !== null && isReplacedBy(before, after),
+  };
 }
 
 /** Return true if nothing of a record is left. The parts of a CRDT only merge. @param {RecordState} before @param {RecordState} after */

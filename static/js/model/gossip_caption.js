@@ -68,7 +68,7 @@ function resultCaption(picture, round) {
   // Concurrent versions have no order, so it's only known who has received something.
   if (hasSiblings(cluster) || (!caughtUp.length && !behind.length)) {
     const causes = behind.filter(({ id }) => !lastUpdateOf(id)).map((node) => whyBehind(node, round));
-    return updatesCaption(picture, updates, causes.slice(0, updates.length ? 1 : 2));
+    return updatesCaption(picture, updates, causes.slice(0, updates.length ? 1 : 2), round.isCatchUp);
   }
 
   const values = newest[0]?.values;
@@ -130,21 +130,23 @@ function whyBehind({ id: node, state }, round, update) {
 /**
  * Say which nodes have received records, of whatever key.
  * @param {Picture} picture @param {{ source: unknown, target: unknown }[]} updates @param {string[]} [causes]
+ * @param {boolean} [isCatchUp] whether nodes have asked because they restarted
  */
-function updatesCaption(picture, updates, causes = []) {
+function updatesCaption(picture, updates, causes = [], isCatchUp = false) {
+  const topic = isCatchUp ? "caption.restart" : "caption.gossip";
   const ids = picture.nodes.map(({ id }) => id);
   const updated = ids.filter((id) => updates.some(({ target }) => target === id));
-  if (!updated.length) return caption(t("caption.gossip.nothing"), [...causes, whoIsBehind(picture)]);
+  if (!updated.length) return caption(t(`${topic}.nothing`), [...causes, whoIsBehind(picture)]);
   const pairs = updates
     .map(({ source, target }) => ({ peer: String(source), node: String(target) }))
     .filter(({ peer, node }) => ids.includes(peer) && ids.includes(node));
   const texts = [...new Set(pairs.map((facts) => t("caption.gossip.got", facts)))];
   const named = texts.length > NAMED_MAX ? [...texts.slice(0, NAMED_MAX), t("caption.so_on")] : texts;
   const sentences = [named.length && withPeriod(listed(named)), ...causes, whoIsBehind(picture)];
-  return caption(aboutNodes("caption.gossip.brought", updated), sentences);
+  return caption(aboutNodes(`${topic}.brought`, updated), sentences);
 }
 
-/** Describe what isn't a round on the stage: a timer's gossip, data that moves, or followers that catch up. @param {Picture} picture */
+/** Describe what isn't a round on the stage: a timer's gossip, or followers that catch up. @param {Picture} picture */
 function captionFromNotes(picture) {
   const { nodes, cluster, isGossiping } = picture;
   const catchUps = notesWith(picture, "catches_up", "recovers");

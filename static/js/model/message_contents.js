@@ -161,6 +161,7 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   if (type === "merkle_hashes") return { ...says(type), about };
   if (type === "merkle_differs") return { ...words(message), shortText: count ? "≠" : "=" };
   if (type === "gossip_digest") {
+    if (message.cause === "move") return says("move");
     if (!isKnown || (record && !count)) return words(message);
     if (record) return { ...says(isPush ? "offer" : "have", { version }), about };
     return says(hasKeys ? "have_no_key" : "have_nothing", { key });

@@ -1,5 +1,5 @@
 /**
- * Describe messages in words. Only parts that are loaded on demand need this.
+ * Describe messages in words.
  *
  * @import { Timeline } from "./timeline.js"
  * @import { MessageState } from "../wire.js"
@@ -7,9 +7,9 @@
 import { dataText, t, textOr } from "../lib/words.js";
 import { versionLabel } from "./values.js";
 
-/** @param {string} type */
-export function messageName(type) {
-  return textOr(`message.${type}`, type);
+/** @param {string} type @param {string} [cause] what it's for, if it only has the type of gossip */
+export function messageName(type, cause) {
+  return textOr(cause ? `message.by.${cause}` : `message.${type}`, type);
 }
 
 /** Return a record, a number of records, or "". @param {MessageState} message @param {Timeline} timeline */

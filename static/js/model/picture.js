@@ -36,6 +36,7 @@ import {
   lastProgress,
 } from "./scene.js";
 import { newsOf } from "./tombstones.js";
+import { isRebalancing, transfersAt, withoutRetraced } from "./transfers.js";
 import { countIn, itemOf, itemsOf, paletteOf, siblingsOf, versionLabel, writerLabel } from "./values.js";
 
 /** The notes about the start or the end of a node's fault. */
@@ -85,7 +86,10 @@ function describeMoment(shown) {
   const coordinators = lastCoordinators && gossip.hasStage ? [] : lastCoordinators;
 
   const focus = focusOf(shown, selected, gossip.hasStage);
-  const focusedClient = gossip.hasStage ? null : (selected?.state.client ?? clientInFocus(shown, focus));
+  const moment = { ...shown, toValue };
+  const transfers = isRushing(shown) ? [] : transfersAt(moment, selected?.id);
+  const hasMoved = isMoveTheNews(shown, focus, transfers) && !gossip.round?.isRunning;
+  const focusedClient = gossip.hasStage || hasMoved ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const staleReply = selected && staleReplyOf(shown, selected, operationOf);
   const withArea =
@@ -117,8 +121,10 @@ function describeMoment(shown) {
     kept: keptAt(shown, { operation, line: focus.line }, toValue),
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),
-    trails: lastOfEachLink([...refusedTrails(shown, gossip), ...trails]),
+    trails: lastOfEachLink([...refusedTrails(shown, gossip), ...withoutRetraced(moment, trails, transfers)]),
     gossip,
+    transfers,
+    isRebalancing: hasMoved,
     sides,
     hasLossyLinks: scene.links.some(({ cut, loss }) => cut || loss > 0),
     isRushing: isRushing(shown),
@@ -171,6 +177,17 @@ function focusOf(shown, selected, hidesOperations) {
   // In traffic, gossip and faults don't take the stage from the requests.
   if (selected || scene.traffic) return { line: null, notes: [], isGossiping: false };
   return focusAt(timeline, scene.at_us, { ...shown, hidesOperations });
+}
+
+/**
+ * Return true if data has moved since the note in focus. An operation in progress comes first.
+ * @param {Shown} shown @param {Focus} focus @param {Picture["transfers"]} transfers
+ */
+function isMoveTheNews({ scene }, { line }, transfers) {
+  const latest = transfers.findLast(isRebalancing);
+  if (!line || !latest || scene.operations[0]?.[1].outcome === "pending") return false;
+  // That a node has joined or left says more than the last move, which it has waited for.
+  return latest.at_us > line.at_us;
 }
 
 /**

@@ -50,6 +50,8 @@
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
  * @property {Gossip} gossip
+ * @property {TransferView[]} transfers those since the last move, or of the selected operation, in time order
+ * @property {boolean} isRebalancing whether the latest news is that data has moved, or a copy is dropped
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
  * @property {{ node: string, cause: string, relation: string, write: Operation } | null} staleReply if a node is just
@@ -185,6 +187,13 @@
  * @typedef {Transfer & { at_us: number, writes: string[], isReplaced: boolean, isKept: boolean, keyCount: number }} Update
  *   a transfer that its target has stored, with news about `keyCount` keys. It has no values or new writes if the key on
  *   the stage isn't one of them; isReplaced: nothing is left of what the target had; isKept: that hasn't changed since
+ *
+ * @typedef {object} TransferFacts see transfers.js
+ * @property {string} id
+ * @property {import("../wire.js").TransferState["cause"]} cause with a drop, the source is the node itself
+ * @property {string | null} operation the read that has repaired the node
+ * @property {boolean} hasArrow
+ * @typedef {Update & TransferFacts} TransferView
  *
  * @typedef {object} Miss
  * @property {string} node

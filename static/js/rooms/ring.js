@@ -17,6 +17,7 @@ import { createElement } from "../lib/dom.js";
 import { makeToolbar } from "../lib/tab_stops.js";
 import { show } from "../lib/templates.js";
 import { joinSentences, listed, sampleText, t, withPeriod } from "../lib/words.js";
+import { operationIn } from "../model/focus.js";
 import { changeCommands } from "../model/operations.js";
 import { pictureOf } from "../model/picture.js";
 import { inOrder } from "../model/quorums.js";
@@ -41,6 +42,8 @@ const NAME_OFFSETS = [0, 1.2, 2.4].flatMap((inward) => [0, -12, 12].map((degrees
 const SPREAD_ROUNDS = 90;
 /** The keys that the button writes, in order. */
 const KEYS = [..."xyzuvtspqhjk"];
+/** The notes whose effect the ring shows itself: which nodes there are, which are up, and how many store a key. */
+const PLACEMENT_NOTES = /^(node_(joins|joined|leaves|gone|down|up)|all_up|settings?|copies_set)$/;
 
 /** @implements {Part} */
 export class Ring {
@@ -91,7 +94,7 @@ export class Ring {
       app.redraw();
     };
     const remark = html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`;
-    drawCaption(this.caption, scene.traffic ? captionIn(view) : captionOf(walk, picture));
+    drawCaption(this.caption, captionFor(view, walk, picture));
     show(drawRing(walk, picture, isToScale, this.size), this.drawing);
     show([this.writeButton(view), table(walk, picture, choose), isToScale ? nothing : remark], this.keys);
   }
@@ -136,6 +139,19 @@ function moves(walk) {
   return [walk, ...walk.others].flatMap(gained);
 }
 
+/** Return the ring's own caption, unless the latest news is something that it doesn't explain. @param {View} view @param {RingWalk} walk @param {Picture} picture */
+function captionFor(view, walk, picture) {
+  if (view.scene.traffic) return captionIn(view);
+  const { line, isRebalancing } = picture;
+  const isOwn = !line || isRebalancing || operationIn(line) || PLACEMENT_NOTES.test(line.note.code);
+  if (isOwn && !picture.gossip.round) return captionOf(walk, picture);
+  const { headline, detail } = captionIn(view);
+  return { headline, detail: joinSentences([detail, withPeriod(whereItLives(walk))]) };
+}
+
+/** @param {RingWalk} walk */
+const whereItLives = ({ key, replicas }) => t("ring.lives", { key, nodes: listed(replicas) }, replicas.length);
+
 /** @param {RingWalk} walk @param {Picture} picture */
 function captionOf(walk, { nodes, datacenters }) {
   const { key, replicas, fallbacks, earlier, is_moving, joined } = walk;
@@ -144,12 +160,11 @@ function captionOf(walk, { nodes, datacenters }) {
   const copies = [walk, ...walk.others].reduce((sum, placement) => sum + placement.replicas.length, 0);
   const facts = { key, nodes: listed(replicas), old: listed(earlier), all: copies, joined: listed(joined) };
   const movedCopies = moves(walk).length;
-  const whereItLives = t("ring.lives", facts, replicas.length);
   const changeCode = `ring.${is_moving ? "moving" : "moved"}${joined.length === 1 ? "_to" : ""}`;
-  const headline = movedCopies ? t(changeCode, facts, movedCopies) : whereItLives;
+  const headline = movedCopies ? t(changeCode, facts, movedCopies) : whereItLives(walk);
 
   const sentences = [];
-  if (movedCopies && !is_moving) sentences.push(withPeriod(whereItLives));
+  if (movedCopies && !is_moving) sentences.push(withPeriod(whereItLives(walk)));
   const ruleCode = datacenters.length ? "ring.rule_places" : "ring.rule";
   sentences.push(t(is_moving && earlier.length ? "ring.moves" : ruleCode, facts, replicas.length));
   if (first) sentences.push(t("ring.next", { first, second }, fallbacks.length));

@@ -36,6 +36,25 @@ function asked(page, key) {
 /** @param {string} key */
 const write = (key) => ({ type: "write", client: "A", key, value: "fig" });
 
+test("the ring's caption follows gossip and a cut, and still says where the key lives", async () => {
+  const page = await openPage();
+  await page.command({ type: "configure", n: 4 });
+  await page.press("#views [value=ring]");
+  await page.shows(SENTENCE, "Start at the key");
+  await page.command({
+    type: "partition",
+    groups: [
+      ["A", "n1", "n2"],
+      ["B", "n3", "n4", "n5"],
+    ],
+  });
+  await page.shows(SENTENCE, /^The network is cut.* store the key x\.$/);
+  await page.command({ type: "gossip" });
+  await page.shows(SENTENCE, /^This gossip round.* store the key x\.$/);
+  await page.command({ type: "crash", node: "n1" });
+  await page.shows(SENTENCE, "Start at the key");
+});
+
 test("the ring is only offered while some nodes don't store the key", async () => {
   const page = await openPage();
   await page.gone("#views [value=ring]");

@@ -356,6 +356,12 @@ const isTie = ({ winner, loser }, { nodes, cards }) => {
     shown.filter((text) => isValue(tombstone(value), text)).map((text) => text.split(" ").at(-1));
   return versions(winner).some((version) => versions(loser).includes(version));
 };
+/** Whether the nodes have no value. */
+const haveDropped = ({ nodes }, seen) =>
+  seen.among(
+    nodes,
+    seen.ids(({ values }) => !values.length),
+  );
 /** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
 const notDrawn = () => true;
 
@@ -537,6 +543,19 @@ const CLAIMS = {
   "caption.apart": apart,
   "caption.apart.luck": apart,
   "caption.repairs": exist,
+  "caption.repaired": exist,
+  "caption.moved": ({ nodes, value }, seen) =>
+    seen.among(
+      nodes,
+      seen.ids(({ values }) => values.some((text) => isValue(text, value))),
+    ),
+  "caption.moved_data": exist,
+  "caption.dropped.key": haveDropped,
+  "caption.dropped.why_key": notDrawn,
+  "caption.dropped.others": exist,
+  "caption.drops.key": haveDropped,
+  "caption.drops.others": exist,
+  "caption.restart.brought": exist,
   "caption.confirmed": counted,
   "caption.unconfirmed": (_, seen) => seen.is("fail", "FAIL"),
   "note.leader_confirms": pending,

@@ -13,6 +13,7 @@ const CURVE_ROUNDS = 10;
 export const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").trim();
 const distinct = (items) => [...new Set(items)];
 const same = (a, b) => a.toSorted().join() === b.toSorted().join();
+const isOfGossip = ({ classList }) => !classList.contains("transferred");
 const linkOf = ({ source, target }) => `${source}>${target}`;
 /** Whether a text names exactly these nodes, or counts them. */
 const are = (text, ids) => (/^\d/.test(text) ? parseInt(text, 10) === ids.length : same(text.match(/n\d+/g), ids));
@@ -189,13 +190,15 @@ export class Judge {
     const layers = new Map([...svg.children].map((layer) => [layer.getAttribute("class"), layer]));
     this.find = (layer, name) => withClass(layers.get(layer), [name]);
     this.cards = new Map(this.find("nodes", "node").map((card) => [card.dataset.node, card]));
-    this.lines = this.find("gossip", "exchange").map(({ dataset: { path, trail, told }, classList }) => ({
+    // stage_checks.js judges the arrows of repairs, hints, and moves.
+    const exchanges = this.find("gossip", "exchange").filter(({ dataset }) => !dataset.cause);
+    this.lines = exchanges.map(({ dataset: { path, trail, told }, classList }) => ({
       path,
       trail,
       told,
       isArch: classList.contains("arches"),
     }));
-    this.tags = this.find("gossip-tags", "trail-tag");
+    this.tags = this.find("gossip-tags", "trail-tag").filter(({ dataset }) => dataset.exchange in truth.messages);
     this.checkMessages();
     this.checkLines();
     this.checkNodes();
@@ -234,6 +237,7 @@ export class Judge {
         "I have nothing|I don’t have x": () => isDigest && !senderHad,
         "I have V": (name) => isDigest && truth.names(name, senderHad),
         "want my V\\?": (name) => isDigest && !message.pull && truth.names(name, senderHad),
+        "send my share": () => isDigest && !message.call,
         "any news\\?": () => isDigest && (!this.isComplete || !count),
         hashes: () => type === "merkle_hashes",
         "C differs?|the same": (number = 0) => type === "merkle_differs" && count === +number,
@@ -320,7 +324,7 @@ export class Judge {
         "not called": () => !this.isReceiver(node),
         "behind|old": () => truth.isBehind(node),
       };
-      for (const pill of withClass(card, ["informed", "asking", "behind"]))
+      for (const pill of withClass(card, ["informed", "asking", "behind"]).filter(isOfGossip))
         for (const text of textOf(pill).split(/(?<=^behind), /)) this.expectClaim("node", text, claims);
     }
   }
@@ -424,6 +428,9 @@ export class Judge {
     const isCutOff = (node) =>
       truth.chains.some((chain) => truth.receiversOf(chain).includes(node) && chain.at(-1).faults?.includes("cut"));
     const due = this.isComplete && truth.isRoundDue ? truth.news.filter(inRound) : [];
+    const brought = (text) => isBetween(text, targets(due), targets(truth.news.filter(isRecent)));
+    const changedNothing = !targets(truth.news.filter(inRound)).length && !truth.isRunning;
+    const isCatchUp = truth.calls.length > 0 && truth.calls.every((call) => call.isCatchUp);
     return {
       "NS caught up to V": (nodes, name) => caughtUp(nodes) && isNewest(name) && !behind.length,
       "NS caught up, but NS (is|are) still behind": (nodes, others) => caughtUp(nodes) && are(others, behind),
@@ -433,9 +440,10 @@ export class Judge {
         this.isNumber(number) && +count === fresh.length && +total === replicas.length && isNewest(name),
       "After round C, all C nodes have V": (number, count, name) =>
         this.isNumber(number) && +count === fresh.length && !behind.length && isNewest(name),
-      "Gossip brought NS newer records": (nodes) =>
-        isBetween(nodes, targets(due), targets(truth.news.filter(isRecent))),
-      "This gossip round changed nothing": () => !targets(truth.news.filter(inRound)).length && !truth.isRunning,
+      "Gossip brought NS newer records": (nodes) => brought(nodes) && !(truth.isRoundDue && isCatchUp),
+      "NS (is|are) back, and (has|have) pulled newer records": (nodes) => brought(nodes) && isCatchUp,
+      "This gossip round changed nothing": () => changedNothing && !(truth.isRoundDue && isCatchUp),
+      "The catch-up after the restart found nothing new": () => changedNothing && isCatchUp,
     };
   }
 
@@ -487,6 +495,10 @@ export class Judge {
       "NS (is|are) still behind": (nodes) => are(nodes, behind),
       "No node is behind|All replicas agree": () => !behind.length,
       "The replicas still differ": () => behind.length,
+      "NS (is|are) no longer (a replica|replicas), so (it has|they have) dropped (its copy|their copies)": (text) =>
+        (text.match(/n\d+/g) ?? []).every((node) => !now.stored[node] && !now.replicas.includes(node)),
+      "NS (has|have) dropped the keys that belong to other replicas now": () =>
+        now.replicas.length < truth.nodes.length,
       "There was no one to ask": () => truth.runningAt(truth.step).length < 2,
       // caption_property.test.js checks the sentences about ties.
       "With equal versions.*": () => true,

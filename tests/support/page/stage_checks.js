@@ -25,6 +25,8 @@ export function checkStage({ stage, at_us, shown }, changes) {
     // While a question asks how many answers are needed, the late ones count, too.
     if (!shown.hidesThreshold) checkQuorum(named, drawing.picture.areas[i].operation.id, world);
   }
+  checkTransfers(stage.layers.get("gossip"), world);
+  checkArrowheads(stage.layers);
   const isTooFast = latest(world.workload.workload) !== null || latest(world.traffic.traffic)?.pace === "fast";
   if (shown.isMoving && isTooFast) assert.equal(svg.querySelectorAll("[data-message], .crowd path[d]").length, 0);
   else if (!stage.messages.isCrowded) checkMessages(stage.messages, boxes, world, at_us);
@@ -37,7 +39,18 @@ export function checkClaims({ caption, stage }) {
 
 /** Return all versions of each entity up to a moment, by kind and ID. */
 function worldAt(changes, now_us) {
-  const kinds = ["node", "client", "record", "operation", "coordination", "message", "link", "workload", "traffic"];
+  const kinds = [
+    "node",
+    "client",
+    "record",
+    "operation",
+    "coordination",
+    "message",
+    "link",
+    "workload",
+    "traffic",
+    "transfer",
+  ];
   const world = Object.fromEntries(kinds.map((kind) => [kind, {}]));
   for (const { kind, id, at_us, fields } of changes) {
     if (at_us > now_us || !world[kind]) continue;
@@ -100,6 +113,27 @@ function checkNodes(cards, world, key) {
 function valuesIn(element) {
   if (/held-hint|accepted|promised|foot/.test(element.getAttribute("class"))) return [];
   return element.getAttribute("data-value") ?? [...element.children].flatMap(valuesIn);
+}
+
+/** An arrow with a cause leads from the source of such a transfer to its node. Those of gossip have no other cause. */
+function checkTransfers(layer, world) {
+  for (const { dataset } of layer.children) {
+    if (!dataset.told) continue;
+    const causes = dataset.cause ? [dataset.cause] : ["gossip", "catch_up"];
+    const isIt = ({ cause, source }) => causes.includes(cause) && dataset.trail === `${source}>${dataset.told}`;
+    assert.ok(world.transfer[dataset.told]?.some(isIt), `no ${causes} has gone ${dataset.trail}`);
+  }
+}
+
+/** Of the lines that don't move, exactly those that have delivered something have a head. */
+function checkArrowheads(layers) {
+  const hasClass = (element, name) => element.getAttribute("class")?.split(" ").includes(name) ?? false;
+  for (const line of ["trails", "links", "gossip"].flatMap((name) => [...layers.get(name).children])) {
+    const isTrail = hasClass(line, "trail") && !hasClass(line, "broken");
+    const hasDelivered = hasClass(line, "exchange") ? line.hasAttribute("data-told") : isTrail;
+    const hasHead = [...line.children].some((child) => hasClass(child, "arrowhead"));
+    assert.equal(hasHead, hasDelivered, `whether ${line.dataset.trail ?? line.dataset.link} has an arrowhead`);
+  }
 }
 
 /** An area covers the nodes of its quorum, and no others. */

@@ -160,7 +160,7 @@ function courseName(timeline, flight) {
   const at = milliseconds(turns.at(-1)?.at_us ?? state.due_us);
   return t("spacetime.course", {
     message: flight.id,
-    what: [messageName(state.type), carries(state, timeline)].filter(Boolean).join(" "),
+    what: [messageName(state.type, state.cause), carries(state, timeline)].filter(Boolean).join(" "),
     source: clientName(state.source),
     target: clientName(state.target),
     sent: milliseconds(state.sent_us),

@@ -93,7 +93,7 @@ function messageTable({ timeline, at_us }) {
       .inFlight(at_us)
       .map(([id, message]) => [
         id,
-        messageName(message.type) + (message.fate === "held" ? `, ${t("tables.held")}` : ""),
+        messageName(message.type, message.cause) + (message.fate === "held" ? `, ${t("tables.held")}` : ""),
         clientName(message.source),
         clientName(message.target),
         `${milliseconds(message.sent_us)} ms`,

@@ -113,7 +113,7 @@ function messageDetails(card, view, thing) {
   const changed_us = timeline.changedAt("message", thing.id, at_us);
   const at = (/** @type {number} */ us) => t("inspector.at", { ms: milliseconds(us) });
   return {
-    summary: `${messageName(type)}, ${arrow(source, target)} · ${t(`fate.${fate}`, { target: clientName(target) })}`,
+    summary: `${messageName(type, state.cause)}, ${arrow(source, target)} · ${t(`fate.${fate}`, { target: clientName(target) })}`,
     body: html`
       ${actions(card, view, thing)}
       ${facts([

@@ -70,7 +70,7 @@ export class Deliveries {
       @focusin=${select}>
       <button class="button item delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
         @click=${() => this.request({ type: "deliver", message: id })}>
-        <span class="what">${`${messageName(state.type)} ${carries(state, this.app.timeline)}`.trim()}</span>
+        <span class="what">${`${messageName(state.type, state.cause)} ${carries(state, this.app.timeline)}`.trim()}</span>
         <span class="way">${clientName(state.source)} → ${clientName(state.target)} · ${id}</span>
         <span class="when">${state.fate === "held" ? t("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
       </button>
