@@ -89,7 +89,7 @@ class Shortcuts:
         client: str = "A",
         via: str | None = None,
         r: int | None = None,
-        read_from: Literal["one"] | None = None,
+        read_from: str | None = None,
         level: ReadLevel | None = None,
     ) -> LiveOperation:
         """Start a ``Read``.

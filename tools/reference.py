@@ -22,6 +22,7 @@ _INTERNAL = {
     "Findings": "record",
     "HistoryError": "within at",
     "Increment": "value",
+    "Read": "replica",
     "InjectedFault": "is_of_message",
     "Report": "conclusion recording",
     "Verdict": "kind",

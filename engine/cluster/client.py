@@ -125,7 +125,7 @@ class Invocation(Struct, eq=False):
     Attributes:
         context: What the client has seen of the key.
         quorum: The operation's own w or r, if it has one.
-        asks_one: Whether this read asks one random replica, whatever the settings say.
+        asks_one: Whether this read asks only one replica, whatever the settings say.
         extension_us: How much longer it may wait after its timeout, because its requests have a distance to cross.
     """
 
@@ -362,10 +362,12 @@ class ClientRPC(ClientRole):
     def begin(self, operation: str, command: OperationCommand) -> None:
         request = self.requests[operation] = Request(*self.invocation(operation, command))
         self._wait(request)
-        self.send(request, command.via or self.first_node(request))
+        self.send(request, command.via or request.options.replica or self.first_node(request))
 
     def untried(self, request: Request) -> Sequence[str]:
         """Return the nodes that the client can ask next. Raises ProtocolError if ``nodes_for`` returns one name."""
+        if request.options.replica:
+            return []
         nodes = self.nodes_for(request)
         if isinstance(nodes, str):
             raise ProtocolError("nodes_for must return a list of nodes, not one name")

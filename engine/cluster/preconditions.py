@@ -182,6 +182,13 @@ def _check_read_from_one(command: commands.OperationCommand, cluster: Cluster) -
         raise Refused("invalid", "r", reason="A read from one replica can't have an r")
     if "follower_reads" not in cluster.protocol.settings:
         _check_support(cluster, "read_from" in cluster.protocol.settings, "read_from")
+    if node := command.options.replica:
+        _member(cluster, node, "read_from")
+        if cluster.settings.session == "sticky":
+            raise Refused("sticky_session", "read_from", client=command.client)
+        replicas = cluster.topology.placements[0].replicas(command.key)
+        if node not in replicas:
+            raise Refused("not_replica", "read_from", node=node, key=command.key, nodes=", ".join(sorted(replicas)))
 
 
 def _check_configure(command: commands.Configure, cluster: Cluster) -> None:

@@ -58,7 +58,7 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     """What an operation asks for that only some protocols offer. Each is the command's field of the same name.
 
     A client adds the others: ``at_least`` has the newest records that its session has written or read, and ``draft``
-    is its change of a counter or a set.
+    is its change of a counter or a set. ``replica`` is the node that a read's ``read_from`` names.
     """
 
     level: Level | None = None
@@ -68,6 +68,7 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     draft: Draft | None = None
     expected: str | None = None
     serial_level: SerialLevel | None = None
+    replica: str | None = None
 
     @property
     def is_serial(self) -> bool:
@@ -101,7 +102,7 @@ class _Operation(_Command, frozen=True):
 
     @property
     def asks_one(self) -> bool:
-        return getattr(self, "read_from", None) == "one"
+        return getattr(self, "read_from", None) is not None
 
 
 class Write(_Operation, frozen=True, tag="write"):
@@ -133,21 +134,26 @@ class Read(_Operation, frozen=True, tag="read"):
     ``via`` works as in a write. ``r`` replaces the cluster's r for this read, even if the cluster's reads ask only one
     node. It is refused if there is a single leader. ``level`` replaces the cluster's ``read_level``.
 
-    With ``read_from``, this read asks one random replica, and can't have an ``r``. Like any read with r = 1, it may
-    miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
-    ``follower_reads`` is on. The cluster's ``session`` still applies.
+    With ``read_from``, this read asks only one replica, and can't have an ``r``: the node with that name, or a random
+    one for ``one``. Like any read with r = 1, it may miss a write that was OK, whatever the cluster guarantees for its
+    other reads. The cluster's ``session`` still applies, so a sticky one can't name a node.
 
-    Refusals: ``no_read_quorum``, ``not_serial``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``,
-    ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_node``.
+    Refusals: ``no_read_quorum``, ``not_replica``, ``not_serial``, ``out_of_range``, ``sticky_session``,
+    ``too_many_messages``, ``too_many_pending``, ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_node``.
     """
 
     via: NodeId | None = None
     r: Count | None = None
-    read_from: Literal["one"] | None = None
+    read_from: Annotated[str, Meta(min_length=1, max_length=16)] | None = None
     level: ReadLevel | None = None
 
     kind = "read"
     value: ClassVar[None] = None
+
+    @property
+    def replica(self) -> str | None:
+        """The node that ``read_from`` names, if it names one."""
+        return None if self.read_from == "one" else self.read_from
 
 
 class Delete(_Operation, frozen=True, tag="delete"):

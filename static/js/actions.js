@@ -72,7 +72,7 @@ export class Actions {
     return this.send({ type: "write", client, key, value, ...options });
   }
 
-  /** @param {string} client @param {string} key @param {{ via?: string, r?: number, read_from?: "one" }} [options] */
+  /** @param {string} client @param {string} key @param {{ via?: string, r?: number, read_from?: string }} [options] */
   read(client, key, options = {}) {
     return this.send({ type: "read", client, key, ...options });
   }

@@ -120,6 +120,7 @@ import { isFolded, toast } from "./lib/dom.js";
 import { Loop } from "./lib/loop.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
+import { isOperation } from "./model/operations.js";
 import { speedupAt } from "./model/pacing.js";
 import { hasBars, hasChanged, latestPhase, sceneAt, stillBefore } from "./model/scene.js";
 
@@ -194,6 +195,16 @@ export class App {
     this.key = "x";
     /** Its replicas, if no frame has them yet. @type {import("./model/scene.js").UnusedKey | null} */
     this.unusedKey = null;
+    /** Whether the key is that of the latest operation, until the user chooses another. */
+    this.followsKey = false;
+    /** The latest operation on screen; "": there's none. */
+    this.followed = "";
+    /**
+     * The key that the user has chosen, and the operation that was the latest then; null: that's the run's last one,
+     * once it has loaded.
+     * @type {{ key: string, operation: string | null } | null}
+     */
+    this.chosen = null;
     /**
      * The controls that the lesson has introduced so far; null: not a lesson, so show all.
      * @type {Set<string> | null}
@@ -284,10 +295,12 @@ export class App {
       }
       this.redraw();
     });
-    // A selected operation has the caption and its client's card, which the next action needs.
+    // A selected operation has the caption, which the next action needs. And any card would hide new messages.
     if (actions)
       actions.onSend = ({ type }) => {
-        if (selection.thing?.kind === "operation" && !CLOCK_COMMANDS.includes(type)) selection.clear();
+        const isOutdated = selection.thing?.kind === "operation" && !CLOCK_COMMANDS.includes(type);
+        const isInTheWay = !selection.thing?.isOffered && (isOperation(type) || type === "gossip");
+        if (isOutdated || isInTheWay) selection.clear();
       };
     playhead.moved = () => this.wake();
   }
@@ -342,6 +355,30 @@ export class App {
     this.wake();
   }
 
+  /** Show a key, and use it for reads and writes, until an operation has another. @param {string} key */
+  showKey(key) {
+    this.key = key;
+    this.chosen = { key, operation: this.view ? this.followed : null };
+    this.redraw();
+  }
+
+  /** If another operation has become the latest one on screen, take its key. @param {Timeline} timeline @param {number} at_us */
+  followKey(timeline, at_us) {
+    const { chosen, run } = this;
+    if (chosen?.operation === null) {
+      if (!this.joined || run.waiting) return;
+      chosen.operation = run.timeline.operationsBy(Infinity, 1)[0]?.[0] ?? "";
+    }
+    const [id = "", operation] = timeline.operationsBy(at_us, 1)[0] ?? [];
+    if (id === this.followed) return;
+    this.followed = id;
+    // Automatic requests would keep taking the key away, and so would those of other students.
+    const isAutomatic = timeline.at("workload", "workload", at_us) ?? timeline.at("traffic", "traffic", at_us);
+    const isOwn = (this.own ?? operation?.client) === operation?.client;
+    if (id === chosen?.operation) this.key = chosen.key;
+    else if (operation && isOwn && !isAutomatic) this.key = operation.key;
+  }
+
   /**
    * Open the explanation of an operation, and move the focus there.
    * @param {string} id
@@ -374,6 +411,7 @@ export class App {
   /** Clear what belongs to this room before the page shows another one. */
   leave() {
     this.comparedBranch = null;
+    this.chosen = null;
     this.selection.clear();
     this.playhead.goLive();
   }
@@ -505,6 +543,7 @@ export class App {
     const { selection, other, playhead } = this;
     const { isLive, isMoving } = playhead;
     const wall_ms = playhead.wall_ms();
+    if (this.followsKey) this.followKey(timeline, at_us);
     // An operation's quorum only makes sense next to the values of its key.
     const key = timeline.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
     const scene = sceneAt(timeline, at_us, key, this.unusedKey);

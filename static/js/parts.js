@@ -14,7 +14,7 @@ import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { Away } from "./rooms/away.js";
-import { ClientControls } from "./rooms/clients.js";
+import { ClientControls } from "./rooms/inspector/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
 import { CONSOLE, onFirstView, STRIPS } from "./rooms/on_demand.js";
@@ -72,7 +72,8 @@ export function parts(app) {
   startRows(() => app.redraw());
   startPops();
   const travel = new Travel(app);
-  startKeys(app, travel);
+  const clients = new ClientControls(app);
+  startKeys(app, travel, clients);
   onFirstDialog("compare-dialog", "open-compare", (dialog) =>
     import("./rooms/analysis/comparison.js").then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
   );
@@ -83,13 +84,11 @@ export function parts(app) {
   onFirst(byId("open-tables", HTMLElement), "click", () =>
     import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
   );
-  onFirst(document, "menu", () => import("./rooms/inspector/menu.js").then(({ Menu }) => void new Menu(app)));
   document.getElementById("make-challenge")?.addEventListener("click", async () => {
     const { makerLink } = await import("./challenges/links.js");
     if (app.view) location.assign(makerLink(app.view.scene.cluster));
   });
   const narration = new Narration(app);
-  const clients = new ClientControls(app);
   return [
     ...(document.getElementById("let-it-run") ? [new TrafficControls(app, clients)] : []),
     new Stages(app, clients),
@@ -100,7 +99,7 @@ export function parts(app) {
     new Presentation(app),
     ...(document.getElementById("away") ? [new Away(app)] : []),
     new BranchesButton(app),
-    new Inspector(app),
+    new Inspector(app, clients),
     new VerdictChip(app),
     narration,
     narration.lines,

@@ -2643,12 +2643,12 @@ export interface RaiseHand {
  * `via` works as in a write. `r` replaces the cluster's r for this read, even if the cluster's reads ask only one
  * node. It is refused if there is a single leader. `level` replaces the cluster's `read_level`.
  *
- * With `read_from`, this read asks one random replica, and can't have an `r`. Like any read with r = 1, it may
- * miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
- * `follower_reads` is on. The cluster's `session` still applies.
+ * With `read_from`, this read asks only one replica, and can't have an `r`: the node with that name, or a random
+ * one for `one`. Like any read with r = 1, it may miss a write that was OK, whatever the cluster guarantees for its
+ * other reads. The cluster's `session` still applies, so a sticky one can't name a node.
  *
- * Refusals: `no_read_quorum`, `not_serial`, `out_of_range`, `too_many_messages`, `too_many_pending`,
- * `unknown_client`, `unknown_node`, `unsupported`, `wrong_node`.
+ * Refusals: `no_read_quorum`, `not_replica`, `not_serial`, `out_of_range`, `sticky_session`,
+ * `too_many_messages`, `too_many_pending`, `unknown_client`, `unknown_node`, `unsupported`, `wrong_node`.
  */
 export interface ReadCommand {
   readonly type: "read";
@@ -2656,7 +2656,7 @@ export interface ReadCommand {
   readonly key: string;
   readonly via?: string | null;
   readonly r?: number | null;
-  readonly read_from?: "one" | null;
+  readonly read_from?: string | null;
   readonly level?: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO" | null;
 }
 

@@ -272,7 +272,7 @@ def main() -> None:
     print(table(HEADS, [row for lecture in lectures for row in lecture.rows()]))
     for lecture in lectures:
         costs = [
-            f"{name} {fmean(us):.0f} ({min(us):.0f} to {max(us):.0f})" for name, us in lecture.frames_us.items() if us
+            f"{name} {fmean(us):.1f} ({min(us):.0f} to {max(us):.0f})" for name, us in lecture.frames_us.items() if us
         ]
         print(f"CPU per frame, µs, {lecture.name}: {', '.join(costs)}")
     own = lectures[0]

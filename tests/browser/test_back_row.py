@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, live, reveal
-from tests.support.browser.sandbox import branch, card, forked, moment, room, where, written
+from tests.support.browser.sandbox import branch, card, card_of, forked, moment, room, where, written
 from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
@@ -86,7 +86,7 @@ def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: Star
     reveal(page, "#step").click()
     shown = moment(page)
     nodes = page.locator("#stage g.node").all_text_contents()
-    typed = reveal(page, "form[data-client=A] input")
+    typed = card_of(page, "A").locator("#value")
     typed.fill("half a val")
     server.kill()
     expect(typed).to_be_disabled()

@@ -11,7 +11,8 @@ from playwright.sync_api import expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Keys
-from tests.support.browser.pages import DESKTOP, IS_QUIET, PHONE, Open, reveal
+from tests.support.browser.pages import DESKTOP, IS_QUIET, PHONE, Open
+from tests.support.browser.sandbox import card_of
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 
@@ -157,15 +158,23 @@ def test_the_story_in_firefox(server: Server, tmp_path: Path, viewport: dict) ->
         assert tab.errors == []
 
 
-def test_on_a_phone_a_write_from_the_panel_plays_in_sight(server: Server, open_page: Open) -> None:
+def test_on_a_phone_a_write_of_an_own_value_plays_in_sight(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox, PHONE)
-    reveal(page, "#how > summary").click()
-    page.fill("form[data-client=A] input", "mine")
-    expect(page.locator("#caption")).not_to_be_in_viewport()
+    form = card_of(page, "A")
+    form.locator("#value").fill("mine")
+    expect(form.locator("[data-do=write]")).to_be_in_viewport(ratio=1)
     page.keyboard.press("Enter")
     expect(page.locator("#caption")).to_contain_text("mine")
     expect(page.locator("#caption")).to_be_in_viewport(ratio=1)
     expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
+    expect(page.locator("#inspector")).to_be_hidden()
+
+
+def test_a_phone_has_the_reason_and_names_the_majority(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, {"width": 390, "height": 664})
+    expect(page.locator("#caption .detail")).to_be_in_viewport(ratio=1)
+    expect(page.locator(".stage-actions [data-do=read]")).to_have_text(2 * ["Read majority"])
+    expect(page.locator("#let-it-run")).to_be_in_viewport(ratio=1)
 
 
 def test_the_guarantees_warn_of_read_one_and_the_panel_fits(server: Server, open_page: Open) -> None:

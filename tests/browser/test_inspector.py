@@ -1,4 +1,4 @@
-"""The inspector, the context menu, and explanations in a real browser: focus, pointer, layout, and accessibility.
+"""The cards of things, and explanations, in a real browser: focus, pointer, layout, and accessibility.
 
 What they say and do is tested in tests/page (inspector, keys, story, and deliveries).
 """
@@ -9,11 +9,18 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import SIZES, check_fits
-from tests.support.browser.pages import DESKTOP, Open, reveal, settled
-from tests.support.browser.runs import Crash, Write, link
+from tests.support.browser.pages import Open, reveal, settled
+from tests.support.browser.runs import Crash, Hold, Write, link
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
+
+# The distance between the card and a node, a client, or a message. It's negative if they overlap.
+GAP_TO_CARD = """(element) => {
+  const thing = element.closest(".node, .client, .message").getBoundingClientRect();
+  const card = document.querySelector("#inspector").getBoundingClientRect();
+  return Math.max(card.left - thing.right, thing.left - card.right, card.top - thing.bottom, thing.top - card.bottom);
+}"""
 
 
 def node(page: Page, name: str) -> Locator:
@@ -47,16 +54,15 @@ def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: 
     expect(page.locator("#inspector-title")).to_be_focused()
     press_until_focused(page, "Tab", "#inspector [data-action=crash]")
     page.keyboard.press("Enter")
-    expect(page.locator("#inspector [data-action=restart]")).to_be_focused()
+    expect(node(page, "n4")).to_be_focused()
+    expect(node(page, "n4")).to_have_class(re.compile(r"\bdown\b"))
+    page.keyboard.press("i")
+    expect(page.locator("#inspector-title")).to_be_focused()
     press_until_focused(page, "Tab", "#inspector [data-action=gossip]")
     expect(page.locator("#inspector .why-not")).to_have_text("n4 is down. Restart it first.")
     page.keyboard.press("Escape")
     expect(page.locator("#inspector")).to_be_hidden()
     expect(node(page, "n4")).to_be_focused()
-    page.keyboard.press("m")
-    expect(page.locator("#thing-menu [data-action=restart]")).to_be_focused()
-    page.keyboard.press("Tab")
-    expect(page.locator("#thing-menu")).to_be_hidden()
 
     page.locator("#verdict").focus()
     page.keyboard.press("Enter")
@@ -104,17 +110,17 @@ def test_after_a_delivery_the_next_message_has_the_focus(server: Server, open_pa
     expect(rows).to_have_count(4)
 
 
-def test_the_context_menu_and_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
+def test_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
-    menu = page.locator("#thing-menu")
+    card = page.locator("#inspector")
     node(page, "n1").click(button="right")
-    menu.locator("[data-action=crash]").click()
-    expect(menu).to_be_hidden()
+    card.locator("[data-action=crash]").click()
+    expect(card).to_be_hidden()
     expect(node(page, "n1")).to_have_class(re.compile(r"\bdown\b"))
     node(page, "n1").click(button="right")
-    expect(menu).to_be_visible()
-    page.locator("#caption").click()
-    expect(menu).to_be_hidden()
+    expect(card).to_be_visible()
+    page.locator("#stage > svg").click(position={"x": 3, "y": 3})
+    expect(card).to_be_hidden()
     node(page, "n1").click()
     # A click on a disabled button doesn't hide its explanation.
     page.locator("#inspector [data-action=gossip]").hover()
@@ -129,9 +135,7 @@ def test_the_context_menu_and_the_card_with_the_mouse(server: Server, open_page:
 
 @pytest.mark.release("pages")
 @pytest.mark.parametrize(("width", "scheme"), SIZES)
-def test_the_cards_and_the_menu_fit_and_are_accessible(
-    server: Server, open_page: Open, width: int, scheme: str
-) -> None:
+def test_the_cards_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     viewport = {"width": width, "height": 800}
     page = open_page(link(server, until_ms=500, scenario="just-misses"), viewport=viewport, scheme=scheme)
     reveal(page, "#operations")
@@ -147,15 +151,31 @@ def test_the_cards_and_the_menu_fit_and_are_accessible(
     expect(page.locator("#inspector-title")).to_have_text("n3")
     page.locator("#inspector summary", has_text="More actions").click()
     check_fits(page, width)
-    if width < DESKTOP["width"]:
-        card, bar = page.locator("#inspector").bounding_box(), page.locator(".controls").bounding_box()
-        assert card is not None
-        assert bar is not None
-        assert bar["y"] + bar["height"] <= card["y"]
-    node(page, "n3").focus()
-    page.keyboard.press("m")
-    for edge in ("crash", "remove"):
-        expect(page.locator(f"#thing-menu [data-action={edge}]")).to_be_in_viewport(ratio=0.5)
+    expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
+
+
+@pytest.mark.parametrize("where", ["sandbox", "Present", "phone"])
+def test_a_card_opens_next_to_its_thing(server: Server, open_page: Open, where: str) -> None:
+    viewport = {"width": 390, "height": 664} if where == "phone" else {"width": 1366, "height": 650}
+    commands = (0.0, Write("A", "x", "pear")), (10.0, Write("B", "x", "fig")), (10.4, Hold("m11"))
+    page = open_page(link(server, *commands, until_ms=10.5), viewport)
+    if where == "Present":
+        page.click("#present")
+    things = {
+        "n1": node(page, "n1"),
+        "n3": node(page, "n3"),
+        "Message m11": page.locator("#stage [data-message=m11]"),
+        "Client Ben": page.locator("#stage .client[data-client=B] .name"),
+        "Ada writes x = pear": page.locator("#stage .client[data-client=A] .verdict"),
+    }
+    for title, thing in things.items():
+        settled(page)
+        thing.click()
+        expect(page.locator("#inspector-title")).to_have_text(title)
+        expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
+        gap = thing.evaluate(GAP_TO_CARD)
+        assert 0 <= gap < 40, title
+        page.click("#inspector-close")
 
 
 def test_explaining_a_disabled_button_moves_nothing(server: Server, open_page: Open) -> None:
@@ -164,12 +184,12 @@ def test_explaining_a_disabled_button_moves_nothing(server: Server, open_page: O
     page.locator("#inspector summary", has_text="More actions").click()
     disabled = page.locator("#inspector [data-action][aria-disabled]")
     expect(disabled.nth(1)).to_be_visible()
-    layout = """panel => [panel.scrollHeight, ...[...panel.querySelectorAll("button")].map(
-      (button) => Math.round(button.getBoundingClientRect().top - panel.getBoundingClientRect().top + panel.scrollTop)
+    layout = """card => [card.scrollHeight, ...[...card.querySelectorAll("button")].map(
+      (button) => Math.round(button.getBoundingClientRect().top - card.getBoundingClientRect().top + card.scrollTop)
     )]"""
     settled(page)
-    before = page.locator(".panel").evaluate(layout)
+    before = page.locator("#inspector").evaluate(layout)
     for button in disabled.all():
         button.hover()
         expect(page.locator("#inspector .why-not")).to_have_text(button.get_attribute("aria-description"))
-        assert page.locator(".panel").evaluate(layout) == before
+        assert page.locator("#inspector").evaluate(layout) == before

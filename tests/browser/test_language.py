@@ -58,11 +58,11 @@ def unfold(page: Page) -> None:
     expect(page.locator(".setting-help p").first).not_to_be_empty()
 
 
-def menu_of(kind: str, name: str) -> Act:
+def all_about(kind: str, name: str) -> Act:
     def act(page: Page) -> None:
         select(kind, name)(page)
-        page.keyboard.press("m")
-        expect(page.locator("#thing-menu")).to_be_visible()
+        page.evaluate("document.querySelectorAll('#inspector details').forEach((details) => (details.open = true))")
+        expect(page.locator("#inspector details:not(:has(> summary + *))")).to_have_count(0)
 
     return act
 
@@ -85,7 +85,7 @@ STATES: dict[str, Act] = {
     "message": a_message,
     "why": select("operation", "op3"),
     "failed write": select("operation", "op2"),
-    "menu": menu_of("node", "n4"),
+    "menu": all_about("node", "n4"),
     "more": lambda page: page.click("#more > summary"),
     "history": row("history"),
     "all marks": lambda page: reveal(page, "#legend > summary").click(),

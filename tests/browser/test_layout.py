@@ -391,8 +391,6 @@ def test_the_sandbox_works_on_a_small_phone_held_sideways(browser: Browser, serv
         page = context.new_page()
         page.goto(f"{server.address}{folder}sandbox")
         live(page)
-        page.evaluate("quorumscope.selection.select('client', 'A')")
-        expect(page.locator("#inspector-summary")).to_be_visible()
         for size in ("740x360", "640x360", "568x320"):
             page.set_viewport_size(window(size))
             # In the lowest window, the site's header has to scroll away.
@@ -400,8 +398,11 @@ def test_the_sandbox_works_on_a_small_phone_held_sideways(browser: Browser, serv
             assert not faults_of(page)
             expect(page.locator(".stage-actions")).to_have_count(2)
             expect(page.locator(".world > .controls")).to_be_in_viewport(ratio=0.99)
+            page.evaluate("quorumscope.selection.select('client', 'A')")
+            expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
             for part in ("#set-w", "#inspector-summary"):
                 assert page.locator(part).evaluate("part => part.offsetWidth") >= 60, f"{part} at {size}"
+            page.click("#inspector-close")
 
 
 # A figure has no slider. This stops its clock. Then `playUntil` plays until an element appears, or else to the end.

@@ -46,11 +46,11 @@ def test_the_panel_is_usable_with_many_clients_and_nodes(server: Server, open_pa
           for (let i = 0; i < 45; i++) await quorumscope.actions.send({ type: "add_node" });
         }"""
     )
-    expect(page.locator(".client-row")).to_have_count(26)
+    expect(page.locator("#stage g.client")).to_have_count(26)
     expect(page.locator("#set-n")).to_have_attribute("max", "50")
-    assert page.locator("#clients").evaluate("box => box.clientHeight") < 300
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
-    page.locator("form[data-client=Z] input").focus()
+    page.locator("#stage g.client[data-client=Z]").press("w")
+    expect(page.locator("#value")).to_be_focused()
     expect(page.locator("form[data-client=Z]")).to_be_in_viewport()
     page.keyboard.press("Enter")
     until(page, "scene.operations[0]?.[1].client === 'Z'")

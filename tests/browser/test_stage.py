@@ -260,12 +260,12 @@ def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, o
     assert wire is not None
     page.mouse.click(wire["x"] + wire["width"] / 2, wire["y"] + 1)
     expect(page.locator("#stage [data-link='n2>n4']")).to_have_attribute("aria-pressed", "true")
+    page.keyboard.press("Escape")
     held.click()
     expect(held).to_have_attribute("aria-pressed", "true")
-    page.locator("#stage g[data-client=B]").click(button="right")
-    expect(page.locator("#thing-menu")).to_be_visible()
     page.keyboard.press("Escape")
-    expect(page.locator("#thing-menu")).to_be_hidden()
+    page.locator("#stage g[data-client=B]").click(button="right")
+    expect(page.locator("#inspector-title")).to_have_text("Client Ben")
     page.mouse.click(*at(page, 0.02, 0.02))
     expect(page.locator("#stage [aria-pressed=true]")).to_have_count(0)
 

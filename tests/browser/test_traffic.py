@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open, live, settled
-from tests.support.browser.sandbox import moment, resize, run_for, toggle, where
+from tests.support.browser.sandbox import card_of, moment, resize, run_for, toggle, where
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -82,10 +82,11 @@ def test_going_back_to_live_ends_an_explanation_from_the_stage(server: Server, o
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
-def test_closing_an_explanation_on_a_phone_brings_the_stage_back(server: Server, open_page: Open) -> None:
+def test_an_explanation_on_a_phone_leaves_the_stage_where_it_is(server: Server, open_page: Open) -> None:
     page = with_stale_reads(open_page, server, PHONE)
     page.locator(".strip .request.stale").last.click()
-    expect(page.locator(".headline")).not_to_be_in_viewport()
+    expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
+    expect(page.locator(".headline")).to_be_in_viewport(ratio=0.99)
     page.click("#inspector-close")
     for part in (".headline", ".strip svg"):
         expect(page.locator(part)).to_be_in_viewport(ratio=0.99)
@@ -104,7 +105,8 @@ def test_a_write_by_hand_never_repeats_the_value_of_the_traffic(server: Server, 
         run_for(page, beats=1)
         stored = page.evaluate("quorumscope.view.scene.records.map(({ value }) => value)")
         assert stored
-        assert page.locator(".client-row[data-client=A] input").input_value() not in stored
+        assert card_of(page, "A").locator("#value").get_attribute("placeholder") not in stored
+        page.keyboard.press("Escape")
 
 
 def test_a_phone_shows_the_strips_of_a_comparison_when_it_starts(server: Server, open_page: Open) -> None:

@@ -13,9 +13,10 @@ from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live, reveal
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live
 from tests.support.browser.pseudo import assert_fits
 from tests.support.browser.runs import Freeze, link
+from tests.support.browser.sandbox import card_of
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED, latin_words, vocabulary
 from tools.programs import needs_chinese_font
@@ -158,7 +159,7 @@ def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Ser
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
     plum = TRANSLATED["es"].words["sample.plum"]
     page = open_page(f"{server.address}es/sandbox")
-    reveal(page, ".client-row[data-client=A] input").fill(plum)
+    card_of(page, "A").locator("#value").fill(plum)
     page.keyboard.press("Enter")
     expect(page.locator("g.node .value").first).to_contain_text(plum)
     room = address_of(page)

@@ -84,6 +84,8 @@ class QuorumOperation(TalliedOperation, eq=False):
         Reads rely on the replicas that have the data. Writes, and what a read writes back, also go to those that are
         about to answer reads.
         """
+        if phase == "get" and self.options.replica:
+            return (Quorum((self.options.replica,), 1),)
         writes = phase in ("put", "write_back")
         placements = self.placements if writes else self.placements[:1]
         return tuple([Quorum(placement.replicas(self.key), self._needed(phase, placement)) for placement in placements])

@@ -298,10 +298,13 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
         A sticky read, and what a read writes back, go to another replica. With sloppy quorums, a replica gets a
         fallback: the next node on the ring that wasn't asked.
-        A replica that missed a write gets its hint even if the write is already OK.
+        A replica that missed a write gets its hint even if the write is already OK. A read that names its replica
+        asks no other.
         """
         tally = operation.tally
         settings = operation.settings
+        if operation.phase == "get" and operation.options.replica:
+            return
         is_sticky = operation.phase == "get" and settings.session == "sticky" and not settings.sloppy
         if operation.phase == "write_back" or is_sticky:
             replacements = tally.ask_instead(nodes, operation.replies) if operation.pending else ()

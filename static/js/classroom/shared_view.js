@@ -39,12 +39,11 @@ function applyView(app, shared, before) {
   if (!before || shared.kind !== before.kind || shared.id !== before.id || shared.is_other !== before.is_other) {
     const isSelected = kind && id && selection.is(kind, id) && Boolean(selection.thing?.isOther) === isOther;
     if (kind === null || id === null) selection.clear();
-    // It's only offered, so the page doesn't scroll to it.
+    // It's only offered, so its card doesn't cover the stage.
     else if (!isSelected) selection.change({ kind, id, isOther, isOffered: true });
   }
   app.heldStrip_us = shared.strip_us ?? null;
-  app.key = shared.key ?? "x";
-  app.redraw();
+  app.showKey(shared.key ?? "x");
 }
 
 /**

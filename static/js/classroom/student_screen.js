@@ -19,7 +19,7 @@ import { loadStyles } from "../lib/styles.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
-import { Frame, showDetailsIn } from "../rooms/page_frame.js";
+import { Frame } from "../rooms/page_frame.js";
 import { nodeScreen, replayTitle } from "./be_the_node.js";
 import {
   challengeBrief,
@@ -57,7 +57,6 @@ export class StudentScreen {
     this.main = byId("main");
     /** A lesson brings its own. */
     this.frame = app.boot.lesson ? null : new Frame(this.main);
-    if (this.frame) showDetailsIn(this.frame, app);
     this.hand = byId("hand");
     /** The steps in which everyone has their own figure in place of the cluster. */
     this.figureSteps = new Set(

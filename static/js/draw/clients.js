@@ -105,7 +105,8 @@ export function drawClients(drawing) {
     const words = wordsOf(client, drawing);
     const answers = [operation?.received, operation?.state.via];
     const hasActions = Boolean(drawing.actions.get(id)?.length);
-    const signature = [words, operation?.values, answers, selection.is("client", id), !staleRead, hasActions];
+    const looks = [selection.is("client", id), !staleRead, hasActions && drawing.editedKey];
+    const signature = [words, operation?.id, operation?.values, answers, looks];
     return guard([layout, JSON.stringify(signature)], () => drawClient(client, words, drawing));
   };
   return repeat(picture.clients, ({ id }) => id, drawIfChanged);
@@ -128,8 +129,10 @@ function drawClient(client, words, drawing) {
     words.skew,
     words.reason,
   ];
+  // If a node counts the replies, its socket names it, because the value is right below.
+  const replies = layout.footHeight ? operation?.received.slice(0, 1).map(asAck) : operation?.received;
   const drawSockets = () =>
-    layout.footHeight ? onlySocket(operation, place, layout) : sockets(operation?.received, place, drawing);
+    layout.hasOneSocket ? onlySocket(operation, place, layout) : sockets(replies, place, drawing);
   const drawHead = () =>
     layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing);
   // The sockets are outside the button, because its name has to include all of its text.
@@ -266,7 +269,7 @@ function whyOk({ state, values, counted, by }) {
  * on the first line.
  * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
  */
-function head({ operation, staleRead }, words, place, drawing) {
+function head({ id, operation, staleRead }, words, place, drawing) {
   const { layout, canExplain } = drawing;
   const sizes = sizesOf(layout);
   const wraps = layout.wrapHeight > 0;
@@ -300,12 +303,25 @@ function head({ operation, staleRead }, words, place, drawing) {
   const result = words.blank
     ? label("blank", [words.blank, ""], { x: x + 1, y: resultY }, lettering)
     : chips(values, { x, y: resultY - sizes.chip / 2, width, height: sizes.chip }, sizes.result);
+  const verdictMark = words.verdict ? verdict.draw({ x: verdictRight - verdict.width / 2, y: titleY }) : nothing;
+
+  // It only gets the room that's left.
+  const resultWidth = resultEms * (words.blank ? sizes.title : sizes.result) + GAP * (values.length + 2);
+  const key = keyPill(drawing.actions.get(id)?.length ? drawing.editedKey : "", width - resultWidth, sizes);
   return [
     heading.template,
-    result,
-    words.verdict ? verdict.draw({ x: verdictRight - verdict.width / 2, y: titleY }) : nothing,
+    canExplain && operation ? svg`<g data-result=${operation.id}>${result}${verdictMark}</g>` : [result, verdictMark],
+    key.draw({ x: resultRight - key.width / 2, y: resultY }),
     skew.draw({ x: skewRight - skew.width / 2, y: resultY }),
   ];
+}
+
+/** Return the pill that invites a click for another key or value. @param {string} key @param {number} room @param {typeof SIZES.wide} sizes */
+function keyPill(key, room, sizes) {
+  const size = Math.max(SMALLEST, sizes.title - 2);
+  const lettering = { size, weight: 600, height: size + 9, path: ICONS.edit };
+  const pills = key ? [t("node.key", { key }), ""].map((text) => pill("edit", text, lettering)) : [];
+  return pills.find(({ width }) => width <= room) ?? { width: 0, draw: () => nothing };
 }
 
 /**
@@ -434,9 +450,11 @@ function onlySocket(operation, place, layout) {
     Math.min(layout.socketHeight * 1.9, place.width * 0.6),
     layout.socketHeight,
   );
-  // It names the node, because the value is right below it.
-  return socket(node, reply && { ...reply, kind: "ack", count: 1 }, box, layout);
+  return socket(node, reply && asAck(reply), box, layout);
 }
+
+/** @param {Reply} reply @returns {Reply} */
+const asAck = (reply) => ({ ...reply, kind: "ack", count: 1 });
 
 /** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box @param {Layout} layout */
 function socket(id, reply, box, layout) {

@@ -13,13 +13,11 @@ import { sampleText, t } from "../lib/words.js";
 import { buttonsBox, whyBox } from "./clients.js";
 import { center, clamp, sum } from "./geometry.js";
 import { around, ICONS, SMALLEST, shortened, widthOf } from "./labels.js";
-import { BUTTON } from "./layout.js";
+import { BUTTON, socketStep, socketX, TARGET_MIN } from "./layout.js";
 import { statusBox, switchBox, toolBox } from "./nodes.js";
 import { classes } from "./svg.js";
 import { valueShape } from "./values.js";
 
-/** The narrowest card on which three buttons fit with their full labels. */
-const FULL_LABELS = 360;
 /** The font sizes of a card's buttons, and how wide the narrowest one has to be for each, in ems. */
 const FONT_SIZES = [14, 13, 12];
 const WIDTH_EMS = 5.6;
@@ -54,7 +52,7 @@ export function drawControls(drawing, handlers) {
   const onClients = repeat(
     picture.clients,
     ({ id }) => id,
-    (client) => [actionButtons(client, drawing), whyButton(client, drawing, handlers)],
+    (client) => [actionButtons(client, drawing), whyButton(client, drawing, handlers), socketButtons(client, drawing)],
   );
   return html`${onNodes}${onClients}`;
 }
@@ -119,11 +117,12 @@ function actionButtons({ id, name, operation }, drawing) {
   // While the clients act by themselves, their buttons would keep blinking.
   const isBusy = operation?.outcome === "pending" && !scene.strip;
   const box = buttonsBox(layout, placeOf(layout, id));
-  const rows = layout.buttonRows > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
+  const plannedRows = layout.buttonRows > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
+  const rows = plannedRows.map((row) => withLabelsThatFit(row, box.width));
   const widths = rows.flatMap((row) => widthsOf(row, box.width));
   const largest = FONT_SIZES.find((size) => size * WIDTH_EMS <= Math.min(...widths)) ?? 12;
   const buttons = repeat(
-    actions,
+    rows.flat(),
     (action) => action.name,
     (action, i) => actionButton(action, { width: widths[i], largest, isBusy }, drawing),
   );
@@ -131,10 +130,16 @@ function actionButtons({ id, name, operation }, drawing) {
     aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
 }
 
+/** Return a row of buttons with their full labels if those fit, or else their short ones. @param {Action[]} row @param {number} width */
+function withLabelsThatFit(row, width) {
+  const fits = sum(row.map(leastWidthOf)) + BUTTON.gap * (row.length - 1) <= width;
+  return fits ? row : row.map((action) => ({ ...action, label: action.shortLabel ?? action.label }));
+}
+
 /** Return the width that a button needs for its label's longest word, and for a usual value. @param {Action} action */
-function leastWidthOf({ label, shortLabel = label, value }) {
+function leastWidthOf({ label, value }) {
   // Chinese can wrap anywhere.
-  const words = shortLabel.split(/ |\p{sc=Han}/u);
+  const words = label.split(/ |\p{sc=Han}/u);
   const wordWidth = Math.max(...words.map((word) => widthOf(word, 600))) * SMALLEST;
   return Math.max(FINGER, wordWidth + PADDING, value ? VALUE_WIDTH : 0);
 }
@@ -169,9 +174,8 @@ function widthsOf(row, width) {
  * @param {Action} action @param {{ width: number, largest: number, isBusy: boolean }} look largest: font size; isBusy: its
  *   client waits @param {Drawing} drawing
  */
-function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
-  const { name, label, shortLabel, value, level, isPrimary, isDisabled, run } = action;
-  const text = layout.cards[0].width >= FULL_LABELS ? label : (shortLabel ?? label);
+function actionButton(action, { width, largest, isBusy }, { picture }) {
+  const { name, label: text, value, level, isPrimary, isDisabled, run } = action;
   const word = value ? sampleText(value) : "";
   const room = width - PADDING;
   const longestEms = Math.max(...[...text.split(" "), word].map((part) => widthOf(part, 600)));
@@ -192,6 +196,28 @@ function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
   return html`<button class=${className} type="button" data-do=${name} .style=${`width:${width}px;font-size:${size}px`}
     aria-disabled=${isDisabled ? "true" : nothing}
     @click=${() => isDisabled || run()}><span>${text}${valueTag}${levelTag}</span></button>`;
+}
+
+/** Make the sockets on a client's card into buttons, if they're large enough. @param {ClientCard} client @param {Drawing} drawing */
+function socketButtons({ id }, { picture, layout, nodeButtons }) {
+  const buttons = nodeButtons.get(id);
+  if (!buttons || layout.isFolded || layout.hasOneSocket) return nothing;
+  const place = placeOf(layout, id);
+  const button = (/** @type {NodeCard} */ { id: node }, /** @type {number} */ i) => {
+    const step = socketStep(layout, place) * (layout.socketShares?.[place.index]?.[i] ?? 1);
+    if (step < TARGET_MIN) return nothing;
+    const middle = { x: socketX(layout, place, i), y: place.y };
+    const visible = around(middle, Math.min(layout.socketHeight * 2.4, step - 2), layout.socketHeight);
+    // It reaches above the socket, so that it leaves the card's head free.
+    const height = Math.max(TARGET_MIN, layout.socketHeight + 6);
+    const target = { x: middle.x - step / 2, y: visible.y + visible.height - height, width: step, height };
+    const description = buttons.describe(node);
+    return html`<button class="node-button socket-button needs-connection" type="button" data-ask=${node} data-owner=${id}
+      .style=${placed(target)} aria-label=${description} title=${description}
+      aria-pressed=${buttons.chosen === undefined ? nothing : buttons.chosen === node}
+      @click=${() => buttons.run(node)}><span .style=${placed({ ...visible, x: visible.x - target.x, y: visible.y - target.y })}></span></button>`;
+  };
+  return repeat(picture.nodes, ({ id: node }) => node, button);
 }
 
 /** Draw the button that explains a client's stale read. @param {ClientCard} client @param {Drawing} drawing @param {Handlers} handlers */

@@ -32,6 +32,7 @@ export function layOutGossip(layout, isRumor) {
     cards,
     isFolded: true,
     footHeight: 0,
+    hasOneSocket: false,
     bottom: layout.top + layout.nodes[0].height,
     socketHeight: layout.buttonRows ? FOLDED.tab : 0,
   };

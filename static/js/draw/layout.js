@@ -16,6 +16,7 @@
  * @typedef {object} Plan what a layout needs room for
  * @property {number} [actionCount] how many buttons a card has at most
  * @property {boolean} [namesLevels] whether the buttons name consistency levels, which makes them wider
+ * @property {boolean} [hasNodeButtons] whether the sockets are buttons
  * @property {boolean} [growsForButtons] whether the page makes the stage higher by a row of buttons while there are any
  * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
  * @property {"never" | "rarely" | "rounds" | "often"} [arches] how much nodes send to each other, apart from that;
@@ -51,6 +52,7 @@
  * @property {number} buttonRows on each card; 0: there are no buttons, or they don't fit
  * @property {number} socketHeight
  * @property {boolean} [hasTwoWayArches] whether each direction between two nodes has its own arch
+ * @property {boolean} hasOneSocket whether a card only has the socket of the node that its client has asked
  * @property {boolean} [isFolded] whether the cards have made room for gossip (gossip_layout.js)
  * @property {{ middle: Point, row: Place[], aside: Box, hasTree: boolean }} [circle] that of a rumor; row: where its
  *   nodes usually are; aside: the room for its curve, and for its tree if that fits
@@ -154,6 +156,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
   const bands = bandsFor(density, detail, heightWithoutButtons, rowPlan);
   const statusHeight = detail === "bar" ? 0 : bands.status;
   const footHeight = plan.foot ? bands.foot : 0;
+  const hasRoomForButtons = socketStep({ nodes: nodeIds, card: cardSize }, card) >= TARGET_MIN;
   const belowNode = Math.max(statusHeight, rowPlan.foot ? bands.foot : 0);
   const cardsHeight = clientIds.length ? bands.card + LANE_RESERVE[density] : 0;
   const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
@@ -199,6 +202,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
     detail,
     statusHeight,
     footHeight,
+    hasOneSocket: footHeight > 0 && !(plan.hasNodeButtons && hasRoomForButtons),
     card: cardSize,
     headHeight,
     wrapHeight,
@@ -323,7 +327,7 @@ function centeredRow(ids, shape, pitch, stageWidth) {
   return ids.map((id, index) => ({ ...shape, id, index, x: middleX + pitch * (index - middleIndex) }));
 }
 
-/** Return the distance from one of a card's sockets to the next. @param {Layout} layout @param {Place} card */
+/** Return the distance from one of a card's sockets to the next. @param {{ nodes: unknown[], card: Layout["card"] }} layout @param {{ width: number }} card */
 export function socketStep({ nodes, card: size }, { width }) {
   const stepMax = nodes.length > 3 ? 92 : 124;
   const padding = size === "wide" ? 24 : 8;
@@ -331,12 +335,12 @@ export function socketStep({ nodes, card: size }, { width }) {
 }
 
 /**
- * Return the middle of the socket where a node's answers land on a card. If nodes count the replies, a card has only
- * one socket at a time, which is as close to its node as possible.
+ * Return the middle of the socket where a node's answers land on a card. If a card has only one socket at a time,
+ * that's as close to its node as possible.
  * @param {Layout} layout @param {Place} card @param {number} index the node's
  */
 export function socketX(layout, card, index) {
-  if (layout.footHeight) {
+  if (layout.hasOneSocket) {
     const inset = Math.min(card.width / 2, layout.socketHeight * 1.25);
     return clamp(center(layout.nodes[index]).x, card.x + inset, card.x + card.width - inset);
   }

@@ -144,7 +144,9 @@ export class Stage {
     const { handlers } = this;
     const picture = this.pictureToDraw(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
-    const layout = this.layOut(picture, planFor(picture, [...actions.values()], shown));
+    const nodeButtons = new Map(picture.clients.map(({ id }) => [id, handlers.nodeButtonsOf?.(id) ?? null]));
+    const hasNodeButtons = [...nodeButtons.values()].some(Boolean);
+    const layout = this.layOut(picture, { ...planFor(picture, [...actions.values()], shown), hasNodeButtons });
     const lines = linesOf(layout, picture);
     const drawing = {
       ...shown,
@@ -154,6 +156,8 @@ export class Stage {
       results: resultsOf({ picture, layout, lines, isSmall: this.isSmall }),
       cut: cutLinks(shown.scene),
       actions,
+      nodeButtons,
+      editedKey: handlers.editedKey?.() ?? "",
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),
       hasSwitch: (/** @type {string} */ node) => Boolean(handlers.switchOf?.(node) ?? handlers.toolOf?.(node)),
       cutterOf: handlers.cutterOf ?? (() => null),

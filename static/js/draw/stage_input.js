@@ -1,5 +1,5 @@
 /**
- * Input on the stage with mouse, touch, and keyboard: select a thing, open its menu, or draw a line.
+ * Input on the stage with mouse, touch, and keyboard: select a thing, or draw a line.
  *
  * A line drawn across the stage splits the nodes and clients into two groups.
  *
@@ -14,7 +14,6 @@
 import { center, cross, distance } from "./geometry.js";
 import { mark } from "./svg.js";
 
-const LONG_PRESS_MS = 500;
 /** A pointer that moves less than this clicks. */
 const STILL = 8;
 /** How far a click may be from a mark, by mouse and by finger. */
@@ -32,12 +31,8 @@ export class StageInput {
      * @type {{ pointer: number, points: Point[], line: SVGPathElement | null } | null}
      */
     this.stroke = null;
-    /** Where the finger touched the stage. @type {{ timer: number, from: Point } | null} */
-    this.press = null;
-    /** Ignore the click that follows a drawn line or a long press. */
+    /** Ignore the click that follows a drawn line. */
     this.ignoresClick = false;
-    /** The menu was opened with a key or a long press. Ignore the browser's own event for it. */
-    this.isMenuRequested = false;
     this.escape = (/** @type {KeyboardEvent} */ event) => {
       if (event.key !== "Escape") return;
       event.preventDefault();
@@ -88,17 +83,18 @@ export class StageInput {
       return;
     }
     const thing = this.thingAt(event);
-    if (thing) this.handlers.onSelect?.(thing.kind, thing.id);
+    const result = /** @type {Element} */ (event.target).closest("[data-result]")?.getAttribute("data-result");
+    if (result && this.handlers.onWhy) this.handlers.onWhy(result);
+    else if (thing) this.handlers.onSelect?.(thing.kind, thing.id);
     else this.handlers.onNothing?.();
   }
 
-  /** @param {MouseEvent} event */
+  /** A right click or a long press does the same as a click. @param {MouseEvent} event */
   menu(event) {
     const thing = this.thingAt(event);
     if (!thing) return;
     event.preventDefault();
-    if (this.isMenuRequested) this.isMenuRequested = false;
-    else this.handlers.onMenu?.(thing.kind, thing.id, { x: event.clientX, y: event.clientY });
+    this.handlers.onSelect?.(thing.kind, thing.id);
     this.cancel();
   }
 
@@ -106,48 +102,28 @@ export class StageInput {
 
   /** @param {KeyboardEvent} event */
   key(event) {
-    const element = /** @type {Element} */ (event.target);
-    const thing = thingOf(element);
+    const thing = thingOf(event.target);
     if (!thing || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "Enter" || event.key === " ") {
       event.preventDefault();
       event.stopPropagation();
       this.handlers.onSelect?.(thing.kind, thing.id);
-    } else if (event.key === "ContextMenu" || (event.key === "F10" && event.shiftKey)) {
-      event.preventDefault();
-      this.isMenuRequested = true;
-      const { left, top, width, height } = element.getBoundingClientRect();
-      this.handlers.onMenu?.(thing.kind, thing.id, { x: left + width / 2, y: top + height / 2 });
     }
   }
 
-  // Drawn lines and long presses
+  // Drawn lines
 
-  /** Begin a line on the background, or a long press on a thing. @param {PointerEvent} event */
+  /** Begin a line on the background. @param {PointerEvent} event */
   down(event) {
     this.ignoresClick = false;
-    this.isMenuRequested = false;
     if (!event.isPrimary || event.button !== 0) return this.cancel();
-    const thing = this.thingAt(event);
-    const from = this.point(event);
-    if (!thing) {
-      if (this.handlers.onStroke) this.stroke = { pointer: event.pointerId, points: [from], line: null };
-    } else if (event.pointerType === "touch") {
-      const at = { x: event.clientX, y: event.clientY };
-      const timer = setTimeout(() => {
-        this.press = null;
-        this.ignoresClick = true;
-        this.isMenuRequested = true;
-        this.handlers.onMenu?.(thing.kind, thing.id, at);
-      }, LONG_PRESS_MS);
-      this.press = { timer, from };
-    }
+    if (!this.thingAt(event) && this.handlers.onStroke)
+      this.stroke = { pointer: event.pointerId, points: [this.point(event)], line: null };
   }
 
-  /** Extend the line, and preview its sides. Moving also cancels a long press. @param {PointerEvent} event */
+  /** Extend the line, and preview its sides. @param {PointerEvent} event */
   move(event) {
     const point = this.point(event);
-    if (this.press && distance(point, this.press.from) > STILL) this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
     const last = /** @type {Point} */ (stroke.points.at(-1));
@@ -164,7 +140,6 @@ export class StageInput {
 
   /** Finish the line, and report its sides. @param {PointerEvent} event */
   up(event) {
-    this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
     const sides = stroke.line ? sidesOf(stroke.points, this.stage.drawing) : null;
@@ -174,16 +149,10 @@ export class StageInput {
   }
 
   cancel() {
-    this.endPress();
     document.removeEventListener("keydown", this.escape, true);
     this.stroke?.line?.remove();
     if (this.stroke) this.tint(null);
     this.stroke = null;
-  }
-
-  endPress() {
-    if (this.press) clearTimeout(this.press.timer);
-    this.press = null;
   }
 
   /** Show which nodes and clients would be on which side. @param {[string[], string[]] | null} sides */

@@ -15,6 +15,8 @@
  * @property {Result[]} results what gossip has left on them
  * @property {Set<string>} cut the IDs of the links that are cut
  * @property {Map<string, Action[]>} actions the buttons of each client
+ * @property {Map<string, NodeButtons | null>} nodeButtons what the nodes' labels on each client's card do
+ * @property {string} editedKey the key that a click on a client lets the user change; "": it doesn't
  * @property {(node: string) => boolean} canPromote whether a button takes the place of its status
  * @property {(node: string) => boolean} hasSwitch whether it has a power switch, or a tool in its place
  * @property {(datacenter: string, nodes: string[]) => (() => void) | null} cutterOf
@@ -52,6 +54,11 @@
  * @property {boolean} [isDisabled]
  * @property {() => void} run
  *
+ * @typedef {object} NodeButtons the nodes' labels on a client's card, as buttons
+ * @property {(node: string) => string} describe says what one does
+ * @property {(node: string) => void} run
+ * @property {string | null} [chosen] if they're a choice, the node that's chosen; null: none is
+ *
  * @typedef {object} Tool a button in the place of a node's switch
  * @property {string} label one short word
  * @property {string} description its name for screen readers. It includes the label and the node
@@ -60,18 +67,17 @@
  * @typedef {object} Handlers what happens on input
  * @property {(kind: Kind, id: string) => void} [onSelect] a thing was clicked, or selected with the keyboard
  * @property {() => void} [onNothing] a click outside of everything
- * @property {(kind: Kind, id: string, at: Point) => void} [onMenu] the user opens a thing's menu, at a point of the
- *   window
  * @property {(groups: [string[], string[]]) => void} [onStroke] the user drew a line across the stage, with these groups
  *   on its sides; missing: there are no lines
  * @property {(client: string) => Action[]} [actionsOf] returns the buttons on a client's card
+ * @property {(client: string) => NodeButtons | null} [nodeButtonsOf]
+ * @property {() => string} [editedKey] see Extras
  * @property {(node: string) => (() => void) | null} [switchOf] returns what a node's power switch does; null: it has none
  * @property {(node: string) => Tool | null} [toolOf] returns what a node has instead of that switch
  * @property {() => boolean} [inspectsNodes] whether a click on a node selects it. Otherwise, it presses its switch or tool
  * @property {(node: string) => (() => void) | null} [promoterOf] returns what its button “Promote” does; null: it has none
  * @property {(datacenter: string, nodes: string[]) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
  * @property {() => void} [onResize]
- * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain
- *   it
+ * @property {(operation: string) => void} [onWhy] the user asks about a result; missing: the page can't explain it
  */
 export {};

@@ -12,7 +12,7 @@ import { makeToolbar } from "../lib/tab_stops.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { setNeedsConnection } from "../page.js";
-import { Frame, showDetailsIn } from "../rooms/page_frame.js";
+import { Frame } from "../rooms/page_frame.js";
 import { CoachView } from "./coach_view.js";
 import { claimedBefore } from "./course.js";
 import { largeFigures } from "./figures.js";
@@ -61,7 +61,6 @@ export class Card {
         this.showNote();
       },
     );
-    showDetailsIn(this.frame, app);
     /** Whether the last click on Back took back a move. */
     this.hasUndone = false;
     this.back.addEventListener("click", ({ detail }) => {

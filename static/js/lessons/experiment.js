@@ -313,9 +313,10 @@ export class StepView {
     this.details.hidden = !step.controls.some((control) => DETAILS.has(control));
   }
 
-  /** Open the details, with the step's subject if it has one. The learner may have selected something else since. */
+  /** Open the card of the step's subject, or else the details. The learner may have selected something else since. */
   inspect() {
     const { subject, app } = this;
+    this.details.dataset.opens = subject ? "text" : "details";
     if (subject && !app.selection.is(subject.kind, subject.id)) app.selection.change(subject);
     if (subject) document.dispatchEvent(new CustomEvent("inspect"));
   }

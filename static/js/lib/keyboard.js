@@ -1,11 +1,11 @@
 /** Decide whether a key press goes to the element with the focus, or to a shortcut. */
 
 /**
- * Return true if shortcuts are off, because the user is typing, or a dialog or menu is open.
+ * Return true if shortcuts are off, because the user is typing, or a dialog is open.
  * @param {EventTarget | null} target
  */
 export function isBusy(target) {
-  if (document.querySelector("dialog[open], [role=menu]:not([hidden])")) return true;
+  if (document.querySelector("dialog[open]")) return true;
   const typed =
     "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
   return target instanceof HTMLElement && target.closest(typed) !== null;

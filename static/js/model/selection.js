@@ -5,7 +5,7 @@
  * @typedef {object} Thing
  * @property {Kind} kind
  * @property {string} id a link's is `source>target`
- * @property {boolean} [isOffered] the page selected it, not the user, so don't scroll to it
+ * @property {boolean} [isOffered] the page selected it, not the user, so its card stays closed
  * @property {boolean} [isOther] it's an operation of the comparison cluster
  * @property {string} [pairedWith] the read or write to compare the operation with
  */

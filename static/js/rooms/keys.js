@@ -1,11 +1,12 @@
 /**
  * The keyboard shortcuts of the page, and of the things on the stage. The help lists both.
  *
- * Shortcuts are off while the user types, while a dialog or menu is open, and for keys that the focused element uses.
+ * Shortcuts are off while the user types, while a dialog is open, and for keys that the focused element uses.
  * Users can turn off all single-character shortcuts, as WCAG 2.1.4 requires.
  *
  * @import { App } from "../app.js"
  * @import { Thing } from "../model/selection.js"
+ * @import { ClientControls } from "./inspector/clients.js"
  * @import { Travel } from "./time/time.js"
  */
 import { startDialog } from "../lib/dialogs.js";
@@ -44,7 +45,6 @@ const PAGE_KEYS = [
     code: "keys.branches",
     press: ({ app }) => hasBranches(app) && !isPresenting() && byId("branches", HTMLButtonElement).click(),
   },
-  { keys: ["1"], code: "keys.values", press: () => showRow("how") },
   { keys: ["2"], code: "keys.history", press: () => showRow("history") },
   { keys: ["3"], code: "keys.measure", press: () => showRow("measure") },
   { keys: ["v"], code: "keys.view", press: nextView },
@@ -58,7 +58,7 @@ const PAGE_KEYS = [
  * @type {Record<Thing["kind"] | "any", Record<string, string>>}
  */
 const THING_KEYS = {
-  any: { i: "inspect", m: "menu" },
+  any: { i: "inspect" },
   node: { c: "crash", x: "crash_lost", f: "freeze", s: "slow", g: "gossip", o: "cut_off", l: "promote" },
   client: { w: "write", r: "read", o: "cut_off" },
   message: { h: "hold", d: "drop", u: "duplicate", n: "deliver" },
@@ -69,8 +69,8 @@ const THING_KEYS = {
 /** @param {App} app */
 const hasBranches = (app) => app.can("arrange") && app.introduced?.has("branches") !== false;
 
-/** @param {App} app @param {Travel} travel */
-export function startKeys(app, travel) {
+/** @param {App} app @param {Travel} travel @param {ClientControls} clients */
+export function startKeys(app, travel, clients) {
   const root = document.documentElement;
   root.dataset.keys = readStored(STORAGE_KEY) === "off" ? "off" : "on";
   const blockSingleKeys = (/** @type {KeyboardEvent} */ event) => {
@@ -81,7 +81,7 @@ export function startKeys(app, travel) {
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
     const thing = focusedThing() ?? app.selection.thing;
-    if (thing && pressOn(app, thing, event.key)) return event.preventDefault();
+    if (thing && pressOn(app, clients, thing, event.key)) return event.preventDefault();
     const shortcut = PAGE_KEYS.find(
       ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
     );
@@ -105,19 +105,17 @@ export function startKeys(app, travel) {
 /**
  * Press a key on a thing, and return true if it has that shortcut.
  * @param {App} app
+ * @param {ClientControls} clients
  * @param {Thing} thing
  * @param {string} key
  */
-function pressOn(app, thing, key) {
-  if (key === "m") {
-    const { left, top, width, height } = (document.activeElement ?? document.body).getBoundingClientRect();
-    document.dispatchEvent(
-      new CustomEvent("menu", { detail: { ...thing, at: { x: left + width / 2, y: top + height / 2 } } }),
-    );
-    return true;
-  }
-  if (!(key in THING_KEYS[thing.kind])) return false;
-  void import("./inspector/thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
+function pressOn(app, clients, thing, key) {
+  const code = THING_KEYS[thing.kind][key];
+  if (!code) return false;
+  const button =
+    thing.kind === "client" && code === "read" && clients.actionsOf(thing.id).find(({ name }) => name === code);
+  if (button) button.run();
+  else void import("./inspector/thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
   return true;
 }
 

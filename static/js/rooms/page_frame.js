@@ -2,8 +2,6 @@
  * The frame of lessons, questions, challenges, incidents, Show me, and a student's screen. This is its step counter,
  * its menu, and the fit of its text. The markup is in templates/rooms/parts/frame.html.
  *
- * @import { App } from "../app.js"
- *
  * @typedef {"text" | "menu" | "details"} Pane what the panel shows
  *
  * @typedef {object} Steps
@@ -142,16 +140,4 @@ export class Frame {
       else story.removeAttribute("tabindex");
     }
   }
-}
-
-/** Show the inspector of a room in the frame's details, while the user has selected something. @param {Frame} frame @param {App} app */
-export function showDetailsIn(frame, app) {
-  app.selection.onChange((thing) => {
-    if (thing?.isOffered) return;
-    // A stray tap must not hide a lesson's task. The stage already shows what a node stores.
-    const hasDetails = !app.boot.lesson || thing?.kind === "operation" || app.introduced?.has("inspector");
-    if (thing && hasDetails) frame.open("details");
-    else if ((!thing || app.isAtGoal) && frame.pane === "details") frame.open("text");
-  });
-  document.addEventListener("inspect", () => frame.open("details"), { capture: true });
 }

@@ -89,10 +89,7 @@ export class Ring {
     }
     const picture = pictureOf(view);
     const isToScale = cluster.vnodes === 1 && cluster.nodes <= TO_SCALE_MAX;
-    const choose = (/** @type {string} */ chosen) => {
-      app.key = chosen;
-      app.redraw();
-    };
+    const choose = (/** @type {string} */ chosen) => app.showKey(chosen);
     const remark = html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`;
     drawCaption(this.caption, captionFor(view, walk, picture));
     show(drawRing(walk, picture, isToScale, this.size), this.drawing);
@@ -120,7 +117,7 @@ export class Ring {
     const { app } = this;
     const { key, value } = this.nextWrite(scene);
     const [command] = changeCommands(scene.cluster, app.own ?? scene.clients[0].id, key, value);
-    app.key = key;
+    app.showKey(key);
     this.pendingKeys.add(key);
     const answer = await app.actions.send(/** @type {RoomCommand} */ (command));
     if (!answer || answer.error) this.pendingKeys.delete(key);

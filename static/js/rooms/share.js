@@ -68,14 +68,18 @@ export class Share {
   show() {
     const { shared } = this;
     const { room } = this.app.connection;
-    field("share-room").value = room ? sharedUrlOf(`r/${room}`) : "";
+    // Without it, a link would show the key of the latest operation.
+    const { key, timeline } = this.app;
+    const latestKey = timeline.operationsBy(this.at_us, 1)[0]?.[1].key ?? "x";
+    const keyQuery = key === "x" && latestKey === "x" ? [] : [`key=${encodeURIComponent(key)}`];
+    field("share-room").value = room ? sharedUrlOf([`r/${room}`, ...keyQuery].join("?")) : "";
     const hint = this.app.run.loadsInParts ? "share.long_run_hint" : "share.run_hint";
     setText(
       byId("share-run-hint", HTMLElement),
       t(engine && shared?.run ? "local.too_long" : hint, { ms: milliseconds(this.at_us) }),
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
-    field("share-run").value = shared ? recordingUrl(shared) : "";
+    field("share-run").value = shared ? recordingUrl(shared, ["replay", ...keyQuery].join("&")) : "";
     field("share-embed").value = shared ? embedCode(shared, this.isRunning) : "";
   }
 
@@ -100,9 +104,9 @@ export class Share {
   }
 }
 
-/** @param {Shared} shared */
-function recordingUrl({ packed, run }) {
-  return sharedUrlOf(packed ? `run?replay#${packed}` : `run/${run}?replay`);
+/** @param {Shared} shared @param {string} query */
+function recordingUrl({ packed, run }, query) {
+  return sharedUrlOf(packed ? `run?${query}#${packed}` : `run/${run}?${query}`);
 }
 
 /** @param {Shared} shared @param {boolean} isRunning */

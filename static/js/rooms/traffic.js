@@ -5,7 +5,7 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { TrafficCommand } from "../wire.js"
- * @import { ClientControls } from "./clients.js"
+ * @import { ClientControls } from "./inspector/clients.js"
  */
 import { html } from "lit";
 import { byId, setText } from "../lib/dom.js";

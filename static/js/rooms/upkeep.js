@@ -1,19 +1,14 @@
 /**
  * The card for a cluster that purges tombstones. Days would never pass at the speed of a run, so it can skip them.
- * Such a cluster also offers a TTL for writes.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { RoomCommand } from "../wire.js"
  */
 import { html, nothing } from "lit";
-import { byId, options } from "../lib/dom.js";
+import { byId } from "../lib/dom.js";
 import { purges } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { DAY_US, t } from "../lib/words.js";
-import { showStage } from "./clients.js";
-
-/** The first one is short enough to watch. */
-const TTLS_US = [10_000, DAY_US, 30 * DAY_US];
 
 /** @implements {Part} */
 export class Upkeep {
@@ -21,15 +16,11 @@ export class Upkeep {
   constructor(app) {
     this.app = app;
     this.card = byId("upkeep", HTMLElement);
-    /** @type {[string, string][]} */
-    const ttls = TTLS_US.map((ttl_us) => [String(ttl_us), t("upkeep.ttl", { ttl_us })]);
-    options(byId("how-ttl", HTMLSelectElement), [["", t("upkeep.no_ttl")], ...ttls]);
   }
 
   /** @param {View} view */
   draw({ scene: { cluster } }) {
     this.card.hidden = !purges(cluster);
-    byId("how-ttl-row", HTMLElement).hidden = this.card.hidden || cluster.datatype !== "register";
     if (this.card.hidden) return;
     const { gc_grace_us, skipped_us, tombstone_gc, auto_compaction } = cluster;
     const beyondGrace_us = (Math.floor(gc_grace_us / DAY_US) + 1) * DAY_US;
@@ -52,7 +43,8 @@ export class Upkeep {
   button(command) {
     const send = () => {
       void this.app.actions.send(command);
-      showStage();
+      // On a phone, the panel is below the stage.
+      document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
     };
     const facts = command.type === "skip_time" ? { duration_us: command.duration_us } : undefined;
     return html`<button class="button small" type="button" data-do=${command.type} @click=${send}>${t(`move.${command.type}`, facts)}</button>`;

@@ -4,7 +4,7 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Handlers } from "../draw/stage_types.js"
- * @import { ClientControls } from "./clients.js"
+ * @import { ClientControls } from "./inspector/clients.js"
  */
 
 import { SCENE_MS } from "../app.js";
@@ -155,6 +155,7 @@ export class Stages {
     if (!clients) return new Stage(box, this.handlers);
     // Commands go to both clusters of a comparison, but not to another branch.
     const takesCommands = () => !isOther || app.comparedBranch === null;
+    const ownView = () => (isOther && app.view ? { ...app.view, ...app.view.other } : app.view);
     const hasSwitch = (/** @type {string} */ node) =>
       app.lessonControls()?.hasSwitch(node) ??
       (app.can("break") && app.held === null && app.introduced?.has("nodes") !== false);
@@ -171,12 +172,15 @@ export class Stages {
     };
     return new Stage(box, {
       ...this.handlers,
-      onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
       inspectsNodes: () => !app.lessonControls(),
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
-      actionsOf: (client) =>
-        takesCommands() && !clients.areButtonsMoved ? (app.lessonControls() ?? clients).actionsOf(client) : [],
+      actionsOf: (client) => {
+        if (!takesCommands() || clients.areButtonsMoved) return [];
+        return app.lessonControls()?.actionsOf(client) ?? clients.actionsOf(client, ownView());
+      },
+      nodeButtonsOf: (client) => (takesCommands() ? clients.nodeButtonsOf(client, ownView()) : null),
+      editedKey: () => (app.boot.lesson ? "" : app.key),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
       cutterOf: (name, nodes) => (canCut(nodes) ? () => void toggleCut(app, name) : null),
     });

@@ -46,6 +46,9 @@ addEventListener("popstate", () => {
   void app.connection.go(room);
 });
 
+const linkedKey = query.get("key")?.slice(0, 32);
+if (linkedKey) app.showKey(linkedKey);
+
 app.start([...parts(app), new Scenarios(app)]);
 if (query.has("replay"))
   void import("../rooms/time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));

@@ -24,7 +24,7 @@ async function listening(context, at_ms, options) {
     (name) =>
     (...values) =>
       void calls.push([name, ...values]);
-  const events = { onSelect: log("select"), onNothing: log("nothing"), onMenu: log("menu"), onStroke: log("cut") };
+  const events = { onSelect: log("select"), onNothing: log("nothing"), onStroke: log("cut") };
   const timeline = await timelineOf({ until_ms: 5, commands: COMMANDS });
   const screen = new Screen(timeline, { ...sandboxHandlers(), ...events }, options);
   document.body.append(screen.root);
@@ -47,7 +47,7 @@ async function listening(context, at_ms, options) {
     for (const point of rest) fire("pointermove", point, init);
   };
   const taken = () => calls.splice(0).filter(([name]) => name !== "capture");
-  return { screen, layout: drawing.layout, calls, taken, fire, drag, inWindow };
+  return { screen, layout: drawing.layout, calls, taken, fire, drag };
 }
 
 const press = (target, key, init) =>
@@ -105,17 +105,16 @@ test("a near miss selects a message or its link, and a finger may miss by more",
   assert.deepEqual(taken(), [["select", "link", "A>n5"], ["nothing"]]);
 });
 
-test("the right button opens a thing's menu, and leaves the background to the browser", async (context) => {
-  const { screen, taken, fire, inWindow } = await listening(context, 0.5);
+test("the right button also selects, and leaves the background to the browser", async (context) => {
+  const { screen, taken, fire } = await listening(context, 0.5);
   const target = screen.one("[data-node=n1]");
   assert.deepEqual([fire("contextmenu", NOWHERE, { target }), fire("contextmenu", NOWHERE)], [false, true]);
-  assert.deepEqual(taken(), [["menu", "node", "n1", inWindow(NOWHERE)]]);
+  assert.deepEqual(taken(), [["select", "node", "n1"]]);
 });
 
-test("Enter and Space select, and the menu key opens one menu in the middle of its thing", async (context) => {
-  const { screen, taken, fire } = await listening(context, 0.5);
+test("Enter and Space select", async (context) => {
+  const { screen, taken } = await listening(context, 0.5);
   const node = screen.one("[data-node=n3]");
-  node.getBoundingClientRect = () => ({ left: 10, top: 20, width: 100, height: 40 });
   const passedOn = [];
   screen.root.addEventListener("keydown", ({ key }) => passedOn.push(key));
   assert.deepEqual([press(node, "Enter"), press(node, " ")], [false, false]);
@@ -125,39 +124,6 @@ test("Enter and Space select, and the menu key opens one menu in the middle of i
   press(node, "F10");
   press(node, "a", { shiftKey: true });
   press(screen.stage.svg, "Enter");
-  assert.deepEqual(taken(), []);
-
-  const menu = ["menu", "node", "n3", { x: 60, y: 40 }];
-  assert.deepEqual([press(node, "ContextMenu"), press(node, "F10", { shiftKey: true })], [false, false]);
-  // The browser follows up with its own event.
-  fire("contextmenu", NOWHERE, { target: node });
-  assert.deepEqual(taken(), [menu, menu]);
-  fire("contextmenu", NOWHERE, { target: node });
-  assert.equal(taken().length, 1);
-});
-
-test("a long press opens the menu instead of selecting, unless the finger moves or lifts", async (context) => {
-  const { screen, taken, fire, inWindow } = await listening(context, 0.5);
-  context.mock.timers.enable({ apis: ["setTimeout"] });
-  const finger = { target: screen.one("[data-node=n2]"), pointerType: "touch" };
-  fire("pointerdown", NOWHERE, finger);
-  fire("pointermove", { x: 6, y: 1 }, finger);
-  context.mock.timers.tick(499);
-  assert.deepEqual(taken(), []);
-  context.mock.timers.tick(1);
-  for (const type of ["contextmenu", "pointerup", "click"]) fire(type, NOWHERE, finger);
-  assert.deepEqual(taken(), [["menu", "node", "n2", inWindow(NOWHERE)]]);
-  fire("click", NOWHERE, finger);
-  assert.deepEqual(taken(), [["select", "node", "n2"]]);
-
-  for (const ending of ["pointermove", "pointerup", "pointercancel", "contextmenu"]) {
-    fire("pointerdown", NOWHERE, finger);
-    fire(ending, { x: 11, y: 1 }, finger);
-    context.mock.timers.tick(1000);
-    assert.equal(taken().length, ending === "contextmenu" ? 1 : 0, ending);
-  }
-  fire("pointerdown", NOWHERE, { ...finger, pointerType: "mouse" });
-  context.mock.timers.tick(1000);
   assert.deepEqual(taken(), []);
 });
 

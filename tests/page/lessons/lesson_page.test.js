@@ -51,12 +51,12 @@ const anotherRoom = (page, before) =>
 test("a lesson introduces its steps and controls one by one, and continues where the learner left off", async () => {
   const page = await openPage(LESSON);
   assert.equal(page.document.title, "Five nodes, no leader · Quorumscope");
-  assert.equal(page.all(".stage-actions, [data-switch], #how[data-in]").length, 0);
+  assert.equal(page.all(".stage-actions, [data-switch]").length, 0);
   assert.equal(page.document.querySelectorAll(".frame-steps button:not([disabled])").length, 1);
   next(page);
   assert.equal(page.window.location.hash, "#write");
   assert.equal(page.document.activeElement, page.one("#step-write"));
-  await until(() => page.all(".stage-actions, [data-switch], #how[data-in]").length === 1 + 5 + 1);
+  await until(() => page.all(".stage-actions, [data-switch]").length === 1 + 5);
   // Ben has no part in this story.
   assert.deepEqual(page.texts("#stage .client .name"), ["Ada"]);
   page.one("#lesson-hint").click();

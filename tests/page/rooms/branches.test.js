@@ -11,8 +11,8 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   const first = page.app.joined.room;
   await page.fill("#scrub", "0");
   await page.shows("#where", "In the past");
-  await page.expand("#how");
-  await page.fill("form[data-client=B] input", "pear");
+  await page.inspect("client", "B");
+  await page.fill("#value", "pear");
   await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== first);
   await until(() => value(page) === "pear");

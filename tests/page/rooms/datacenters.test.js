@@ -20,10 +20,10 @@ test("a label cuts off its data center, and the panel sets levels and copies", a
   await page.shows(".stage-actions [data-do=write]", "EACH_QUORUM");
   await page.fill("[data-copies=Tokyo]", "2");
   await page.shows("[data-datacenter=Tokyo]", "2 copies");
-  await page.expand("#how");
+  await page.inspect("client", "B", "More actions");
   await page.fill("#how-read_level", "ONE");
-  await page.press(".stage-actions[data-client=B] [data-do=read]", "ONE");
-  await until(() => page.scene.operations[0][1].level === "ONE");
+  await page.press("#inspector [data-do=read]");
+  await until(() => page.scene.operations[0]?.[1].level === "ONE");
 
   await page.shows("#how-many-nodes", "9 nodes");
   await page.fill("#add-node-to", "Tokyo");

@@ -15,6 +15,7 @@ const sandbox = await openPage();
 async function select(page, kind, id, title = id) {
   page.app.selection.select(kind, id);
   await page.shows("#inspector-title", title);
+  if (page.all("#inspector summary").some((heading) => textOf(heading) === "Details")) await expand(page, "Details");
 }
 
 /**
@@ -25,11 +26,16 @@ async function select(page, kind, id, title = id) {
 async function expand(page, title) {
   const summary = await until(() => page.all("#inspector summary").find((heading) => textOf(heading).includes(title)));
   if (!summary.parentElement.open) summary.click();
+  await until(() => summary.nextElementSibling);
 }
 
-/** Press one of the card's buttons. @param {import("../../support/page/page.js").Page} page @param {string} code */
-function act(page, code) {
-  return page.press(`#inspector [data-action=${code}]:not([aria-disabled])`);
+/** Press one of the card's buttons, which closes it, and open it as it was. @param {import("../../support/page/page.js").Page} page @param {string} code */
+async function act(page, code) {
+  const { kind, id } = page.app.selection.thing;
+  const sections = page.texts("#inspector details[open] > summary").filter((title) => /^(More|Details)/.test(title));
+  await page.press(`#inspector [data-action=${code}]:not([aria-disabled])`);
+  assert.equal(page.all("#inspector").length, 0);
+  await page.inspect(kind, id, ...sections);
 }
 
 /** @param {string} client @param {string} value */
@@ -97,6 +103,27 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   await page.reads("#inspector-body", "");
 });
 
+test("a node says what became of the latest write", async () => {
+  const run = await runAt(4, [
+    [0, { type: "configure", latency: "EVEN", distance_us: 0 }],
+    [0, { type: "crash", node: "n2" }],
+    [0, { type: "link", source: "A", target: "n3", cut: true }],
+    [0, { type: "slow", node: "n4", factor: 10 }],
+    [1, write("A", "apple")],
+  ]);
+  const page = await openPage(run);
+  const reasons = {
+    n1: "n1 has Ada’s write of apple.",
+    n2: "n2 was down when Ada’s write of apple arrived.",
+    n3: "Ada’s write of apple was lost before it reached n3.",
+    n4: "Ada’s write of apple hasn’t reached n4 yet.",
+  };
+  for (const [node, reason] of Object.entries(reasons)) {
+    await select(page, "node", node);
+    await page.shows(".why-line", reason);
+  }
+});
+
 test("a node can be frozen, slowed down, wiped, and crashed", async () => {
   const page = sandbox;
   await select(page, "node", "n2");
@@ -121,13 +148,13 @@ test("a node can be frozen, slowed down, wiped, and crashed", async () => {
   await page.shows(SUMMARY, "up · 10 times slower");
   assert.equal(page.one("[data-action=slow_10]").getAttribute("aria-pressed"), "true");
 
-  // Crash turns into its opposite, but it's the same button. So the focus stays.
+  // The focus returns to the node.
   const crash = page.one("[data-action=crash]");
   crash.focus();
   crash.click();
+  assert.equal(page.document.activeElement, page.one("#stage g.node[data-node=n2]"));
+  await select(page, "node", "n2");
   await page.shows(SUMMARY, "down · 10 times slower");
-  assert.equal(page.one("[data-action=restart]"), crash);
-  assert.equal(page.document.activeElement, crash);
 });
 
 test("a clock that someone else sets doesn’t change the number that you’re typing", async () => {
@@ -165,7 +192,8 @@ test("a node leaves the cluster only if enough others stay", async () => {
   await expand(page, "More actions");
   assert.equal(page.one("[data-action=remove]").title, "The cluster needs at least 5 nodes.");
   await page.command({ type: "configure", n: 3, w: 2, r: 2 });
-  await act(page, "remove");
+  await page.press("[data-action=remove]:not([aria-disabled])");
+  await select(page, "node", "n3");
   await page.shows(SUMMARY, "Doesn’t exist at this time.");
 });
 
@@ -183,7 +211,8 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
   await select(page, "message", first, `Message ${first}`);
   await page.shows(SUMMARY, /^write request, Ada → n\d · in flight$/);
-  assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
+  assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size"]);
+  await page.shows(".why-line", "Sent for this operation: Ada writes x = pear.");
   await page.shows("#inspector .facts", /x = pear v1/);
   await act(page, "hold");
   await page.shows(SUMMARY, "held");
@@ -226,8 +255,8 @@ test("a clock goes on while nothing happens", async () => {
 test("a client leads to its latest operation", async () => {
   const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
   await select(page, "client", "B", "Client Ben");
-  await page.reads(SUMMARY, "OK");
-  await page.press("#inspector .to", "Ben writes x = pear: OK");
+  await page.shows(".why-line", "Ben writes x = pear: OK");
+  await page.press(".why-line button", "Why?");
   await page.reads("#inspector-title", "Ben writes x = pear");
   await page.reads(SUMMARY, "op1");
   await page.shows("#why", "There’s no read to compare this write with.");
@@ -304,12 +333,11 @@ test("a client’s card deletes the key as that client, and a read then finds no
       .join(" ");
   await until(() => values() === "pear pear pear pear pear");
   await select(page, "client", "B");
-  await expand(page, "More actions");
-  await page.press("#inspector [data-action=delete]", "Delete x");
-  await page.shows("#inspector .facts", "Ben deletes x");
-  await page.reads(SUMMARY, "OK");
+  await page.press("#inspector [data-do=delete]");
+  await select(page, "client", "B");
+  await page.shows(".why-line", "Ben deletes x: OK");
   await until(() => values() === Array(5).fill("tombstone").join(" "));
-  await act(page, "read");
+  await page.press("#inspector [data-do=read]");
   await page.shows("#caption", /^Ben reads nothing .* says that it was deleted/);
   assert.equal(page.scene.verdict?.word, "ok");
 });
@@ -320,6 +348,6 @@ test("if a crash takes a while to detect, a node can also stop cleanly", async (
   await page.shows(SUMMARY, "up");
   assert.equal(page.all("#inspector [data-action=stop_cleanly]").length, 0);
   await page.command({ type: "configure", detect_after_us: 18_000_000 });
-  await page.press("#inspector [data-action=stop_cleanly]");
+  await act(page, "stop_cleanly");
   await page.shows(SUMMARY, "down");
 });

@@ -49,8 +49,8 @@ test("more than one node can be cut off", async () => {
   pressOn("node", "n1", "o");
   await page.shows(conditions, "network cut: n1 n3 n4 n5 Ada Ben | n2");
   // A message that n1 sends to n2 is lost already. So only its other links are cut.
-  pressOn("node", "n1", "m");
-  await page.press("#thing-menu [data-action=cut_out]");
+  await page.inspect("node", "n1", "More actions");
+  await page.press("#inspector [data-action=cut_out]");
   await page.shows(conditions, "n1 → n3: cut");
   assert.ok(!page.texts(conditions).includes("n1 → n2: cut"));
   await page.press("#network[data-do=heal]");
@@ -59,46 +59,9 @@ test("more than one node can be cut off", async () => {
 
 test("a client writes and reads", async () => {
   pressOn("client", "B", "w");
-  await until(() => page.document.activeElement === page.one("form[data-client=B] input:not([type=hidden])"));
+  await until(() => page.document.activeElement === page.one("form[data-client=B] #value"));
   pressOn("client", "B", "r");
   await until(() => page.scene.operations[0]?.[1].type === "read");
-});
-
-test("the context menu offers the same actions", async () => {
-  const node = page.one("#stage g.node[data-node=n2]");
-  pressOn("node", "n2", "m");
-  await page.shows("#thing-menu .menu-title", "n2");
-  const focused = () => page.document.activeElement.dataset.action;
-  assert.equal(focused(), "crash");
-  const moves = { ArrowDown: "freeze", End: "remove", ArrowUp: "wipe", Home: "crash", g: "gossip", c: "cut_off" };
-  for (const [key, action] of Object.entries(moves)) {
-    page.key(key);
-    assert.equal(focused(), action, key);
-  }
-  page.key("Escape");
-  assert.equal(page.all("#thing-menu").length, 0);
-  assert.equal(page.document.activeElement, node);
-
-  pressOn("node", "n2", "m");
-  page.key("Enter");
-  await nodeIs("n2", "down");
-  assert.equal(page.document.activeElement, node);
-  pressOn("node", "n2", "m");
-  const gossip = page.one("#thing-menu [data-action=gossip]");
-  assert.equal(gossip.getAttribute("aria-disabled"), "true");
-  assert.match(textOf(gossip), /n2 is down. Restart it first.$/);
-  gossip.click();
-  assert.equal(page.all("#thing-menu").length, 1);
-  page.one("#thing-menu [data-action=restart]").click();
-  await nodeIs("n2", "up");
-
-  // An action with more details leads to them.
-  pressOn("node", "n2", "m");
-  page.one("#thing-menu [data-action=clock]").click();
-  await until(() => page.document.activeElement === page.all(".skew input")[0]);
-  pressOn("node", "n2", "m");
-  page.one("#thing-menu [data-action=links]").click();
-  await until(() => page.document.activeElement.dataset.to === "n1");
 });
 
 test("the help lists the shortcuts of the page and of every thing", async () => {
@@ -108,10 +71,13 @@ test("the help lists the shortcuts of the page and of every thing", async () => 
   await page.shows("#keys-body section", /^Everywhere.*Space ?Run or pause.*Shift\+→ or Page down ?Next operation/);
   const things = { node: "n1", client: "A", message: page.all("#stage g.message")[0].dataset.message, link: "n1>n2" };
   for (const [kind, id] of Object.entries(things)) {
-    page.document.dispatchEvent(new page.window.CustomEvent("menu", { detail: { kind, id, at: { x: 0, y: 0 } } }));
-    await page.shows("#thing-menu .menu-title", kind === "link" ? "n1 ⇄ n2" : id);
+    await page.inspect(kind, id, ...(kind === "message" ? [] : ["More actions"]));
     const listed = [...page.one("#keys-body section", `Selected ${kind}`).querySelectorAll("kbd")].map(textOf);
-    assert.deepEqual(page.texts("#thing-menu kbd").sort(), listed.sort(), kind);
+    const offered = page
+      .all("#inspector [aria-keyshortcuts]")
+      .map((button) => button.getAttribute("aria-keyshortcuts"));
+    // The test above has those of a client's form.
+    assert.deepEqual([...offered, ...(kind === "client" ? ["r", "w"] : [])].sort(), listed.sort(), kind);
   }
 });
 

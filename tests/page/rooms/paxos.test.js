@@ -9,9 +9,9 @@ test("the cards offer a compare-and-set after the first one, and say what it fou
   const page = await openPage();
   await page.command({ type: "configure", strategy: "cassandra", versions: "clock", timeout_us: 200_000 });
   await page.command({ type: "set_speed", speed: 0.1 });
-  await page.expand("#how");
+  await page.inspect("client", "A", "More actions");
   assert.deepEqual(page.texts(`${CLAIM}, [data-guarantee=one_winner]`), []);
-  await page.press("#further-operations [data-do=cas]", "as Ada");
+  await page.press("#inspector [data-do=cas]", "Claim");
   await page.shows("[data-guarantee=one_winner]", "Only one compare-and-set wins");
   await page.reads(
     "#caption .detail",
@@ -20,6 +20,7 @@ test("the cards offer a compare-and-set after the first one, and say what it fou
   await page.press(CLAIM);
   await page.reads("g.client[data-client=B] .verdict", "Not applied");
   assert.match(page.one("#caption .headline").textContent, /Ben finds\s+apple/);
+  await page.inspect("client", "B", "More actions");
   await page.fill("#how-expected", "apple");
   await page.press(CLAIM);
   await until(() => page.scene.operations[0]?.[1].applied === true);
@@ -42,8 +43,8 @@ test("with reduced motion, the comparison cluster goes on after the first one is
 
 test("a cluster with a leader has no compare-and-set", async () => {
   const page = await openPage();
-  await page.expand("#how");
-  await page.shows("#further-operations [data-do=cas]", "as Ada");
+  await page.inspect("client", "A", "More actions");
+  await page.shows("#inspector [data-do=cas]", "Claim");
   await page.command({ type: "configure", strategy: "leader" });
-  await page.gone("#further-operations [data-do=cas]");
+  await page.gone("#inspector [data-do=cas]");
 });

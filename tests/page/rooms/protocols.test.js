@@ -7,7 +7,7 @@ const chain = await sandbox("chain");
 
 test("the page only offers what a protocol has", async () => {
   await chain.shows("#guarantees", "This protocol states no guarantees.");
-  await chain.expand("#how");
+  await chain.inspect("client", "A", "More actions");
   await chain.shows("#strategy-means", "Writes pass from the head");
   assert.equal(chain.one("#strategy :checked").value, "chain");
   await chain.shows("#nodes-note", "nodes can’t join or leave");
@@ -18,7 +18,7 @@ test("the page only offers what a protocol has", async () => {
   assert.deepEqual(fields(), ["setting-timeout_us", "setting-retries", "setting-resend_us", "range"]);
   await chain.expand("#settings-network");
   assert.deepEqual(fields(), ["setting-distance_us", "range", "setting-latency"]);
-  chain.app.selection.select("node", "n5");
+  await chain.inspect("node", "n5", "Details");
   await chain.shows("#inspector", /\btail\b/);
   await chain.gone("[data-action=gossip], [data-action=promote]");
   assert.doesNotMatch(chain.text("#inspector"), /Merkle/);

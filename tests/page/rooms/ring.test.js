@@ -21,8 +21,7 @@ const stops = (page, which = "") => page.all(`#ring .stop${which}`).map(({ datas
 
 /** @param {Page} page @param {string} key */
 async function selectKey(page, key) {
-  page.app.key = key;
-  page.app.redraw();
+  page.app.showKey(key);
   await page.shows(SENTENCE, `the key ${key} Start`);
 }
 
@@ -114,6 +113,9 @@ for (const [name, scenario, commands, before, after] of [
       [15_000, `${before} store the key x`],
     ]) {
       page.app.playhead.seek(at_us);
+      // The latest operation may have had another key.
+      await until(() => page.app.view.at_us === at_us);
+      page.app.showKey("x");
       await page.shows(SENTENCE, text);
     }
   });

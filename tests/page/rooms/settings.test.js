@@ -39,7 +39,7 @@ test("a message to a far node says why it's slow", async () => {
   await paused.command({ type: "write", client: "A", key: "x", value: "apple" });
   const messages = () => paused.app.timeline.all("message", paused.app.view.at_us);
   const [id] = await until(() => messages().find(([, { target }]) => target === "n5"));
-  paused.app.selection.select("message", id);
+  await paused.inspect("message", id, "Details");
   await paused.shows("#inspector", "2.5 ms slower, because n5 is far from Ada");
 });
 
@@ -161,19 +161,20 @@ test("with Catch up on restart, a node that missed a write needs no round of gos
 test("nodes and clients can be added", async () => {
   await page.press("#add-node");
   await page.shows("#how-many-nodes", "6 nodes");
-  await page.expand("#how");
-  await page.press("#add-client");
+  await page.inspect("client", "A", "More actions");
+  await page.press("[data-action=add_client]");
   await page.press("#stage .stage-actions[data-client=C] [data-do=write]");
   await until(() => latest()?.client === "C");
 });
 
 test("an operation can have its own quorum, and its own coordinator", async () => {
+  await page.inspect("client", "A", "More actions");
   await page.fill("#how-w", "5");
-  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
+  await page.press("#inspector [data-do=write]");
   await until(() => latest()?.client === "A" && latest().needed === 5);
-  await page.fill("#how-w", "");
+  await page.inspect("client", "B", "More actions");
   await page.fill("#how-r", "1");
-  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
+  await page.press("#inspector [data-do=read]");
   await until(() => latest()?.type === "read" && latest().needed === 1);
   await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => latest()?.type === "write" && latest().needed === 3);
@@ -262,9 +263,9 @@ test("the switch stops a workload, such as one that came with a link", async () 
 
 test("a coordinator can be chosen", async () => {
   const other = await openPage("scenario/coordinator-dies");
-  await other.expand("#how");
+  await other.inspect("client", "B", "More actions");
   await other.fill("#how-via", "n3");
-  await other.press("#stage .stage-actions[data-client=B] [data-do=read]");
+  await other.press("#inspector [data-do=read]");
   await until(() => other.scene.operations.some(([, { client, via }]) => client === "B" && via === "n3"));
 });
 

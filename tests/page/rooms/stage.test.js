@@ -56,8 +56,6 @@ test("everything can be selected with the keyboard", async () => {
     [0, WRITE],
     [0.2, { type: "hold", message: "m1" }],
   ]);
-  const menus = [];
-  page.document.addEventListener("menu", ({ detail: { kind, id } }) => menus.push(`${kind} ${id}`));
   assert.equal(name(page.one("[data-message=m1]")), "m1, write request, A to n2, held: apple v1");
   page.one("[data-node=n2]").focus();
   page.key("Enter");
@@ -68,11 +66,6 @@ test("everything can be selected with the keyboard", async () => {
   assert.equal(page.document.activeElement.dataset.switch, "n2");
   page.key("ArrowRight");
   assert.equal(page.document.activeElement.dataset.node, "n3");
-  page.key("F10", { shiftKey: true });
-  await until(() => page.document.activeElement.closest("#thing-menu"));
-  assert.deepEqual([...new Set(menus)], ["node n3"]);
-  page.key("Escape");
-  await until(() => page.all("#thing-menu").length === 0);
 
   // While time is paused, the messages come last.
   const left = () => page.all("#stage [data-message]");

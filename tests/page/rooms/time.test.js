@@ -118,14 +118,14 @@ test("failed operations are marked above the scrubber", async () => {
 });
 
 test("shortcuts are off while the user types, and can be turned off", async () => {
-  await page.expand("#how");
-  const field = page.one("form[data-client=A] input");
+  await page.inspect("client", "A");
+  const field = page.one("#value");
   field.focus();
   for (const key of ["b", " ", "2", "?"]) page.key(key);
   assert.equal(page.all("dialog").length, 0);
   assert.equal(page.one("#history").open, false);
 
-  field.blur();
+  page.key("Escape");
   page.key("?");
   await page.shows("#keys-dialog dd", "Back to live");
   for (const text of ["Run or pause", "Next operation", "Show shortcuts"]) page.one("#keys-dialog dd", text);

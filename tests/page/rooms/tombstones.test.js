@@ -16,13 +16,14 @@ async function says(page, headline) {
 
 test("a beginner's sandbox has nothing about tombstones", async () => {
   const page = await openPage();
-  assert.equal(page.all("#upkeep, #how-ttl-row, .stage-actions [data-do=delete]").length, 0);
+  await page.inspect("client", "A", "More actions");
+  assert.equal(page.all("#upkeep, #how-ttl, .stage-actions [data-do=delete]").length, 0);
 });
 
 test("after a purge, the tables and the inspector say the same as the stage", async () => {
   const page = await openPage(await runAt(14, [], STORY));
   await until(() => page.app.view.timeline.from_us === 0);
-  page.app.selection.select("node", "n3");
+  await page.inspect("node", "n3", "Details");
   await page.shows("#inspector tbody tr", /plumv1was deleted$/);
   page.one("#more > summary").click();
   await page.press("#open-tables");
@@ -54,8 +55,9 @@ test("one click lets the grace period pass", async () => {
 test("a value with a TTL shows its time, and expires", async () => {
   const page = await openPage(await runAt(1, [[0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }]]));
   await page.shows("#upkeep", /Tombstones/);
-  page.document.querySelector("#how-ttl").value = String(DAY_US);
-  page.all(".stage-actions [data-do=write]")[0].click();
+  await page.inspect("client", "A", "More actions");
+  await page.fill("#how-ttl", String(DAY_US));
+  await page.press("#inspector [data-do=write]");
   await page.command({ type: "step" });
   await page.command({ type: "step" });
   await page.shows("[data-node=n1]", /1 day left/);

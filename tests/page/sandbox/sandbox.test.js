@@ -147,20 +147,6 @@ function world(page) {
   ]);
 }
 
-test("a delete is among the further controls, and leaves a tombstone", async () => {
-  const page = await openPage();
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
-  await page.gone("[data-do=delete]");
-  await until(() => page.scene.operations[0]?.[1].outcome === "ok");
-  await page.expand("#how");
-  await page.press("#how [data-do=delete]", "Delete x as Ada");
-  await until(() => page.texts("#stage .node .value").filter((text) => text.startsWith("tombstone")).length === 5);
-  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
-  await page.shows("#caption", /^Ben reads nothing .* says that it was deleted/);
-  assert.equal(page.scene.verdict?.word, "ok");
-});
-
 test("the bar cuts off a minority, heals the network, and restarts all nodes", async () => {
   const page = await openPage();
   await page.press("#network[aria-label='Cut network']");
@@ -191,9 +177,10 @@ test("a card offers the next value, whatever others write, and the reads that th
   await led.reads(ben, "Write berryReadRead one");
 });
 
-test("if the cards are too small for buttons, every client can act from the panel", async () => {
+test("if the cards are too small for buttons, every client can act from its own card", async () => {
   const page = await openPage();
   for (let i = 0; i < 24; i++) await page.command({ type: "add_client" });
+  await page.inspect("client", "Z");
   await page.press("form[data-client=Z] [data-do=read]");
   await until(() => page.scene.operations[0]?.[1].client === "Z");
 });
@@ -213,10 +200,10 @@ test("an opened row scrolls into view, unless the next press comes first", async
   const frame = () => new Promise((done) => page.window.requestAnimationFrame(done));
   /** @type {string[]} */
   const scrolled = [];
-  for (const id of ["measure", "how"]) page.one(`#${id}`).scrollIntoView = () => scrolled.push(id);
+  for (const id of ["measure", "history"]) page.one(`#${id}`).scrollIntoView = () => scrolled.push(id);
   page.one("#measure > summary").click();
   await frame();
-  page.one("#how > summary").click();
+  page.one("#history > summary").click();
   page.one("#gossip").click();
   await frame();
   assert.deepEqual(scrolled, ["measure"]);

@@ -287,7 +287,9 @@ class Gestures:
         self.instead[meant] = node
 
     def close_details(self) -> None:
-        """Return to a frame's text, if its details have taken that place."""
+        """Close a thing's card, and return to a frame's text if its details have taken that place."""
+        if self.page.locator("#inspector").is_visible():
+            self.device.press(self.page.locator("#inspector-close"))
         if self.page.locator(".frame[data-pane=details]").count():
             self.device.press(self.page.locator(".frame-opener"))
 
@@ -295,6 +297,7 @@ class Gestures:
         title = self.page.locator("#inspector-title")
         if title.is_visible() and title.inner_text() == heading_of(name):
             return
+        self.close_details()
         # In a lesson, a click anywhere on a node flips its switch.
         is_covered = self.page.locator(f"body:has(#lesson) #stage [data-switch={name}]").count()
         device = Keys(self.page) if is_covered else self.device
@@ -304,18 +307,19 @@ class Gestures:
         expect(title).to_be_visible()
 
     def _ask(self, command: Write | Read | CompareAndSet | AddItem | RemoveItem) -> None:
-        if self.page.locator("#key").input_value() != command.key:
-            self.device.type(reveal(self.page, "#key", self.device.press), command.key)
         name = "read-one" if command.asks_one else command.kind
-        row = self.page.locator(f"form[data-client={command.client}]")
-        if command.value and row.locator("input").input_value() != command.value:
-            reveal(self.page, "#clients", self.device.press)
-            self.device.type(row.locator("input"), command.value)
-        # The panel has the buttons if the card is too small for them. In a lesson, the card has only the story's.
         button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
-        if self.page.locator("#lesson").count() and not isinstance(command, CompareAndSet):
-            button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.device.press)
-        self.device.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
+        has_key = self.page.evaluate("quorumscope.key") == command.key
+        if has_key and button.count() and (command.value or "") in button.inner_text():
+            self.device.press(button)
+            return
+        self.select("client", command.client)
+        self.device.type(self.page.locator("#key"), command.key)
+        if command.value:
+            self.device.type(self.page.locator("#value"), command.value)
+        if isinstance(command, CompareAndSet):
+            self._unfold()
+        self.device.press(self.page.locator(f"#inspector [data-do={name}]"))
 
     def _see_who_took_it(self, meant: str, before: int) -> None:
         self.page.wait_for_function("before => quorumscope.run.timeline.invoked.length > before", arg=before)

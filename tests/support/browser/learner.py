@@ -196,23 +196,12 @@ class Learner:
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
         for name in names - {"nodes", "inspector"} if not self.step.is_goal else ():
             if setting := re.fullmatch("settings:(.+)", name):
-                self._close_offered_card()
                 expect(reveal_setting(self.page, setting[1], self.device.press)).to_be_visible()
                 self.gestures.close_details()
             elif name not in ALWAYS_THERE:
                 assert any(name in of for of, *_ in self.page.evaluate(CONTROLS)), f"no control is called {name}"
         if self.step.view:
             expect(self.page.locator(".world")).to_have_attribute("data-view", self.step.view)
-
-    def _close_offered_card(self) -> None:
-        """Close the card of a node that the step has selected. In the details, it takes the settings' place."""
-        if self.step.select is None:
-            return
-        details = self.page.locator("#lesson-details")
-        expect(details).to_be_visible()
-        if self.page.evaluate("quorumscope.selection.thing?.kind") == "node":
-            self.device.press(details)
-            self.device.press(self.page.locator("#inspector-close"))
 
     def choose(self, choice: str) -> None:
         self.answers[self.step.id] = choice

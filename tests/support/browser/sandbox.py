@@ -4,7 +4,7 @@ import re
 
 from playwright.sync_api import Download, Locator, Page, expect
 
-from tests.support.browser.pages import address_of, arrived, faster, gone_from, reveal, settled
+from tests.support.browser.pages import address_of, arrived, faster, gone_from, settled
 
 
 def button(page: Page, client: str, what: str) -> Locator:
@@ -16,14 +16,22 @@ def switch(page: Page, node: str) -> Locator:
     return page.locator(f"#stage [data-switch={node}]")
 
 
+def card_of(page: Page, client: str) -> Locator:
+    """Open a client's card, and return its form."""
+    form = page.locator(f"#inspector:not([hidden]) form[data-client={client}]")
+    if not form.count():
+        page.locator(f"#stage g.client[data-client={client}] .name").click()
+    return form
+
+
 def act(page: Page, client: str, what: str, value: str | None = None) -> None:
-    """Press a button on a client's card, or write another value from the panel."""
+    """Press a button on a client's card, or write another value with its form."""
     if value is None or button(page, client, what).locator(f"text='{value}'").count():
         button(page, client, what).click()
     else:
-        row = reveal(page, "#clients").locator(f"form[data-client={client}]")
-        row.locator("input").fill(value)
-        row.locator(f"[data-do={what}]").click()
+        form = card_of(page, client)
+        form.locator("#value").fill(value)
+        form.locator(f"[data-do={what}]").click()
 
 
 def toggle(page: Page, *nodes: str) -> None:

@@ -212,6 +212,20 @@ export class Page extends Elements {
     if (!this.one(row).open) await this.press(`${row} > summary`);
   }
 
+  /**
+   * Open a thing's card, and expand some of its sections.
+   * @param {string} kind @param {string} id @param {string[]} sections parts of their titles
+   */
+  async inspect(kind, id, ...sections) {
+    this.app.selection.clear();
+    this.app.selection.select(kind, id);
+    await until(() => this.all("#inspector").length);
+    for (const title of sections) {
+      await this.press("#inspector summary", title);
+      await until(() => this.one("#inspector summary", title).nextElementSibling);
+    }
+  }
+
   /** Type into a field, or move a slider, and leave it. @param {string} selector @param {string} text */
   async fill(selector, text) {
     const field = await until(() => this.all(selector).find((element) => !element.disabled));

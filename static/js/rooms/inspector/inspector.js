@@ -1,11 +1,13 @@
 /**
- * The card for the selected thing: what it is, its details, and what the user can do with it.
+ * The card next to the selected thing: what the user can do with it, why it's as it is, and its details.
  *
  * The details are in inspector_things.js and why.js, which are loaded when something is first selected. When the card
  * opens, the focus stays on the stage until the user moves it with a key.
  *
  * @import { App, Part, View } from "../../app.js"
+ * @import { Point } from "../../draw/geometry.js"
  * @import { Thing } from "../../model/selection.js"
+ * @import { ClientControls } from "./clients.js"
  */
 
 import { explainedSide } from "../../app.js";
@@ -15,19 +17,14 @@ import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
 
-/** Some actions open a section of the card: its name, and what to focus in it. */
-const SECTIONS = {
-  links: { name: "links", target: ".link-rows button" },
-  clock: { name: "actions", target: ".skew input" },
-};
-
 /** @implements {Part} */
 export class Inspector {
   everyMs = 100;
 
-  /** @param {App} app */
-  constructor(app) {
+  /** @param {App} app @param {ClientControls} clients */
+  constructor(app, clients) {
     this.app = app;
+    this.clients = clients;
     this.box = byId("inspector", HTMLElement);
     this.title = byId("inspector-title", HTMLElement);
     this.summary = byId("inspector-summary", HTMLElement);
@@ -35,29 +32,33 @@ export class Inspector {
     this.body = byId("inspector-body", HTMLElement);
     /** @type {import("./why.js").Why | null} */
     this.why = null;
+    /** @type {import("./anchor.js").Anchor | null} */
+    this.anchor = null;
     /** @type {typeof import("./inspector_things.js").THINGS | null} */
     this.things = null;
-    /**
-     * The names of the expanded sections. They stay expanded when the user selects another thing.
-     * @type {Set<string>}
-     */
+    /** The names of the expanded sections. They stay so for the next thing, until the card closes. @type {Set<string>} */
     this.open = new Set();
-    /** @type {import("./inspector_things.js").CardInput} */
+    /** @type {import("./card_types.js").CardInput} */
     this.input = {};
     /**
-     * Whether to keep the card closed, because it would push away the list of deliveries that the user is working with,
-     * because a lesson's text already explains the operation, or because it would be empty.
+     * Whether to keep the card closed until the user asks for it: they didn't select the thing themselves, they're
+     * working with the list of deliveries, or a lesson hasn't introduced it.
      */
     this.isQuiet = false;
-    /** In a lesson, the prose is above the card. */
-    this.isFirst = this.box.previousElementSibling === null;
-    /** Whether the card still has to scroll into view. */
+    /** Whether the card still has to move to its thing. */
     this.isNew = false;
+    /** Where the pointer went down on the picture, if that was the last input. @type {Point | null} */
+    this.pressed = null;
     /** When the card was last drawn, in ms of wall-clock time, and the moment that it showed. */
     this.drawn = { wall_ms: -Infinity, at_us: -1 };
     app.selection.onChange((thing) => this.change(thing));
     byId("inspector-close", HTMLButtonElement).addEventListener("click", () => this.close());
-    document.addEventListener("inspect", (event) => void this.enter(/** @type {CustomEvent} */ (event).detail?.part));
+    document.addEventListener("inspect", (event) => void this.enter(/** @type {CustomEvent} */ (event).detail?.field));
+    const notePointer = (/** @type {PointerEvent} */ { target, pageX, pageY }) => {
+      const isOnPicture = target instanceof Element && target.closest(".world svg") !== null;
+      this.pressed = isOnPicture ? { x: pageX, y: pageY } : null;
+    };
+    document.addEventListener("pointerdown", notePointer, { capture: true });
     // Handle keys before the stage does: the first press selects, and the second one moves into the card.
     document.addEventListener("keydown", (event) => this.press(event), { capture: true });
   }
@@ -65,29 +66,30 @@ export class Inspector {
   /** @param {Thing | null} thing */
   change(thing) {
     this.input = {};
+    if (!thing) this.open.clear();
     const isChoosingDelivery =
       thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
-    const isExplainedByLesson =
-      thing?.kind === "operation" && thing.isOffered === true && this.app.boot.lesson !== undefined;
-    this.isQuiet = isChoosingDelivery || isExplainedByLesson || (thing !== null && this.isEmpty(thing));
-    if (thing) void this.load();
-    if (!thing || this.isQuiet) this.box.hidden = true;
-    // On a wide screen, the card is at the top of the panel, which may have been scrolled down.
-    else if (this.isFirst) byId("panel", HTMLElement).scrollTop = 0;
-    this.box.toggleAttribute("data-offered", thing?.isOffered === true);
-    this.isNew = thing !== null && !thing.isOffered;
+    this.isQuiet = !thing || thing.isOffered === true || isChoosingDelivery || !this.isIntroduced(thing);
+    if (!this.isQuiet) void this.load();
+    else this.box.hidden = true;
+    this.isNew = true;
   }
 
-  /** Whether a lesson hides all that's on a thing's card: its actions, and its details. @param {Thing} thing */
-  isEmpty({ kind }) {
-    const { isAtGoal, introduced, view } = this.app;
-    const hasTree = kind === "node" && view?.scene.cluster.gossip_digest === "merkle";
-    return isAtGoal && !introduced?.has("inspector") && kind !== "operation" && !hasTree;
+  /** In a lesson, a stray tap must not cover the stage. That already shows what a node stores. @param {Thing} thing */
+  isIntroduced({ kind }) {
+    const { boot, introduced } = this.app;
+    const controls = kind === "client" ? ["inspector", "how", "more-clients"] : ["inspector"];
+    return !boot.lesson || kind === "operation" || controls.some((control) => introduced?.has(control));
   }
 
   async load() {
     if (this.things) return;
-    const [{ THINGS }, { Why }] = await Promise.all([import("./inspector_things.js"), import("./why.js")]);
+    const [{ THINGS }, { Why }, { Anchor }] = await Promise.all([
+      import("./inspector_things.js"),
+      import("./why.js"),
+      import("./anchor.js"),
+    ]);
+    this.anchor ??= new Anchor(this.box);
     this.things = THINGS;
     this.why ??= new Why(this.app);
     this.app.redraw();
@@ -108,9 +110,7 @@ export class Inspector {
     show(details?.body, this.body);
     this.box.hidden = false;
     this.why.draw(view);
-    // On a phone, the whole page would scroll, and take the cluster's buttons with it.
-    if (this.isNew && !this.isFirst && matchMedia("(min-width: 60.01rem)").matches)
-      this.box.scrollIntoView({ block: "nearest" });
+    if (this.isNew) this.anchor?.follow(thing, view, this.pressed);
     this.isNew = false;
   }
 
@@ -129,12 +129,17 @@ export class Inspector {
   /** @param {KeyboardEvent} event */
   press(event) {
     const { selection } = this.app;
-    if (!selection.thing || hasModifier(event) || isBusy(event.target)) return;
-    if (event.key === "Escape") {
+    this.pressed = null;
+    if (!selection.thing || hasModifier(event)) return;
+    const isInside = this.box.contains(/** @type {Node} */ (event.target));
+    if (event.key === "Escape" && (isInside || !isBusy(event.target))) {
       // If a header menu is open, Escape closes that first.
-      if (!document.querySelector("details.pop[open]")) this.close();
-      return;
+      if (document.querySelector("details.pop[open]")) return;
+      // The next one may end a presentation.
+      if (!this.box.hidden) event.stopPropagation();
+      return this.close();
     }
+    if (isBusy(event.target)) return;
     const focused = focusedThing();
     // A button on a client's card keeps Enter for itself.
     const isEnterOnThing = event.key === "Enter" && !(event.target instanceof HTMLButtonElement);
@@ -146,27 +151,26 @@ export class Inspector {
     void this.enter();
   }
 
-  /** Move the focus into the card, or to one of its sections. @param {keyof typeof SECTIONS} [part] */
-  async enter(part) {
+  /** Move the focus into the card. @param {string} [field] the ID of one to focus */
+  async enter(field) {
     await this.load();
     this.isQuiet = false;
-    if (part) this.open.add(SECTIONS[part].name);
     this.redraw();
-    const target = part && this.body.querySelector(SECTIONS[part].target);
-    (target instanceof HTMLElement ? target : this.title).focus();
-    if (target instanceof HTMLInputElement) target.select();
+    ((field && document.getElementById(field)) || this.title).focus({ preventScroll: true });
   }
 
   /** Close the card, and return the focus to the thing on the stage. */
   close() {
     const { thing } = this.app.selection;
-    // A frame's details close with the card.
-    const wasInside = (this.box.closest(".frame-details") ?? this.box).contains(document.activeElement);
+    const wasInside = this.box.contains(document.activeElement);
+    const operation = this.app.timeline.at("operation", thing?.id ?? "", Infinity);
     this.app.selection.clear();
     if (!wasInside || !thing) return;
     const attribute = thing.kind === "operation" ? "data-why" : `data-${thing.kind}`;
     // The group of a client's buttons has the same attribute, but can't take the focus.
-    const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`);
+    const element =
+      document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`) ??
+      document.querySelector(`.stages .client[data-client="${operation?.client}"]`);
     // While a cluster runs by itself, its strip has the operations.
     const strip =
       thing.kind === "operation" && document.querySelectorAll(".strip [role=slider]")[Number(thing.isOther ?? 0)];

@@ -3,21 +3,11 @@
  *
  * @import { App, View } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
- * @import { Inspection, NodeState, RecordState } from "../../wire.js"
+ * @import { Inspection, NodeState, OperationState, RecordState } from "../../wire.js"
+ * @import { CardInput, InspectorCard } from "./card_types.js"
  * @import { ThingAction } from "./thing_actions.js"
  *
  * @typedef {{ title?: string, summary: string, body?: unknown }} Details title: replaces the thing's name
- *
- * @typedef {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }} CardInput what the user
- *   is doing with a thing: the disabled button whose explanation they're reading, and for a link, the direction that
- *   the sliders apply to, and the slider that they're moving
- *
- * @typedef {object} InspectorCard what the details need of the inspector
- * @property {App} app
- * @property {Set<string>} open the names of the expanded sections
- * @property {CardInput} input
- * @property {() => void} redraw
- * @property {() => Promise<void>} enter moves the focus into the card
  */
 import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
@@ -27,10 +17,12 @@ import { clientName, dataText, milliseconds, t, withClientNames } from "../../li
 import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { recordStandings } from "../../model/node_cards.js";
+import { isOperation, writes } from "../../model/operations.js";
 import { cellsOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
-import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
+import { actorsOf, compare, endsOf, isPartitioned, linksBetween, writesIn } from "../../model/scene.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
+import { clientForm, keyButtons, optionFields } from "./client_form.js";
 import { Lookup } from "./lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
@@ -63,18 +55,51 @@ function nodeDetails(card, view, thing) {
   const hasInside = comparesRecords || hasLeaderQuorum(scene.cluster);
   const treeTitle = usesTree ? "inspector.leaves" : "inspector.tree";
   const insideTitle = comparesRecords ? treeTitle : "inspector.replication_log";
+  const details = () => html`
+    ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
+    ${records.length ? recordTable(records, view) : html`<p class="soft">${t("inspector.no_records")}</p>`}
+    ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints, scene)) : nothing}
+    ${links(card, view, id)}
+    ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
+    ${hasInside ? more(card, "tree", t(insideTitle), () => insideOf(card.app, view, id)) : nothing}`;
   return {
     summary: nodeStatus(state),
     body: html`
       ${usesTree ? treeFigure(card.app, view, id) : nothing}
+      ${whyLine(card, whyOfNode(view, id))}
+      ${card.app.boot.lesson ? nothing : keyButtons(card, view)}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
-      ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
-      ${records.length ? recordTable(records, view) : html`<p class="soft">${t("inspector.no_records")}</p>`}
-      ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints, scene)) : nothing}
-      ${links(card, view, id)}
-      ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
-      ${hasInside ? more(card, "tree", t(insideTitle), () => insideOf(card.app, view, id)) : nothing}`,
+      ${more(card, "details", t("inspector.details"), details)}`,
   };
+}
+
+/**
+ * Say what became of the latest write of the key on screen at a node.
+ * @param {View} view @param {string} node @returns {{ text: string, operation?: string }}
+ */
+function whyOfNode({ scene, timeline, at_us }, node) {
+  const isWrite = (/** @type {OperationState} */ { type, key, applied }) =>
+    key === scene.key && writes(type) && applied !== false;
+  const [operation, write] = scene.operations.find(([, state]) => isWrite(state)) ?? [];
+  if (!operation || !write) return { text: "" };
+  const facts = { node, client: clientName(write.client), value: write.value ?? "" };
+  const record = scene.nodes.find(({ id }) => id === node)?.record;
+  if (record && writesIn(record).includes(operation)) return { text: t("why.node.has", facts), operation };
+
+  const request = timeline.flights.findLast(({ versions: [{ fields }], from_us }) => {
+    const isRequest = fields.operation === operation && fields.role === "request" && fields.version !== null;
+    return isRequest && fields.target === node && from_us <= at_us;
+  });
+  const fate = request?.versions.findLast((version) => version.at_us <= at_us)?.fields?.fate;
+  return { text: t(`why.node.${!fate || fate === "delivered" ? "lacks" : fate}`, facts), operation };
+}
+
+/** A sentence, and a button that explains the operation behind it. @param {InspectorCard} card @param {{ text: string, operation?: string | null }} why */
+function whyLine({ app }, { text, operation }) {
+  if (!text) return nothing;
+  const explain = () => operation && app.revisit(operation, false);
+  return html`<p class="why-line">${text}
+    ${operation ? html`<button class="button link-button" type="button" data-explains=${operation} @click=${explain}>${t("card.why")}</button>` : nothing}</p>`;
 }
 
 /** @param {InspectorCard} card @param {View} view @param {Thing} thing */
@@ -85,25 +110,21 @@ function clientDetails(card, view, thing) {
   const { state, latest } = client;
   const [operationId, operation] = latest ?? ["", null];
   const outcome = operation && outcomeName(outcomeOf(view.timeline, operationId, operation), operation);
+  const details = () => html`${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
+    ${links(card, view, id)}`;
   return {
-    summary: outcome ?? t("inspector.idle"),
+    summary: outcome ? "" : t("inspector.idle"),
     body: html`
-      ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
-      ${facts([
-        {
-          name: t("inspector.latest"),
-          text: operation ? `${what(operation)}: ${outcome}` : "",
-          onClick: () => view.selection.select("operation", operationId),
-        },
-        { name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
-      ])}
-      ${links(card, view, id)}`,
+      ${clientForm(card, view, id)}
+      ${whyLine(card, { text: operation ? `${what(operation)}: ${outcome}.` : "", operation: operationId })}
+      ${actions(card, view, thing, clockForm(card.app, id, state.skew_us), optionFields(card, view, id))}
+      ${more(card, "details", t("inspector.details"), details)}`,
   };
 }
 
 /** @param {InspectorCard} card @param {View} view @param {Thing} thing */
 function messageDetails(card, view, thing) {
-  const { timeline, at_us, selection } = view;
+  const { timeline, at_us } = view;
   const state = timeline.at("message", thing.id, at_us);
   if (!state) return null;
   const { type, operation, source, target, fate, due_us, bytes, distance_us } = state;
@@ -112,26 +133,25 @@ function messageDetails(card, view, thing) {
   const { sent_us } = versions[0].fields;
   const changed_us = timeline.changedAt("message", thing.id, at_us);
   const at = (/** @type {number} */ us) => t("inspector.at", { ms: milliseconds(us) });
+  const cause = operation && timeline.at("operation", operation, at_us);
+  const details = () =>
+    facts([
+      { name: t("inspector.carries"), text: carries(state, timeline) },
+      { name: t("inspector.sent"), text: at(sent_us) },
+      { name: t("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
+      { name: t("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
+      {
+        name: t("inspector.distance"),
+        text: distance_us ? t("inspector.distance_adds", withClientNames({ distance_us, source, target })) : "",
+      },
+      { name: t("inspector.size"), text: t("inspector.size_bytes", { bytes }) },
+    ]);
   return {
     summary: `${messageName(type, state.cause)}, ${arrow(source, target)} · ${t(`fate.${fate}`, { target: clientName(target) })}`,
     body: html`
+      ${whyLine(card, { text: cause ? t("why.message", { operation: what(cause) }) : "", operation })}
       ${actions(card, view, thing)}
-      ${facts([
-        { name: t("inspector.carries"), text: carries(state, timeline) },
-        { name: t("inspector.sent"), text: at(sent_us) },
-        { name: t("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
-        { name: t("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
-        {
-          name: t("inspector.distance"),
-          text: distance_us ? t("inspector.distance_adds", withClientNames({ distance_us, source, target })) : "",
-        },
-        { name: t("inspector.size"), text: t("inspector.size_bytes", { bytes }) },
-        {
-          name: t("inspector.operation"),
-          text: operation ?? "",
-          onClick: () => operation && selection.select("operation", operation),
-        },
-      ])}`,
+      ${more(card, "details", t("inspector.details"), details)}`,
   };
 }
 
@@ -162,13 +182,14 @@ function operationDetails(_card, { timeline, at_us }, { id }) {
 /**
  * A thing's actions as buttons: the common ones in a row, the others in an expandable section with other settings.
  * Disabled buttons stay focusable, so that everyone can find out why they're disabled.
- * @param {InspectorCard} card @param {View} view @param {Thing} thing @param {unknown} [settings]
+ * @param {InspectorCard} card @param {View} view @param {Thing} thing
+ * @param {unknown} [faults] fields for those who may break things @param {unknown} [options] fields for everyone
  */
-function actions(card, view, thing, settings = nothing) {
+function actions(card, view, thing, faults = nothing, options = nothing) {
   if (view.scene.session) return nothing;
   const { app, input } = card;
-  // Links and clocks have their own sections.
-  const offered = actionsOffered(app, thing, view).filter(({ opens }) => opens === undefined || opens === "value");
+  // A client has a form for its operations.
+  const offered = actionsOffered(app, thing, view).filter(({ code }) => !isOperation(code));
   const row = (/** @type {ThingAction["group"]} */ group) => {
     const members = offered.filter((action) => action.group === group);
     if (!members.length) return nothing;
@@ -179,17 +200,19 @@ function actions(card, view, thing, settings = nothing) {
       ${repeat(
         members,
         ({ code, key }) => (group === "main" && key ? key : code),
-        (action) => button(app, thing, action),
+        (action) => button(card, thing, action),
       )}
     </div>`;
   };
   const explain = (/** @type {Event} */ event) => explainDisabledButton(card, event);
-  const hasMore = app.can("break") && (settings !== nothing || offered.some(({ group }) => group !== "main"));
+  const ownFaults = app.can("break") ? faults : nothing;
+  const hasMore = options !== nothing || ownFaults !== nothing || offered.some(({ group }) => group !== "main");
+  const moreActions = () => html`${options}${row("speed")}${row("network")}${row("rest")}${ownFaults}`;
   return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain}
     @focusout=${explain}>
     ${row("main")}
     <p class="card small floating why-not" ${announced}>${offered.find(({ code }) => code === input.explained)?.why}</p>
-    ${hasMore ? more(card, "actions", t("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
+    ${hasMore ? more(card, "actions", t("action.more"), moreActions) : nothing}
   </div>`;
 }
 
@@ -212,14 +235,19 @@ function explainDisabledButton(card, { type, target, currentTarget }) {
   card.redraw();
 }
 
-/** @param {App} app @param {Thing} thing @param {ThingAction} action */
-function button(app, thing, action) {
+/** @param {InspectorCard} card @param {Thing} thing @param {ThingAction} action */
+function button(card, thing, action) {
   const { code, label, key, why, pressed } = action;
+  const press = () => {
+    // As a menu does, it makes way for what happens next.
+    if (!why) card.close();
+    void perform(card.app, thing, action);
+  };
   return html`<button class="button small" type="button" data-action=${code}
     title=${why ?? (key ? t("action.key", { key }) : nothing)}
     aria-disabled=${why ? "true" : nothing} aria-description=${why ?? nothing} aria-pressed=${pressed ?? nothing}
     aria-keyshortcuts=${key ?? nothing}
-    @click=${() => void perform(app, thing, action)}>${label}</button>`;
+    @click=${press}>${label}</button>`;
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * What the user can do with each thing. The inspector, the context menu, and the keyboard all offer these actions.
+ * What the user can do with each thing. Its card and the keyboard both offer these actions.
  *
  * To add one, add it to its thing's list, and its label to words/en/inspector.json (`action.CODE`). If it has a key,
  * list that in keys.js. `permissionFor` decides who sees it in a class. An action that isn't possible right now says
@@ -19,13 +19,12 @@
  * @property {string} [key] its keyboard shortcut
  * @property {string} [why] why it isn't possible right now
  * @property {boolean} [pressed] in a group of alternatives: whether this one applies
- * @property {"value" | "links" | "clock"} [opens] the part of the page for the details
+ * @property {string} [field] if it's done with a form on the thing's card, the ID of the field to begin with
  */
 import { toast } from "../../lib/dom.js";
 import { leads, protocolOf, purges, uses } from "../../lib/protocols.js";
-import { showRow } from "../../lib/rows.js";
 import { clientName, sampleText, t } from "../../lib/words.js";
-import { changesIn, furtherIn, isOperation, typeOf } from "../../model/operations.js";
+import { isOperation, typeOf } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { actorsOf, cutLinks, endsOf, homeOf, isPartitioned, linksBetween } from "../../model/scene.js";
 
@@ -65,21 +64,20 @@ export function actionsOffered(app, { kind, id }, view) {
 /** @param {string} code @returns {Permission} */
 function permissionFor(code) {
   if (isOperation(code)) return typeOf(code).permission;
-  return code === "remove" ? "arrange" : "break";
+  return code === "remove" || code === "add_client" ? "arrange" : "break";
 }
 
 /**
  * Run an action's commands one after another, until one is refused. If the action is disabled, say why.
  * @param {App} app
  * @param {Thing} thing
- * @param {Pick<ThingAction, "why" | "opens" | "commands">} action
+ * @param {Pick<ThingAction, "why" | "field" | "commands">} action
  */
-export async function perform(app, thing, { why, opens, commands }) {
+export async function perform(app, thing, { why, field, commands }) {
   if (why) return toast(why);
-  if (opens === "value") focusValue(thing.id);
-  else if (opens) {
+  if (field) {
     app.selection.select(thing.kind, thing.id);
-    document.dispatchEvent(new CustomEvent("inspect", { detail: { part: opens } }));
+    document.dispatchEvent(new CustomEvent("inspect", { detail: { field } }));
   }
   // If the first command starts a branch, the others apply to it.
   for (const command of commands) {
@@ -99,19 +97,12 @@ export function performKey(app, thing, pressed) {
   if (action) void perform(app, thing, action);
 }
 
-/** Focus the field for a client's next value. @param {string} client */
-function focusValue(client) {
-  showRow("how");
-  const own = document.querySelector(`#clients [data-client="${client}"] input:not([type=hidden])`);
-  /** @type {HTMLElement | null} */ (own ?? document.querySelector("#clients input"))?.focus();
-}
-
 /**
  * Fill in what most actions have in common.
  *  @param {string} code  @param {Partial<ThingAction>} details  @returns {ThingAction}
  */
 function offer(code, details) {
-  return { code, label: t(`action.${code}`), group: "main", commands: [], ...details };
+  return { code, label: details.label ?? t(`action.${code}`), group: "main", commands: [], ...details };
 }
 
 /** @param {string} id @param {View} view @returns {ThingAction[]} */
@@ -164,7 +155,6 @@ function nodeActions(id, { scene }) {
     ...speedActions(id, state),
     cutOneWay("cut_out", id, scene),
     cutOneWay("cut_in", id, scene),
-    ...sections(),
     offer("crash_lost", {
       group: "rest",
       key: "x",
@@ -213,24 +203,10 @@ function whyNotRemove(id, state, cluster) {
 /** @param {string} id @param {View} view @returns {ThingAction[]} */
 function clientActions(id, { scene }) {
   if (!scene.clients.some((client) => client.id === id)) return [];
-  const { key } = scene;
   return [
-    ...changesIn(scene.cluster).map((type, i) =>
-      offer(type, { label: t(`action.${type}`, { key }), key: i ? undefined : "w", opens: "value" }),
-    ),
-    offer("read", { label: t("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
-    // Those that take a value are in the panel, next to the clients' values.
-    ...furtherIn(scene.cluster)
-      .filter((type) => !typeOf(type).takes_value)
-      .map((type) =>
-        offer(type, {
-          label: t(`action.${type}`, { key }),
-          group: "rest",
-          commands: [/** @type {RoomCommand} */ ({ type, client: id, key })],
-        }),
-      ),
-    isolation(id, scene),
-    ...sections(),
+    offer("write", { label: t("clients.write"), key: "w", field: "value" }),
+    { ...isolation(id, scene), group: "network" },
+    offer("add_client", { label: t("clients.add"), group: "network", commands: [{ type: "add_client" }] }),
   ];
 }
 
@@ -269,11 +245,6 @@ export function datacenterCut(name, view) {
   const members = [...nodes, ...clients];
   const groups = isCutOff ? groupsAfterRejoining(scene.partition, members) : groupsAfterIsolating(scene, members);
   return groups.length ? partition(groups) : { type: "heal" };
-}
-
-/** The inspector has sections for these. */
-function sections() {
-  return [offer("links", { group: "network", opens: "links" }), offer("clock", { group: "network", opens: "clock" })];
 }
 
 /** @param {string} id @param {View} view @returns {ThingAction[]} */

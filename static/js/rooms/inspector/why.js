@@ -38,8 +38,6 @@ export class Why {
     this.app = app;
     this.box = byId("why", HTMLElement);
     this.box.classList.add("why");
-    /** The operation that's explained. */
-    this.operation = "";
   }
 
   /** @param {View} pageView */
@@ -48,8 +46,6 @@ export class Why {
     const { thing } = view.selection;
     if (thing?.kind !== "operation") return;
     const { id } = thing;
-    const isAnother = id !== this.operation;
-    this.operation = id;
     const state = view.timeline.at("operation", id, view.at_us);
     const candidates = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = chosenPair(candidates, thing.pairedWith);
@@ -64,7 +60,6 @@ export class Why {
       ${pair && candidates.length > 1 ? this.choice(candidates, thing, pair) : nothing}`,
       this.box,
     );
-    if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
   }
 
   /**

@@ -5,7 +5,7 @@
  * @import { ClusterState } from "../../wire.js"
  */
 import { html, live, nothing } from "lit";
-import { byId, options } from "../../lib/dom.js";
+import { byId } from "../../lib/dom.js";
 import { hasLevels } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { sampleText, t } from "../../lib/words.js";
@@ -26,10 +26,8 @@ export class LevelControls {
     const cluster = this.requested.shownIn(view);
     const levels = hasLevels(cluster) ? this.levels : [];
     const fields = levels.map((setting) => {
-      const { name, choices = [] } = setting;
+      const { name } = setting;
       const level = Reflect.get(cluster, name);
-      const others = choices.map((choice) => /** @type {[string, string]} */ ([choice, choice]));
-      options(byId(`how-${name}`, HTMLSelectElement), [["", t("level.as_set", { level })], ...others]);
       const onChange = (/** @type {string} */ value) => void this.requested.send({ [name]: value });
       return html`<div><label>${labelOf(name)}
         ${settingField(setting, level, { id: `set-${name}`, description: `means-${name}`, onChange })}</label>

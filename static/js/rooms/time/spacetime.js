@@ -355,8 +355,7 @@ export class SpaceTime {
     const thing = thingOf(/** @type {Element} */ (event.target));
     if (!thing || !this.app.canAct) return;
     event.preventDefault();
-    const at = { x: event.clientX, y: event.clientY };
-    document.dispatchEvent(new CustomEvent("menu", { detail: { ...thing, at } }));
+    this.app.selection.select(thing.kind, thing.id);
   }
 }
 

@@ -80,7 +80,6 @@ export class Strips {
       app.isRevisiting = false;
       app.selection.clear();
     }
-    if (explainsPast && !app.selection.thing && view.isLive) this.showStage();
     this.hasOpened &&= app.selection.thing?.kind === "operation";
     // While time runs, a new view comes with almost every frame.
     if (!view.isMoving) this.last.at_us = -1;
@@ -90,14 +89,7 @@ export class Strips {
   followKey(key) {
     if (key === this.trafficKey) return;
     this.trafficKey = key;
-    if (key === undefined) return;
-    this.app.key = key;
-    this.app.redraw();
-  }
-
-  /** On a phone, an explanation opens below the strip, and scrolls the stage away. */
-  showStage() {
-    if (this.world.getBoundingClientRect().top < 0) this.world.scrollIntoView();
+    if (key !== undefined) this.app.showKey(key);
   }
 
   /** @param {View} view */

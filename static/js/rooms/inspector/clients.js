@@ -1,35 +1,28 @@
 /**
- * The clients' controls: the buttons on their cards, and in the panel, their own values and the options for a single
- * operation.
+ * What the buttons on the clients' cards do, and the values that they write.
  *
- * @import { App, Part, Suggestion, View } from "../app.js"
- * @import { Action } from "../draw/stage_types.js"
- * @import { Scene } from "../model/scene.js"
- * @import { ClusterState, RoomCommand } from "../wire.js"
+ * @import { App, Part, Suggestion, View } from "../../app.js"
+ * @import { Action, NodeButtons } from "../../draw/stage_types.js"
+ * @import { Scene } from "../../model/scene.js"
+ * @import { ClusterState, RoomCommand } from "../../wire.js"
  */
-import { html, live, repeat } from "lit";
-import { byId, options } from "../lib/dom.js";
-import { hasLevels, merges, protocolOf, purges, readQuorumOf, uses } from "../lib/protocols.js";
-import { show } from "../lib/templates.js";
-import { clientName, sampleFor, sampleText, t } from "../lib/words.js";
-import { changesIn, furtherIn, typeOf } from "../model/operations.js";
-import { VALUES } from "../model/values.js";
-
-/** With more clients than this, the list scrolls. */
-const SHOWN = 5;
+import { byId } from "../../lib/dom.js";
+import { hasLevels, protocolOf, purges, readQuorumOf, uses } from "../../lib/protocols.js";
+import { clientName, sampleFor, sampleText, t } from "../../lib/words.js";
+import { changesIn, furtherIn, typeOf } from "../../model/operations.js";
+import { VALUES } from "../../model/values.js";
 
 /** @implements {Part} */
 export class ClientControls {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.box = byId("clients", HTMLElement);
-    this.via = byId("how-via", HTMLSelectElement);
-    this.w = byId("how-w", HTMLSelectElement);
-    this.r = byId("how-r", HTMLSelectElement);
-    this.expected = byId("how-expected", HTMLInputElement);
-    this.ttl = byId("how-ttl", HTMLSelectElement);
-    this.levels = { w: byId("how-write_level", HTMLSelectElement), r: byId("how-read_level", HTMLSelectElement) };
+    // A lesson's text is about one key.
+    app.followsKey = !app.boot.lesson;
+    /** The coordinator that the user has chosen for each client. @type {Map<string, string>} */
+    this.coordinators = new Map();
+    /** What a compare-and-set expects, as it was typed. */
+    this.expected = "";
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
     /**
@@ -41,7 +34,6 @@ export class ClientControls {
     this.retried = new Map();
     /** The room that these values are for. */
     this.room = "";
-    this.hadButtons = true;
     /** Whether the cards' buttons have given way to the strip (traffic.js). */
     this.areButtonsMoved = false;
     /** What the user typed last. It must not be translated under their fingers. */
@@ -53,26 +45,6 @@ export class ClientControls {
      *  @type {{ suggestions?: readonly Suggestion[], room?: string }}
      */
     this.requestedBy = {};
-    const key = byId("key", HTMLInputElement);
-    this.keyField = key;
-    key.addEventListener("input", () => {
-      app.key = this.typedKey;
-      app.redraw();
-    });
-    // Large clusters have many keys, so build the list only when the field gets the focus.
-    key.addEventListener("focus", () => {
-      const keys = new Set(app.view?.scene.records.map((record) => record.key));
-      options(
-        byId("keys", HTMLDataListElement),
-        [...keys].sort().map((name) => [sampleText(name), ""]),
-      );
-    });
-    for (const field of [this.r, this.levels.w, this.levels.r]) field.addEventListener("change", () => app.redraw());
-    this.expected.addEventListener("input", () => app.redraw());
-    byId("add-client", HTMLButtonElement).addEventListener(
-      "click",
-      () => void app.actions.send({ type: "add_client" }),
-    );
   }
 
   /** Return true if the user may read and write as this client. @param {string} client */
@@ -82,16 +54,15 @@ export class ClientControls {
     return app.can("operate") && (app.own ?? client) === client && app.introduced?.has("clients") !== false;
   }
 
-  /** Return the buttons on a client's card. @param {string} client @returns {Action[]} */
-  actionsOf(client) {
+  /** Return the buttons on a client's card. @param {string} client @param {View | null} [view] that of its cluster @returns {Action[]} */
+  actionsOf(client, view = this.app.view) {
     const { app } = this;
-    const { view } = app;
     if (!view || !this.mayUse(client) || app.held !== null) return [];
     const { cluster } = view.scene;
     /** @param {string} type @param {Partial<Action>} [details] @returns {Action} */
     const action = (type, details) => ({
       name: type,
-      label: t(`clients.${type}`, { expected: this.expected.value.trim() }),
+      label: t(`clients.${type}`, { expected: this.expected.trim() }),
       run: () => this.send(type, client),
       ...details,
     });
@@ -108,18 +79,57 @@ export class ClientControls {
     const offersDelete = hasSpareButton && purges(cluster) && cluster.datatype === "register";
     const offersReadOne = hasSpareButton && !offersDelete && this.isReadOneUseful(cluster);
 
-    const shortLabel = t(alwaysReadsOne(cluster) && !view.other ? "clients.read_one" : "clients.read");
-    // Two clusters have different quorums, and a question may be about the quorum.
-    const namesQuorum = offersReadOne && !view.other && !app.hidesThreshold;
+    const shortLabel = t(alwaysReadsOne(cluster) ? "clients.read_one" : "clients.read");
+    // A question may be about the quorum.
+    const namesQuorum = offersReadOne && !app.hidesThreshold;
     const label = namesQuorum ? this.readLabel(cluster) : shortLabel;
     actions.push(action("read", { label, shortLabel, level: this.levelOf("read", view) }));
 
     if (offersDelete) actions.push(action("delete"));
     if (offersReadOne) {
-      const run = () => void app.actions.read(client, app.key, { ...chosenOption("via", this.via), read_from: "one" });
+      const run = () => this.send("read", client, { read_from: "one" });
       actions.push(action("read_one", { name: "read-one", run }));
     }
     return actions;
+  }
+
+  /**
+   * Return what the nodes' labels on a client's card do: choose its coordinator, or else read from that node.
+   * @param {string} client @param {View | null} view that of its cluster @returns {NodeButtons | null}
+   */
+  nodeButtonsOf(client, view) {
+    const { app, coordinators } = this;
+    if (!view || !this.mayUse(client) || app.held !== null || app.boot.lesson) return null;
+    const facts = (/** @type {string} */ node) => ({ node, client: clientName(client) });
+    if (choosesCoordinators(view.scene.cluster)) {
+      const chosen = this.coordinatorOf(client);
+      const run = (/** @type {string} */ node) => {
+        if (node === chosen) coordinators.delete(client);
+        else coordinators.set(client, node);
+        app.redraw();
+      };
+      return { chosen, describe: (node) => t("clients.choose_coordinator", facts(node)), run };
+    }
+    if (!this.readsFromNodes(view.scene.cluster)) return null;
+    const run = (/** @type {string} */ node) => this.send("read", client, { read_from: node });
+    return { describe: (node) => t("clients.read_from_node", facts(node)), run };
+  }
+
+  /** Return the coordinator that the user has chosen for a client, as long as that applies. @param {string} client */
+  coordinatorOf(client) {
+    const { view } = this.app;
+    const node = this.coordinators.get(client);
+    const scenes = [view?.scene, view?.other?.scene];
+    const applies = scenes.some(
+      (scene) => scene && choosesCoordinators(scene.cluster) && scene.nodes.some(({ id }) => id === node),
+    );
+    return node && applies ? node : null;
+  }
+
+  /** Return true if the user can choose the node that answers a read. @param {ClusterState} cluster */
+  readsFromNodes(cluster) {
+    const canReadOne = uses(cluster, "follower_reads") || uses(cluster, "read_from");
+    return canReadOne && this.app.introduced?.has("read-one") !== false;
   }
 
   /**
@@ -135,19 +145,18 @@ export class ClientControls {
 
   /** Return the consistency level that a button names. @param {string} type @param {View | null} view */
   levelOf(type, view) {
-    if (!view || view.other || !hasLevels(view.scene.cluster)) return undefined;
+    if (!view || !hasLevels(view.scene.cluster)) return undefined;
     const { quorum, compares } = typeOf(type);
     const { write_level, read_level, serial_level } = view.scene.cluster;
     if (compares) return serial_level;
-    const clusterLevel = quorum === "w" ? write_level : read_level;
-    return this.levels[quorum].value || clusterLevel;
+    return quorum === "w" ? write_level : read_level;
   }
 
   /** Say how many replies a read waits for. @param {ClusterState} cluster */
   readLabel(cluster) {
     if (!uses(cluster, "r")) return t("clients.read");
     const { n, thresholds } = cluster;
-    const r = chosenOption("r", this.r).r ?? readQuorumOf(cluster);
+    const r = readQuorumOf(cluster);
     return r === thresholds.majority ? t("clients.read_majority") : t("clients.read_some", { r, n });
   }
 
@@ -165,80 +174,42 @@ export class ClientControls {
   }
 
   /**
-   * Start an operation, with the options that the user has chosen for it.
-   * @param {string} type @param {string} client @param {string} [value]
+   * Start an operation on the key that's on screen.
+   * @param {string} type @param {string} client @param {object} [options] more fields of its command
    */
-  send(type, client, value = this.operandOf(client, type)) {
+  send(type, client, options = {}) {
     const { app } = this;
-    const { quorum, compares, takes_value, sign } = typeOf(type);
-    const expected = compares && sampleFor(this.expected.value.trim());
-    const overrides = {
-      ...chosenOption("via", this.via),
-      ...chosenOption(quorum, this[quorum]),
-      ...chosenOption("level", this.levels[quorum]),
-      ...(takes_value && !compares && chosenOption("ttl_us", this.ttl)),
-      ...(expected && { expected }),
-    };
-    void app.actions.send(
-      /** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...overrides }),
-    );
-    if (!takes_value) return;
-    if (sign !== "-") this.values.set(client, this.suggest(client));
-    if (app.view) this.draw(app.view);
+    const { compares, takes_value, sign } = typeOf(type);
+    const value = this.operandOf(client, type);
+    const expected = compares && sampleFor(this.expected.trim());
+    const via = this.coordinatorOf(client);
+    const fields = { ...(value && { value }), ...(via && { via }), ...(expected && { expected }), ...options };
+    void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...fields }));
+    if (takes_value && sign !== "-") this.values.set(client, this.suggest(client));
     app.redraw();
   }
 
-  /** Start an operation from the panel. @type {ClientControls["send"]} */
-  sendFromPanel(...operation) {
-    this.send(...operation);
-    showStage();
+  /** Take what the user types as a client's next value. @param {string} client @param {string} text */
+  type(client, text) {
+    // A suggestion that isn't drawn yet must not replace it.
+    this.followLesson();
+    this.typed = text;
+    this.values.set(client, sampleFor(text));
+    this.app.redraw();
   }
 
-  get typedKey() {
-    return sampleFor(this.keyField.value.trim()) || "x";
+  /** Return what the field for a client's next value shows. @param {string} client */
+  textOf(client) {
+    const value = this.values.get(client) ?? "";
+    return sampleFor(this.typed) === value ? this.typed : sampleText(value);
   }
 
-  /** @param {View} view */
-  draw({ scene: { cluster, nodes, clients } }) {
-    // The ring and the traffic choose keys, too.
-    if (this.typedKey !== this.app.key) this.keyField.value = sampleText(this.app.key);
-    const usableClients = clients.filter(({ id }) => this.mayUse(id));
-    const offered = usableClients.flatMap(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id));
-    const offersReadOne = offered.some(({ name }) => name === "read-one");
+  /** The guarantees say what a read from one node gives up, if the user can make one. @param {View} view */
+  draw({ scene }) {
+    const { app } = this;
+    const mayRead = !app.lessonControls() && scene.clients.some(({ id }) => this.mayUse(id));
     // A selector with :has() would be checked again whenever a message appears on the stage.
-    byId("panel").classList.toggle("offers-read-one", offersReadOne);
-    // If the cards are too small for buttons, these are the only ones.
-    const hasButtons = !offered.length || this.areButtonsMoved || document.querySelector(".stage-actions") !== null;
-    if (this.hadButtons && !hasButtons) for (const id of ["more-rows", "how"]) byId(id, HTMLDetailsElement).open = true;
-    this.hadButtons = hasButtons;
-    show(
-      repeat(
-        usableClients,
-        ({ id }) => id,
-        ({ id }) => this.row(id, cluster),
-      ),
-      this.box,
-    );
-    show(
-      furtherIn(cluster).flatMap((type) => usableClients.map(({ id }) => this.furtherButton(type, id))),
-      byId("further-operations", HTMLElement),
-    );
-    this.box.classList.toggle("many", usableClients.length > SHOWN);
-    this.drawOptions(cluster, nodes);
-  }
-
-  /**
-   * Show the options for a single operation that apply to this cluster.
-   *  @param {ClusterState} cluster  @param {Scene["nodes"]} nodes
-   */
-  drawOptions(cluster, nodes) {
-    byId("how-expected-row", HTMLElement).hidden = !furtherIn(cluster).some((type) => typeOf(type).compares);
-    byId("how-via-row", HTMLElement).hidden = !protocolOf(cluster).has_coordinator;
-    for (const name of ["w", "r", "write_level", "read_level"])
-      byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
-    options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
-    options(this.w, quorumOptions(cluster.w, cluster.n));
-    options(this.r, quorumOptions(readQuorumOf(cluster), cluster.n));
+    byId("panel").classList.toggle("offers-read-one", mayRead && this.readsFromNodes(scene.cluster));
   }
 
   /** In a new run, begin with the first values again. A branch in the middle of a run continues with the next ones. */
@@ -248,6 +219,7 @@ export class ClientControls {
     const isNewRun = this.room !== "" && view.scene.operations.length === 0;
     this.room = run.room;
     if (!isNewRun || boot.lesson) return;
+    this.coordinators.clear();
     this.values.clear();
     this.retried.clear();
   }
@@ -293,45 +265,6 @@ export class ClientControls {
     return values.get(client)?.trim() || unusedValue(client, values, scene);
   }
 
-  /** @param {string} id @param {ClusterState} cluster */
-  row(id, cluster) {
-    const { app, values } = this;
-    const placeholder = this.valueOf(id);
-    const changes = changesIn(cluster);
-    const hasField = this.operandOf(id, String(changes[0])) !== undefined;
-    const write = (/** @type {SubmitEvent} */ event) => {
-      event.preventDefault();
-      const type = event.submitter?.dataset.do ?? String(changes[0]);
-      this.sendFromPanel(type, id, hasField ? this.valueOf(id) : undefined);
-    };
-    const onInput = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-      // A suggestion that isn't drawn yet must not replace what the user types.
-      this.followLesson();
-      this.typed = target.value;
-      values.set(id, sampleFor(target.value));
-      app.redraw();
-    };
-    const value = values.get(id) ?? "";
-    const text = sampleFor(this.typed) === value ? this.typed : sampleText(value);
-    return html`<form class="client-row ${changes.length > 1 ? "two-lines" : ""}" data-client=${id} @submit=${write}>
-      <span class="chip square solid" aria-label=${t("clients.name", { client: clientName(id) })}>${id}</span>
-      <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: clientName(id) })}
-        placeholder=${sampleText(placeholder)} .value=${live(text)} @input=${onInput}>
-      ${changes.map(
-        (type) => html`<button class="button small" data-do=${type}
-          aria-label=${t(`clients.${type}_of`, { client: clientName(id) })}>${t(`clients.${type}`)}</button>`,
-      )}
-      <button class="button small" type="button" data-do="read" aria-label=${t("clients.read_of", { client: clientName(id) })}
-        @click=${() => this.sendFromPanel("read", id)}>${t("clients.read")}</button>
-    </form>`;
-  }
-
-  /** Return the button for an operation that isn't in the client's row. @param {string} type @param {string} client */
-  furtherButton(type, client) {
-    return html`<button class="button small wraps" type="button" data-do=${type}
-      @click=${() => this.sendFromPanel(type, client)}>${t(`move.${type}_key`, { client: clientName(client), key: this.app.key })}</button>`;
-  }
-
   /** Take the next value that the lesson asks this client to write, or else an unused one. @param {string} client */
   suggest(client) {
     const index = this.requestedWrites.findIndex((write) => write.client === client);
@@ -340,9 +273,10 @@ export class ClientControls {
   }
 }
 
-/** On a phone, the panel is below the stage, so an operation that starts there would play out of sight. */
-export function showStage() {
-  document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
+/** Return true if any node can handle a client's requests. @param {ClusterState} cluster */
+function choosesCoordinators(cluster) {
+  const { has_coordinator, has_leader } = protocolOf(cluster);
+  return has_coordinator && !has_leader;
 }
 
 /** @param {ClusterState} cluster */
@@ -390,28 +324,4 @@ function unusedValue(client, values, scene) {
   const taken = new Set([...values.values(), ...itemsIn(scene), ...(scene ? valuesInUse(scene) : [])]);
   const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
   return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
-}
-
-/**
- * Return the options for w or r: the cluster's setting, or a number for this operation only.
- * @param {number} usual
- * @param {number} most
- * @returns {[string, string][]}
- */
-function quorumOptions(usual, most) {
-  return [
-    ["", t("clients.as_set", { count: usual })],
-    ...Array.from({ length: most }, (_, i) => /** @type {[string, string]} */ ([String(i + 1), String(i + 1)])),
-  ];
-}
-
-/**
- * Return an option of the next operation, if the user has chosen one and it applies.
- * @param {"via" | "w" | "r" | "level" | "ttl_us"} name
- * @param {HTMLSelectElement} field
- * @returns {{ via?: string, w?: number, r?: number, level?: string }}
- */
-function chosenOption(name, field) {
-  if (!field.value || field.closest("label")?.hidden) return {};
-  return { [name]: name === "via" || name === "level" ? field.value : Number(field.value) };
 }

@@ -1,0 +1,93 @@
+/**
+ * Keep a thing's card next to it, in whichever view is on screen.
+ *
+ * The card stays where it has opened, even if its message flies on. It only moves if the window changes or scrolls.
+ *
+ * @import { View } from "../../app.js"
+ * @import { Box, Point } from "../../draw/geometry.js"
+ * @import { Thing } from "../../model/selection.js"
+ * @import { Placement } from "./placement.js"
+ */
+import { boxOf, placeCard } from "./placement.js";
+
+/** What a card shouldn't hide, and how much that matters. */
+const KEPT_IN_SIGHT = {
+  ".stages .node, .ring .stop, .frame-text, .frame-actions": 6,
+  ".caption > *, .strip": 3,
+  ".stages .client": 1.5,
+  ".world > .controls": 1,
+  ".stages": 0.3,
+};
+
+export class Anchor {
+  /** @param {HTMLElement} card */
+  constructor(card) {
+    this.card = card;
+    /** null: it has to be chosen. @type {Placement | null} */
+    this.placement = null;
+    /** Finds the thing on screen. @type {() => Box} */
+    this.findThing = () => new DOMRect();
+    new ResizeObserver(() => this.place()).observe(card);
+    const placeAgain = () => {
+      this.placement = null;
+      this.place();
+    };
+    addEventListener("resize", placeAgain);
+    addEventListener("scroll", placeAgain, { passive: true });
+  }
+
+  /**
+   * Move the card to another thing. It must already have its content.
+   * @param {Thing} thing @param {View} view @param {Point | null} pressed where the pointer has selected it, on the page
+   */
+  follow(thing, view, pressed) {
+    // A line's box spans the stage, and a message is gone soon.
+    const isThin = thing.kind === "link" || thing.kind === "message";
+    const point = isThin && pressed;
+    this.findThing = point
+      ? () => new DOMRect(point.x - scrollX - 20, point.y - scrollY - 20, 40, 40)
+      : finder(thing, view);
+    this.placement = null;
+    this.place();
+  }
+
+  place() {
+    const { card } = this;
+    if (card.hidden) return;
+    const size = { width: card.offsetWidth, height: card.scrollHeight + card.offsetHeight - card.clientHeight };
+    const window = { width: document.documentElement.clientWidth, height: innerHeight };
+    this.placement ??= placeCard(size, this.findThing(), obstacles(), window);
+    const { x, y } = boxOf(this.placement, size, innerHeight);
+    Object.assign(card.style, { left: `${x}px`, top: `${y}px`, maxHeight: `${this.placement.maxHeight}px` });
+  }
+}
+
+/** Return the boxes of the visible elements of the page's own cluster. @param {string} selector */
+function boxesOf(selector) {
+  const elements = [...document.querySelectorAll(`#main :is(${selector})`)];
+  return elements.map((element) => element.getBoundingClientRect()).filter(({ width, height }) => width + height > 0);
+}
+
+function obstacles() {
+  return Object.entries(KEPT_IN_SIGHT).flatMap(([selector, weight]) =>
+    boxesOf(selector).map((box) => ({ box, weight })),
+  );
+}
+
+/** Return a function that finds a thing. On the stage, an operation is on its client's card. @param {Thing} thing @param {View} view */
+function finder({ kind, id, isOther }, { timeline, other }) {
+  const name = `"${CSS.escape(id)}"`;
+  const stage = isOther ? "#stage-other" : "#stage";
+  const client = ((isOther && other?.timeline) || timeline).at("operation", id, Infinity)?.client;
+  const selectors = [
+    kind === "operation" ? `${stage} .client[data-client="${client}"]` : `${stage} svg [data-${kind}=${name}]`,
+    `.spacetime :is([data-op=${name}], [data-flight=${name}], .st-label[data-id=${name}])`,
+    ".caption",
+  ];
+  /** @type {Box} */
+  let box = new DOMRect();
+  return () => {
+    box = selectors.flatMap(boxesOf)[0] ?? box;
+    return box;
+  };
+}

@@ -1,0 +1,109 @@
+/** What a teacher does by touching the stage: choose the node, the key, and the value. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, runAt, until } from "../../support/page/page.js";
+
+/** @param {string} key @param {string} value */
+const write = (key, value) => ({ type: "write", client: "A", key, value });
+/** @param {string} client @param {string} node */
+const label = (client, node) => `#stage [data-owner=${client}][data-ask=${node}]`;
+
+/** Open a run in which only n5 has missed plum, and let it go on quickly. @param {object} [settings] */
+async function withStaleNode(settings = {}) {
+  const run = await runAt(40, [
+    [0, { type: "configure", latency: "EVEN", ...settings }],
+    [1, write("x", "apple")],
+    [15, { type: "link", source: "n1", target: "n5", cut: true }],
+    [15, { type: "link", source: "A", target: "n5", cut: true }],
+    [16, write("x", "plum")],
+  ]);
+  const page = await openPage(run);
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "run" });
+  return page;
+}
+
+/** Wait for the outcome of an operation. @param {import("../../support/page/page.js").Page} page @param {string} id */
+function ended(page, id) {
+  return until(() => {
+    const state = page.app.timeline.at("operation", id, page.scene.at_us);
+    return state.outcome !== "pending" && state;
+  });
+}
+
+for (const settings of [{ strategy: "client" }, { strategy: "leader" }])
+  test(`a node's label reads from that node, with the strategy ${settings.strategy}`, async () => {
+    const page = await withStaleNode(settings);
+    assert.equal(page.one(label("B", "n5")).getAttribute("aria-label"), "Read from n5 as Ben");
+    await page.press(label("B", "n5"));
+    assert.equal((await ended(page, "op3")).value, "apple");
+    await page.press(label("B", "n4"));
+    assert.equal((await ended(page, "op4")).value, "plum");
+  });
+
+test("a label of a node that isn't a replica says which ones are", async () => {
+  const page = await withStaleNode({ n: 2, w: 1, r: 1 });
+  const { id } = page.scene.nodes.find(({ replica }) => replica === false);
+  await page.press(label("B", id));
+  await page.shows(".toast", new RegExp(`${id} isn’t a replica of x. Read from one of n\\d, n\\d.`));
+});
+
+test("with coordinators, a label chooses one for that client, until it's pressed again", async () => {
+  const page = await withStaleNode({ strategy: "coordinator" });
+  await page.press(label("B", "n4"));
+  await until(() => page.all("[data-ask][aria-pressed=true]").length === 1);
+  for (const [i, type] of ["write", "read", "write"].entries()) {
+    await page.press(`.stage-actions[data-client=B] [data-do=${type}]`);
+    assert.equal((await ended(page, `op${3 + i}`)).via, "n4");
+  }
+  page.one("#stage .client[data-client=B]").focus();
+  page.key("r");
+  assert.equal((await ended(page, "op6")).via, "n4");
+  await page.press(label("B", "n4"));
+  await page.gone("[data-ask][aria-pressed=true]");
+});
+
+test("a client's card writes any value to any key, and the stage shows that key", async () => {
+  const page = await withStaleNode();
+  await page.inspect("client", "A");
+  await page.fill("#key", "cart");
+  await page.fill("#value", "milk");
+  await page.press("#inspector [data-do=write]");
+  await page.gone("#inspector");
+  await page.shows("[data-node=n1]", /milk.*key cart/);
+
+  await page.inspect("node", "n1");
+  await page.press("#inspector [data-key=x]");
+  await page.shows("[data-node=n1]", /plum.*key x/);
+});
+
+test("the stage follows the key of the latest operation, also in the past, and a link keeps a chosen one", async () => {
+  const commands = [
+    [0, write("x", "apple")],
+    [20, write("cart", "milk")],
+  ];
+  const page = await openPage(await runAt(40, commands));
+  await until(() => page.scene.key === "cart" && !page.app.run.waiting);
+  page.app.playhead.seek(10_000);
+  await until(() => page.scene.key === "x");
+  page.app.playhead.goLive();
+  await until(() => page.scene.key === "cart");
+
+  await page.inspect("client", "A");
+  await page.press("#inspector [data-key=x]");
+  await page.press("#share");
+  await until(() => page.one("#share-run").value);
+  assert.match(page.one("#share-run").value, /run\?replay&key=x#/);
+  const viewer = await openPage(page.one("#share-room").value);
+  await until(() => !viewer.app.run.waiting && viewer.app.view.timeline === viewer.app.run.timeline);
+  assert.equal(viewer.scene.key, "x");
+  await page.command({ type: "read", client: "B", key: "cart" });
+  await until(() => viewer.scene.key === "cart");
+});
+
+test("a click on a result explains it", async () => {
+  const page = await withStaleNode();
+  const verdict = await until(() => page.one("#stage .client[data-client=A] .verdict.ok"));
+  verdict.dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
+  await page.reads("#inspector-title", "Ada writes x = plum");
+});
