@@ -16,6 +16,7 @@
 import { guard, nothing, repeat, svg } from "lit";
 import { capitalized, clientName, listed, sampleText, t, textOr, withPeriod } from "../lib/words.js";
 import { outcomeName } from "../model/descriptions.js";
+import { askedNode } from "../model/operation_pictures.js";
 import { reads } from "../model/operations.js";
 import { afterVerb, valuesText, wordOf } from "../model/values.js";
 import { center, sum } from "./geometry.js";
@@ -442,8 +443,8 @@ function socketName(nodes, width) {
 /** Draw the socket of the one node that a client has asked. @param {Operation | null} operation @param {Place} place @param {Layout} layout */
 function onlySocket(operation, place, layout) {
   const [reply] = operation?.received ?? [];
-  const node = reply?.node ?? operation?.state.via;
-  const index = layout.places.get(node ?? "")?.index;
+  const node = askedNode(operation);
+  const index = layout.places.get(node)?.index;
   if (!node || index === undefined) return nothing;
   const box = around(
     { x: socketX(layout, place, index), y: place.y },

@@ -10,6 +10,7 @@
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
+import { askedNode } from "../model/operation_pictures.js";
 import { endsOf } from "../model/scene.js";
 import { center, clamp, distance, overlaps } from "./geometry.js";
 import { around, ICONS, icon, label, pill, rect } from "./labels.js";
@@ -95,7 +96,7 @@ export function drawLinks(drawing) {
       aria-label=${t("stage.link", withClientNames({ source, target, what }))}
       aria-pressed=${isPicture ? nothing : isSelected}>
       ${rect("target", around(pointAt(route, 0.5), TARGET_MIN, TARGET_MIN), 0)}
-      <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(toCard(route, id, layout))}></path>
+      <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(state ? route : toCard(route, id, drawing))}></path>
       ${state ? svg`<path class="stop" d=${faultBar(route)}></path>` : nothing}
       ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;
   };
@@ -103,6 +104,7 @@ export function drawLinks(drawing) {
     [...links],
     selection.thing,
     picture.sides,
+    picture.clients.map(({ operation }) => askedNode(operation)),
     picture.coordinators?.map(({ node }) => node),
   ]);
   // No other link may run over the label of a fault.
@@ -110,11 +112,15 @@ export function drawLinks(drawing) {
   return guard([layout, signature], () => repeat(faultyLast, ([id]) => id, draw));
 }
 
-/** Continue a link's route to the edge of its card, which may have no socket there. @param {Route} route @param {string} id @param {Drawing["layout"]} layout */
-function toCard(route, id, layout) {
-  const [source, target] = endsOf(id).map((end) => layout.places.get(end));
-  if (source?.isClient) return { ...route, from: { ...route.from, y: source.y } };
-  return target?.isClient ? { ...route, to: { ...route.to, y: target.y } } : route;
+/** Continue a link's route to the edge of its card, unless it ends at a socket. @param {Route} route @param {string} id @param {Drawing} drawing */
+function toCard(route, id, { layout, picture }) {
+  const ends = endsOf(id);
+  const client = picture.clients.find((card) => ends.includes(card.id));
+  if (!client) return route;
+  const hasSocket = !layout.isFolded && (!layout.hasOneSocket || ends.includes(askedNode(client.operation)));
+  if (hasSocket) return route;
+  const end = ends[0] === client.id ? "from" : "to";
+  return { ...route, [end]: { ...route[end], y: Number(layout.places.get(client.id)?.y) } };
 }
 
 /** Return the SVG path of the bar at the end that a link's messages may not reach. @param {Route} route */

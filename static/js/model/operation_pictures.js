@@ -263,3 +263,6 @@ export function simultaneousWrites({ clients }) {
     .filter((a) => direct.some((b) => a !== b && startsBeforeEnd(a, b) && startsBeforeEnd(b, a)))
     .map(({ id }) => id);
 }
+
+/** Return the one node that a client has asked; "": none. @param {Operation | null} operation */
+export const askedNode = (operation) => operation?.received[0]?.node ?? operation?.state.via ?? "";
