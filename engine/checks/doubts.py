@@ -3,6 +3,8 @@
 A row's ✓ assumes that each write was made with the current settings, and that the disks have kept it. After a change
 of the quorums or the nodes, or a lost disk, a write can be on too few nodes. No operation has to show that yet, so
 this only looks at the disks. The doubt ends as soon as enough nodes have the write, or a newer one.
+
+Whatever the card promises, it also reports a write that no node has. Then the highest version isn't the newest write.
 """
 
 from collections.abc import Iterator
@@ -13,7 +15,7 @@ from engine.checks.conditions import KINDS, LiveConditions
 from engine.checks.guarantees import CardRow, card_rows
 from engine.checks.stale_copies import StaleCopies
 from engine.cluster import has_siblings, protocol_of
-from engine.model.changes import Change, DoubtState, HintState, OperationState, RecordState
+from engine.model.changes import Change, DoubtState, HintState, MissingState, OperationState, RecordState
 from engine.model.guarantees import Guarantee
 from engine.model.operations import TOMBSTONE, reads
 from engine.model.values import Version
@@ -44,22 +46,24 @@ class LiveDoubts:
         # By key, for the keys that have any.
         self._doubts: dict[str, dict[Guarantee, DoubtState]] = {}
         self._reported: dict[Guarantee, Change] = {}
+        self._missing: dict[str, Change] = {}
 
     def watch(self, changes: list[Change]) -> list[Change]:
-        """Return the changes, each followed by a ``doubt`` for every one that it raises, changes, or ends."""
+        """Return the changes, each followed by every ``doubt`` and ``missing`` that it raises, changes, or ends."""
         watched: list[Change] = []
         for change in changes:
             watched.append(change)
             if change.kind in _OBSERVED and (keys := self._observe(change)):
                 for key in keys:
                     self._judge(key)
+                    watched += self._missing_update(change.at_us, key)
                 if self._doubts or self._reported:
                     watched += self._updates(change.at_us)
         return watched
 
     def present(self) -> list[Change]:
-        """Return the doubts that there are now."""
-        return list(self._reported.values())
+        """Return the doubts and the missing writes that there are now."""
+        return [*self._reported.values(), *self._missing.values()]
 
     def _observe(self, change: Change) -> list[str]:
         """Add a change, and return the keys whose doubts it may affect."""
@@ -69,11 +73,10 @@ class LiveDoubts:
             return [state.key] if has_new_write or self._observe_read(state) else []
         if type(state) is RecordState:
             self._records.setdefault(state.key, {})[state.node] = state
-            # One more copy can only end a doubt.
-            return [state.key] if state.key in self._doubts else []
+            return self._after_new_copy(state.key)
         if type(state) is HintState:
             self._hints.setdefault(state.key, {})[change.id] = state
-            return [state.key] if state.key in self._doubts else []
+            return self._after_new_copy(state.key)
         if change.kind == "record":
             node, key = change.id.split("/", 1)
             self._records.get(key, {}).pop(node, None)
@@ -83,6 +86,10 @@ class LiveDoubts:
             self._hints.get(key, {}).pop(change.id, None)
             return [key]
         return self._observe_conditions(change)
+
+    def _after_new_copy(self, key: str) -> list[str]:
+        """Return the key if it has a doubt or a missing write. One more copy can only end those."""
+        return [key] if key in self._doubts or key in self._missing else []
 
     def _observe_conditions(self, change: Change) -> list[str]:
         before = self._conditions.nodes.get(change.id)
@@ -168,6 +175,30 @@ class LiveDoubts:
         copies = [*self._records.get(key, {}).items(), *hints]
         disks = {node for node, copy in copies if not self._copies.is_stale(key, copy, settings)}
         return DoubtState("few_disks", key, write.value, len(disks)) if len(disks) < promised else None
+
+    def _missing_write(self, key: str) -> MissingState | None:
+        write = self._copies.last_ok(key)
+        settings = self._conditions.settings
+        # A protocol from a file may store its writes in any form.
+        if write is None or settings.datatype != "register" or protocol_of(settings).guarantees is None:
+            return None
+        records = self._records.get(key, {}).values()
+        if (write.may_vanish and not records) or not all(self._copies.is_stale(key, r, settings) for r in records):
+            return None
+        hints = self._hints.get(key, {}).values()
+        return MissingState(write.value, not all(self._copies.is_stale(key, hint, settings) for hint in hints))
+
+    def _missing_update(self, at_us: int, key: str) -> list[Change]:
+        state = self._missing_write(key)
+        reported = self._missing.get(key)
+        if state == (reported and reported.fields):
+            return []
+        update = Change(at_us, MissingState.kind, key, state)
+        if state:
+            self._missing[key] = update
+        else:
+            del self._missing[key]
+        return [update]
 
     @property
     def _has_order(self) -> bool:

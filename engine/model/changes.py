@@ -720,6 +720,14 @@ class DoubtState(Struct, frozen=True, tag_field="kind", tag="doubt"):
     count: int
 
 
+class MissingState(Struct, frozen=True, tag_field="kind", tag="missing"):
+    """The last OK write of the key in its id, while no node has it or a newer one. A hint may still have it."""
+
+    kind: ClassVar[str] = "missing"
+    value: str
+    is_hinted: bool
+
+
 class SessionState(Struct, frozen=True, tag_field="kind", tag="session"):
     """The latest read that violated one of a client's session guarantees. The id is ``client/guarantee``.
 
@@ -800,6 +808,7 @@ State: TypeAlias = (
     | ReadReportState
     | BrokenGuaranteeState
     | DoubtState
+    | MissingState
     | SessionState
     | GoalState
     | MeasureState

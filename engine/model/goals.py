@@ -31,6 +31,7 @@ Kind: TypeAlias = Literal[
     "doubt",
     "hint",
     "link",
+    "missing",
     "node",
     "partition",
     "read_report",

@@ -514,6 +514,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "read_report"; readonly id: string; readonly fields: ReadReportState | null } |
   { readonly at_us: number; readonly kind: "broken_guarantee"; readonly id: string; readonly fields: BrokenGuaranteeState | null } |
   { readonly at_us: number; readonly kind: "doubt"; readonly id: string; readonly fields: DoubtState | null } |
+  { readonly at_us: number; readonly kind: "missing"; readonly id: string; readonly fields: MissingState | null } |
   { readonly at_us: number; readonly kind: "session"; readonly id: string; readonly fields: SessionState | null } |
   { readonly at_us: number; readonly kind: "goal"; readonly id: string; readonly fields: GoalState | null } |
   { readonly at_us: number; readonly kind: "measure"; readonly id: string; readonly fields: MeasureState | null } |
@@ -2164,6 +2165,15 @@ export interface MishandleCommand {
   readonly type: "mishandle";
   readonly message: string;
   readonly mistake: "hide_record" | "overwrite" | "skip_write";
+}
+
+/**
+ * The last OK write of the key in its id, while no node has it or a newer one. A hint may still have it.
+ */
+export interface MissingState {
+  readonly kind: "missing";
+  readonly value: string;
+  readonly is_hinted: boolean;
 }
 
 /**
@@ -3872,6 +3882,7 @@ export interface States {
   readonly read_report: ReadReportState;
   readonly broken_guarantee: BrokenGuaranteeState;
   readonly doubt: DoubtState;
+  readonly missing: MissingState;
   readonly session: SessionState;
   readonly goal: GoalState;
   readonly measure: MeasureState;

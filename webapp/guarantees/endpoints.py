@@ -45,7 +45,10 @@ class GuaranteeTable(Struct, frozen=True):
 @endpoints.route("GET", "/guarantees", ClusterArguments)
 def guarantees(_call: ApiCall, query: ClusterArguments) -> GuaranteeTable:
     """Return the rows of the card, and whether the quorums overlap."""
-    settings = _cluster_of(query)
+    return table_of(_cluster_of(query))
+
+
+def table_of(settings: ClusterState) -> GuaranteeTable:
     rows = list(card_rows(settings).values())
     promised: dict[str, tuple[Guarantee, ...]] = {row.guarantee: promised_by(row.guarantee, settings) for row in rows}
     return GuaranteeTable(rows, winner(settings), quorum_sum(settings), lost_by_reading_one(settings), promised)

@@ -14,7 +14,9 @@ from engine.model.units import Us
 
 _OF_OPERATIONS = frozenset({"operation", "coordination", "answer", "read_report", "stale_read"})
 # These kinds also change with every request. All others are sent with the counts.
-_OF_CLUSTER = frozenset({"record", "transfer", "superseded", "hint", "session", "verdict", "broken_guarantee", "doubt"})
+_OF_CLUSTER = frozenset(
+    {"record", "transfer", "superseded", "hint", "session", "verdict", "broken_guarantee", "doubt", "missing"}
+)
 
 
 class Summary:

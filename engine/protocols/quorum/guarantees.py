@@ -204,8 +204,8 @@ class QuorumGuarantees(Guarantees):
         return _replies(settings)
 
     def overlap(self, settings: ClusterState) -> Overlap:
-        # A fallback node isn't one of the n replicas.
-        is_sloppy = settings.sloppy and _fallbacks(settings)
+        # A fallback node isn't one of the n replicas, so sloppy quorums have all nodes to choose from.
+        is_sloppy = settings.sloppy and settings.w + _replies(settings) <= settings.nodes
         return "without_fallbacks" if is_sloppy and self.shared(settings) else super().overlap(settings)
 
     def can_read_from(self, nodes: Collection[str], settings: ClusterState) -> bool:

@@ -350,8 +350,8 @@ function statusOf(node, picture) {
     ({ decision, state: { type } }) => decision === "pending" && !reads(type),
   );
   if (node.isLeader || isWriting) return newTag("role", node.isLeader ? t("role.leader") : t("node.coordinator"));
-  // A write never reaches all nodes at the same moment, and that's no fault.
-  const isAwaiting = node.isAwaiting && lacksNews(node) && !isBlamed(id, picture);
+  // A write never reaches all nodes at the same moment, and that's no fault. A longer lag is worth its number.
+  const isAwaiting = node.isAwaiting && lacksNews(node) && node.lag <= 1 && !isBlamed(id, picture);
   if (isAwaiting) return newTag("awaiting", t("node.awaiting"), t("node.awaiting_short"), "…");
   const inGossip = !isBlamed(id, picture) && gossipStatus(node, picture);
   if (inGossip) return inGossip;
@@ -378,7 +378,7 @@ function statusOf(node, picture) {
   if (standing === "differs" && sendsParts(picture.cluster))
     return newTag(standing, t("node.incomplete"), t("node.incomplete_short"));
   if (standing !== "newest") return newTag(standing, t(`node.${standing}`));
-  const name = highestName(picture.cluster);
+  const name = picture.missing ? "highest" : highestName(picture.cluster);
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));
 }
 

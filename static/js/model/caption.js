@@ -780,9 +780,9 @@ function describeOverlap(picture, write, read) {
   if (counted.length === 1) return plainRead(...sentences);
   if (hidesRule) return plainRead(...sentences);
 
-  // The panel says that such quorums may not overlap.
-  const basis = overlapOf(write, read)?.basis;
-  if (basis === "sloppy" || basis === "too_small") return { code: "caption.overlap.this_time", sentences };
+  // Only large, strict quorums on the same replicas have to overlap.
+  const basis = overlapOf(write, read)?.basis ?? "sizes";
+  if (basis !== "sizes" && basis !== "local") return { code: "caption.overlap.this_time", sentences };
 
   const isDecisive = freshReplies.length < counted.length && freshReplies.every(({ node }) => shared.includes(node));
   return { code: `caption.overlap.${isDecisive ? "because" : "and"}`, sentences };
@@ -923,8 +923,8 @@ function howManyAreUp({ nodes, cluster, hasLossyLinks, hidesThreshold }) {
   if (hidesThreshold) return t("caption.up", {}, count);
   if (uses(cluster, "w") && count < cluster.thresholds.write) return t("caption.up.too_few", {}, count);
 
-  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && !hasLossyLinks;
-  if (anyNodesWillDo) return t("caption.up.enough", {}, count);
+  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && cluster.write_to === "all";
+  if (anyNodesWillDo && !hasLossyLinks) return t("caption.up.enough", {}, count);
 
   const lacksLeader = protocolOf(cluster).has_leader && !running.some(({ state }) => leads(state));
   return t(lacksLeader ? "caption.up.no_leader" : "caption.up", {}, count);

@@ -72,7 +72,7 @@ export const valueName = (value) =>
 export const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
 
 /** Say which replicas are behind, or have purged their tombstone, and which other nodes have an old copy. @param {Picture} picture */
-export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
+export function whoIsBehind({ nodes, cluster, hasKeys, key, tie, missing }) {
   const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
   const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
   const replicas = nodes.filter(({ isReplica }) => isReplica);
@@ -82,6 +82,9 @@ export function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
 
   let sentence;
   if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);
+  // Replicas that agree are no good news if they all lack an OK write.
+  else if (missing && !areDifferent)
+    sentence = t(`caption.missing.${missing.is_hinted ? "hinted" : "lost"}`, { value: missing.value });
   // Concurrent versions have no order, so no one can tell from them which node is behind.
   else if (hasSiblings(cluster)) sentence = t(areDifferent ? "caption.differ" : "caption.agree");
   else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");

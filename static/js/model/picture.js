@@ -118,6 +118,7 @@ function describeMoment(shown) {
     news: newsOf(timeline, scene),
     operation,
     staleReply,
+    missing: timeline.at("missing", key, at_us),
     kept: keptAt(shown, { operation, line: focus.line }, toValue),
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),

@@ -56,6 +56,7 @@
  * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
  * @property {{ node: string, cause: string, relation: string, write: Operation } | null} staleReply if a node is just
  *   giving the selected read an answer without this write: why it lacks it, and what the read will do with the write
+ * @property {import("../wire.js").MissingState | null} missing the last OK write of the key, if no node has it
  * @property {KeptView[]} kept the nodes that have just got a write, and kept their own record instead
  * @property {boolean} isRushing whether it's a still of a run that plays too fast for messages
  * @property {boolean} hidesThreshold

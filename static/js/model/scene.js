@@ -77,8 +77,7 @@ export function sceneAt(timeline, at_us, chosenKey, unused = null) {
   const usedKey = session ? operations[0]?.[1].key : records[0]?.key;
   const key = (isUnused && usedKey) || chosenKey;
 
-  const isLookedUp = unused?.key === key && unused.cluster === cluster;
-  const replicas = replicasAt(timeline, at_us, key) ?? (isLookedUp ? unused.replicas : null);
+  const replicas = replicasAt(timeline, at_us, key) ?? lookedUp(unused, key, cluster);
   const nodes = nodesAt(timeline, at_us, key, replicas, records, hints);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
   const clients = timeline
@@ -174,6 +173,12 @@ export function stillBefore(timeline, at_us) {
  */
 export function replicasAt(timeline, at_us, key) {
   return uses(timeline.at("cluster", "cluster", at_us), "n") ? timeline.at("replicas", key, at_us) : null;
+}
+
+/** Return an answer's replicas, unless it's about another key or other settings. @param {UnusedKey | null} unused @param {string} key @param {ClusterState} cluster */
+function lookedUp(unused, key, cluster) {
+  // A keyframe brings the same settings as a new object.
+  return unused?.key === key && JSON.stringify(unused.cluster) === JSON.stringify(cluster) ? unused.replicas : null;
 }
 
 /** Return true if a node isn't a replica, and isn't becoming one. @param {string} node @param {Replicas | null} replicas */

@@ -26,7 +26,7 @@ const STRIP_CHANGES_MAX = 4 * CHANGES_MAX;
 
 /** Checks put these between the cluster's own changes. They don't count, so that a run has the same order in a lesson. */
 const FINDINGS = new Set([
-  ...["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "doubt", "session"],
+  ...["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "doubt", "missing", "session"],
   ...["strip", "phase", "mark", "bar", "lane", "cut", "superseded", "transfer"],
 ]);
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from engine.model.changes import DoubtState
+from engine.model.changes import DoubtState, MissingState
 from engine.model.commands import AddNode, Configure, Crash, Delete, Gossip, Read, RestartAll, Skew, Wipe, Write
 from tests.support.checked_run import CheckedRun
 
@@ -74,6 +74,20 @@ def test_blocking_repair_doesnt_cover_an_earlier_read() -> None:
 def test_an_older_write_with_a_higher_timestamp_hides_the_last_one() -> None:
     run = CheckedRun(versions="clock").do(Skew("A", 10**6), APPLE, Write("B", "x", "berry"))
     assert run.all("doubt") == {"fresh_reads": DoubtState("outranked", "x", "berry", 0)}
+
+
+def test_a_write_is_missing_while_no_node_has_it() -> None:
+    run = on_one_node(w=1)
+    assert run.all("missing") == {}
+    assert run.do(Wipe("n1")).all("missing") == {"x": MissingState("apple", is_hinted=False)}
+    assert run.do(Write("A", "x", "berry")).all("missing") == {}
+
+
+def test_a_write_that_only_fallbacks_have_is_missing_until_the_handoff() -> None:
+    run = CheckedRun(nodes=3, n=1, w=1, r=1, sloppy=True)
+    (replica,) = run.cluster.simulation.replicas_of("x")
+    assert run.do(Crash(replica), APPLE).all("missing") == {"x": MissingState("apple", is_hinted=True)}
+    assert run.do(RestartAll(), wait_us=500_000).all("missing") == {}
 
 
 def test_followers_that_may_answer_reads_must_all_have_the_write() -> None:

@@ -33,7 +33,16 @@ def test_the_present_has_the_snapshot_and_all_checks() -> None:
     snapshot = cluster.simulation.snapshot()
     assert present[: len(snapshot)] == [*snapshot]
     of_checks = [change.kind for change in present[len(snapshot) :]]
-    assert of_checks == ["read_report", "stale_read", "session", *["broken_guarantee"] * 2, "verdict", "doubt", "goal"]
+    assert of_checks == [
+        "read_report",
+        "stale_read",
+        "session",
+        *["broken_guarantee"] * 2,
+        "verdict",
+        "doubt",
+        "missing",
+        "goal",
+    ]
 
 
 def test_changes_are_drained_once_and_not_from_a_copy() -> None:

@@ -116,6 +116,7 @@ def test_levels_overlap_exactly_if_no_two_sets_of_replicas_are_apart(layout: dic
         ({"read_from": "one"}, QuorumSum("not_always", 1, False)),
         ({"sloppy": True}, QuorumSum("always", 2, True)),
         ({"sloppy": True, "nodes": 5, "n": 3}, QuorumSum("without_fallbacks", 2, True)),
+        ({"sloppy": True, "nodes": 4, "n": 3, "w": 3}, QuorumSum("always", 2, True)),
         ({"strategy": "leader"}, None),
         (CASSANDRA | {"datatype": "counter"}, QuorumSum("always", 2, True)),
         (CASSANDRA | {"write_level": "ANY", "read_level": "ALL"}, QuorumSum("not_always", 3, True)),

@@ -37,6 +37,29 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
+test("a ✓ waits until enough nodes have a write from before the settings changed", async () => {
+  const commands = [
+    [0, { type: "crash", node: "n2" }],
+    [0, { type: "crash", node: "n3" }],
+    [1, { type: "write", client: "A", key: "x", value: "plum" }],
+    [30, { type: "restart_all" }],
+    [31, { type: "configure", w: 2, r: 2 }],
+  ];
+  const changed = await openPage(await runAt(32, commands, { scenario }));
+  const promise = "Reads see the newest OK write";
+  await changed.shows(FRESH, `? ${promise} Not right now: only 1 replica has the OK write of x = plum.`);
+  await changed.shows("[data-guarantee=no_lost_writes]", /^\? .* only 1 disk has/);
+
+  const gossip = [40, 50, 60].map((at_ms) => [at_ms, { type: "gossip" }]);
+  const repaired = await openPage(await runAt(70, [...commands, ...gossip], { scenario }));
+  await repaired.shows(FRESH, `✓ ${promise}`);
+});
+
+test("the sum names a sloppy quorum", async () => {
+  const dynamo = await openPage(await runAt(0, [], { scenario: "dynamo" }));
+  await dynamo.shows("#overlap", "2 + 2 > 3 Sloppy quorums may not overlap");
+});
+
 test("a row that Read one has broken doesn't blame the settings after they change", async () => {
   const majorities = JSON.stringify({ ...JSON.parse(scenario), settings: { w: 2, r: 2 } });
   const commands = [

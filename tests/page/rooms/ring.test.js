@@ -54,6 +54,18 @@ test("the ring's caption follows gossip and a cut, and still says where the key 
   await page.shows(SENTENCE, "Start at the key");
 });
 
+test("the stage marks the replicas of a key that has had no operation", async () => {
+  const page = await openPage(await runAt(0, [], { scenario: "ring" }));
+  page.app.key = "cart";
+  page.app.redraw();
+  const marked = () => page.scene.nodes.filter(({ replica }) => replica).map(({ id }) => id);
+  await until(() => page.scene.key === "cart" && marked().length === 3);
+  const replicas = [...marked()];
+
+  const written = await openPage(await runAt(20, [[1, write("cart")]], { scenario: "ring" }));
+  assert.deepEqual(replicas, asked(written, "cart").sort());
+});
+
 test("the ring is only offered while some nodes don't store the key", async () => {
   const page = await openPage();
   await page.gone("#views [value=ring]");

@@ -393,6 +393,8 @@ const CLAIMS = {
   "caption.down": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.refused": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
   "caption.behind": ({ nodes }, seen) => (nodes ? seen.are(nodes, seen.ids(isBehind)) : !seen.ids(isBehind).length),
+  "caption.missing.lost": (_, seen) => !seen.ids(isBehind).length,
+  "caption.missing.hinted": (_, seen) => seen.nodes.some(({ hints, hasMore }) => hints.length || hasMore),
   "caption.old_copy": ({ nodes }, seen) =>
     seen.fit(nodes, ({ standing, values }) => standing === "aside" && values.length),
   "caption.earlier.pending": earlier("in progress"),
