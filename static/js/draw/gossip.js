@@ -158,7 +158,7 @@ function updateWordings({ target, values, before, keyCount, isReplaced }, caller
  * Put a label near the middle of its line, away from other lines and labels.
  * @param {Result} result @param {Box[]} taken @param {Setting} drawing @returns {Result["tag"]}
  */
-function tagOf({ id, link, line, route, reach, wordings, color, told }, taken, { layout, lines }) {
+function tagOf({ id, link, line, route, reach, wordings, color, told, cause }, taken, { layout, lines }) {
   const { size, height } = hasLargeLabels(route.band, layout) ? TAGS.large : TAGS.small;
   const { top, bottom } = bandOf(route.band, layout);
   if (bottom - top < height + 2) return undefined;
@@ -180,7 +180,9 @@ function tagOf({ id, link, line, route, reach, wordings, color, told }, taken, {
   }
   if (!best) return undefined;
   const words = best.tag.draw(center(best.box));
-  const template = svg`<g class="trail-tag" data-exchange=${id} data-along=${link} data-color=${color}>${words}</g>`;
+  // Messages don't keep to their own lines, as those of gossip do, so a transfer's label gives way to them.
+  const name = cause ? `trail-tag in-${route.band}` : "trail-tag";
+  const template = svg`<g class=${name} data-exchange=${id} data-along=${link} data-color=${color}>${words}</g>`;
   return { box: best.box, template };
 }
 
