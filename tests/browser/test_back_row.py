@@ -91,7 +91,7 @@ def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: Star
     server.kill()
     expect(typed).to_be_disabled()
     # The page doesn't send this later.
-    page.evaluate("void quorumscope.actions.gossip()")
+    page.evaluate("void quorumscope.actions.crash('n1')")
     server.start()
     live(page)
     until_known(page)

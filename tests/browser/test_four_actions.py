@@ -76,7 +76,9 @@ class Story:
         assert any(self.operate("B", "read-one") == "stale" for _ in range(READS_MAX))
         self.press("#gossip", f"{n5}.version === '1'")
         assert self.operate("B", "read-one") == "ok"
-        self.press("#stage g.node[data-node=n1]", "document.querySelector('#inspector').checkVisibility()")
+        self._press("#stage g.node[data-node=n1]")
+        self.wait("document.querySelector('#inspector').checkVisibility()")
+        self.press("#inspector-close", "!document.querySelector('#inspector').checkVisibility()")
         self.press("#network", "quorumscope.view.scene.partition.length === 2")
         self.press("#network", "quorumscope.view.scene.partition.length === 0")
 
@@ -96,6 +98,7 @@ def play_with_pointer(evaluate: Callable[[str], Any], click: Callable[[float, fl
 def test_the_story_with_a_pointer(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/five-nodes?seed={SEED_SOON}", viewport)
     play_with_pointer(page.evaluate, page.mouse.click)
+    page.click("#stage g.node[data-node=n1]")
     expect(page.locator("#inspector-title")).to_be_in_viewport(ratio=1)
     expect(page.locator("#inspector-body .button").first).to_be_in_viewport(ratio=1)
 

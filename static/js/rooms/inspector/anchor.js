@@ -8,8 +8,10 @@
  * @import { Thing } from "../../model/selection.js"
  * @import { Placement } from "./placement.js"
  */
+import { around } from "../../draw/labels.js";
 import { boxOf, placeCard } from "./placement.js";
 
+const POINTER_SIZE = 40;
 /** What a card shouldn't hide, and how much that matters. */
 const KEPT_IN_SIGHT = {
   ".stages .node, .ring .stop, .frame-text, .frame-actions": 6,
@@ -41,12 +43,9 @@ export class Anchor {
    * @param {Thing} thing @param {View} view @param {Point | null} pressed where the pointer has selected it, on the page
    */
   follow(thing, view, pressed) {
-    // A line's box spans the stage, and a message is gone soon.
-    const isThin = thing.kind === "link" || thing.kind === "message";
-    const point = isThin && pressed;
-    this.findThing = point
-      ? () => new DOMRect(point.x - scrollX - 20, point.y - scrollY - 20, 40, 40)
-      : finder(thing, view);
+    // The box of a line can span the whole picture.
+    const isLine = thing.kind === "link" || (thing.kind === "message" && !boxesOf(".stages").length);
+    this.findThing = isLine && pressed ? () => aroundPointer(pressed) : finder(thing, view);
     this.placement = null;
     this.place();
   }
@@ -66,6 +65,11 @@ export class Anchor {
 function boxesOf(selector) {
   const elements = [...document.querySelectorAll(`#main :is(${selector})`)];
   return elements.map((element) => element.getBoundingClientRect()).filter(({ width, height }) => width + height > 0);
+}
+
+/** @param {Point} point on the page */
+function aroundPointer({ x, y }) {
+  return around({ x: x - scrollX, y: y - scrollY }, POINTER_SIZE, POINTER_SIZE);
 }
 
 function obstacles() {

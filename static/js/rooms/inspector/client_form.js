@@ -72,7 +72,7 @@ function keyField({ app, input }, view) {
   const keys = keysIn(view);
   return html`<label>${t("clients.key")}
     <input id="key" list="keys" maxlength="32" autocomplete="off" autocapitalize="off" spellcheck="false"
-      .value=${live(isTyped ? input.key : sampleText(app.key))} @input=${choose} @focus=${selectText}>
+      .value=${live(isTyped ? input.key : sampleText(app.key))} @input=${choose} @focus=${isTyped ? null : selectText}>
     <datalist id="keys">${keys.length > KEY_BUTTONS_MAX ? keys.map((key) => html`<option value=${sampleText(key)}></option>`) : nothing}</datalist>
   </label>`;
 }
@@ -80,10 +80,11 @@ function keyField({ app, input }, view) {
 /** @param {InspectorCard} card @param {ClusterState} cluster @param {string} client */
 function valueField({ clients }, cluster, client) {
   const placeholder = sampleText(clients.valueOf(client));
+  const text = clients.textOf(client);
   const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => clients.type(client, target.value);
   return html`<label>${t("clients.value")}
     <input id="value" maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" autocapitalize="off" spellcheck="false"
-      placeholder=${placeholder} .value=${live(clients.textOf(client))} @input=${type} @focus=${selectText}></label>`;
+      placeholder=${placeholder} .value=${live(text)} @input=${type} @focus=${text === clients.typed ? null : selectText}></label>`;
 }
 
 /** Typing replaces a suggestion. @param {{ target: HTMLInputElement }} event */

@@ -130,9 +130,10 @@ export class Inspector {
   press(event) {
     const { selection } = this.app;
     this.pressed = null;
-    if (!selection.thing || hasModifier(event)) return;
+    const focused = focusedThing();
+    if (!(selection.thing ?? focused) || hasModifier(event)) return;
     const isInside = this.box.contains(/** @type {Node} */ (event.target));
-    if (event.key === "Escape" && (isInside || !isBusy(event.target))) {
+    if (event.key === "Escape" && selection.thing && (isInside || !isBusy(event.target))) {
       // If a header menu is open, Escape closes that first.
       if (document.querySelector("details.pop[open]")) return;
       // The next one may end a presentation.
@@ -140,7 +141,6 @@ export class Inspector {
       return this.close();
     }
     if (isBusy(event.target)) return;
-    const focused = focusedThing();
     // A button on a client's card keeps Enter for itself.
     const isEnterOnThing = event.key === "Enter" && !(event.target instanceof HTMLButtonElement);
     const isEnterOnSelected = isEnterOnThing && focused && selection.is(focused.kind, focused.id);

@@ -13,8 +13,6 @@ import { clamp, sum } from "../../draw/geometry.js";
 export const MARGIN = 8;
 /** What it costs to have to scroll for a pixel of the card. */
 const SCROLLED_WEIGHT = 2;
-/** What a pixel between the card and its thing costs. */
-const DISTANCE_WEIGHT = 60;
 /** A lower card couldn't show its title and a row of buttons. */
 const HEIGHT_MIN = 110;
 
@@ -31,12 +29,13 @@ export function placeCard(card, thing, obstacles, window) {
     clamp(left, MARGIN, rightmost),
   );
 
-  // On a phone, there's no room at the sides, but there may be below the whole cluster.
-  const bottoms = [thing, ...obstacles.map(({ box }) => box)].map(({ y, height }) => y + height);
-  const tops = [...new Set(bottoms)].filter((bottom) => bottom >= bottoms[0]).map((bottom) => bottom + MARGIN);
-  const below = tops.flatMap((top) =>
-    lefts.map((left) => ({ left, top, maxHeight: window.height - MARGIN - top, growsUp: false })),
-  );
+  const bottom = thing.y + thing.height + MARGIN;
+  const below = lefts.map((left) => ({
+    left,
+    top: bottom,
+    maxHeight: window.height - MARGIN - bottom,
+    growsUp: false,
+  }));
   const above = lefts.map((left) => ({ left, top: thing.y - MARGIN, maxHeight: thing.y - 2 * MARGIN, growsUp: true }));
   const lowest = window.height - MARGIN - Math.min(card.height, fullHeight);
   const sideTops = [thing.y, thing.y + thing.height - card.height].map((top) => clamp(top, MARGIN, lowest));
@@ -48,7 +47,7 @@ export function placeCard(card, thing, obstacles, window) {
     const box = boxOf(placement, card);
     const hidden = sum(obstacles.map((obstacle) => obstacle.weight * overlap(box, obstacle.box)));
     const scrolled = (card.height - box.height) * card.width;
-    return hidden + SCROLLED_WEIGHT * scrolled + DISTANCE_WEIGHT * gapBetween(box, thing);
+    return hidden + SCROLLED_WEIGHT * scrolled;
   };
   const isInWindow = (/** @type {Placement} */ { top, maxHeight }) =>
     top >= MARGIN && top <= window.height && maxHeight >= Math.min(card.height, HEIGHT_MIN);
@@ -67,21 +66,9 @@ export function boxOf({ left, top, maxHeight, growsUp }, card, windowHeight = In
   return { x: left, y, width: card.width, height };
 }
 
-/** Return how far two boxes overlap along each axis. A gap is negative. @param {Box} a @param {Box} b */
-function shared(a, b) {
+/** Return the area that two boxes share. @param {Box} a @param {Box} b */
+function overlap(a, b) {
   const width = Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x);
   const height = Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y);
-  return { width, height };
-}
-
-/** @param {Box} a @param {Box} b */
-function overlap(a, b) {
-  const { width, height } = shared(a, b);
   return Math.max(0, width) * Math.max(0, height);
-}
-
-/** @param {Box} a @param {Box} b */
-function gapBetween(a, b) {
-  const { width, height } = shared(a, b);
-  return Math.hypot(Math.min(0, width), Math.min(0, height));
 }
