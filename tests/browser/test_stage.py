@@ -258,7 +258,7 @@ def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, o
     expect(node(page, "n2")).to_have_attribute("aria-pressed", "true")
     wire = page.locator("#stage [data-link='n2>n4'] .wire").bounding_box()
     assert wire is not None
-    page.mouse.click(wire["x"] + wire["width"] / 2, wire["y"] + 1)
+    page.mouse.click(wire["x"] + wire["width"] / 2, wire["y"] + 3)
     expect(page.locator("#stage [data-link='n2>n4']")).to_have_attribute("aria-pressed", "true")
     page.keyboard.press("Escape")
     held.click()

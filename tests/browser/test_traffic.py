@@ -82,7 +82,7 @@ def test_going_back_to_live_ends_an_explanation_from_the_stage(server: Server, o
     expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
-def test_an_explanation_on_a_phone_leaves_the_stage_where_it_is(server: Server, open_page: Open) -> None:
+def test_an_explanation_on_a_phone_brings_the_stage_into_sight(server: Server, open_page: Open) -> None:
     page = with_stale_reads(open_page, server, PHONE)
     page.locator(".strip .request.stale").last.click()
     expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)

@@ -46,6 +46,10 @@ export class Anchor {
     // The box of a line can span the whole picture.
     const isLine = thing.kind === "link" || (thing.kind === "message" && !boxesOf(".stages").length);
     this.findThing = isLine && pressed ? () => aroundPointer(pressed) : finder(thing, view);
+    // On a phone, a list or a strip below may have selected it. An explanation also needs the nodes.
+    const world = document.querySelector("#main > .world");
+    const top = thing.kind === "operation" ? world?.getBoundingClientRect().top : this.findThing().y;
+    if (Number(top) < 0) world?.scrollIntoView();
     this.placement = null;
     this.place();
   }
