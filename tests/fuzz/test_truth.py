@@ -9,7 +9,8 @@ import pytest
 from tests.fuzz.truth import findings_of, shown_of
 from tests.fuzz.truth_runs import TeacherRun
 
-SAMPLE = range(4)
+# In the last two, a cut meets data that moves, and a repair brings two siblings.
+SAMPLE = (0, 1, 2, 5140, 5192)
 
 
 @cache

@@ -214,7 +214,7 @@ def judge_standings(facts: KeyFacts, stage: Shown) -> Claims:
         is_lost = "although" in caption
         yield "caption: a write is missing", facts.is_missing(with_hints=is_lost)
     if named := re.search(rf"{NODES}(?:keeps? (?:a\d+|tombstone|what )|kept what)", caption):
-        keepers = {ack.node for ack in facts.moment.acks if ack.offered not in ack.after}
+        keepers = {ack.node for ack in facts.moment.acks if not set(ack.offered) <= set(ack.after)}
         yield "caption: kept its own", _names(named[1]) <= keepers
 
 
@@ -297,12 +297,13 @@ def judge_panel(moment: Moment, panel: Shown, captions: Collection[str]) -> Clai
 
 def judge_ack(ack: Ack, words: str) -> Claims:
     has_stored = ack.after != ack.before
+    had_all = set(ack.offered) <= set(ack.before)
     if words in ("stored", "repaired", "got the hint"):
-        yield "ack: stored", has_stored and ack.offered in ack.after
+        yield "ack: stored", has_stored and set(ack.offered) & set(ack.after)
     elif words == "already had it":
-        yield "ack: already had it", not has_stored and ack.offered in ack.before
+        yield "ack: already had it", not has_stored and had_all
     elif words.startswith("kept"):
-        yield "ack: kept", not has_stored and ack.offered not in ack.before
+        yield "ack: kept", not has_stored and not had_all
         if version := re.fullmatch(r"kept v(\d+)", words):
             yield (
                 "ack: the version that it kept",

@@ -14,7 +14,7 @@ from engine.model import commands
 from engine.model.changes import Change, MessageState, OperationState
 from engine.model.commands import Command
 from engine.model.outcomes import Refused
-from engine.model.values import Record, Siblings
+from engine.model.values import Siblings
 from engine.scenarios.starts import STARTS
 from engine.simulation import Simulation
 
@@ -28,11 +28,11 @@ _CAUSES = {"repair_request": "read_repair", "handoff": "hint", "put_request": "w
 
 @dataclass(frozen=True)
 class Ack:
-    """An acknowledgment of the ``offered`` record, and the node's copies of its key before and after."""
+    """An acknowledgment of the ``offered`` records, and the node's copies of its key before and after."""
 
     id: str
     node: str
-    offered: Record
+    offered: Siblings
     before: Siblings
     after: Siblings
 
@@ -189,8 +189,8 @@ class TeacherRun:
         hints: dict[tuple[str, str], Siblings],
     ) -> None:
         request: Any = envelope.body
-        offers = [(entry.key, entry.record) for entry in getattr(request, "entries", ()) if entry.key]
-        offers += [(request.key, record) for record in request.records]
+        offers = [(entry.key, (entry.record,)) for entry in getattr(request, "entries", ()) if entry.key]
+        offers += [(request.key, request.records)] if request.records else []
         if request.type not in _CAUSES or not offers:
             return
         key, offered = offers[-1]

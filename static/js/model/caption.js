@@ -917,14 +917,13 @@ function partitionCaption({ sides, datacenters }) {
 }
 
 /** Say how many nodes are up, and whether that's enough for a write. @param {Picture} picture */
-function howManyAreUp({ nodes, cluster, hasLossyLinks, hidesThreshold }) {
+function howManyAreUp({ nodes, cluster, anyNodesWillDo, hidesThreshold }) {
   const running = nodes.filter(isRunning);
   const count = running.length;
   if (hidesThreshold) return t("caption.up", {}, count);
   if (uses(cluster, "w") && count < cluster.thresholds.write) return t("caption.up.too_few", {}, count);
 
-  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && cluster.write_to === "all";
-  if (anyNodesWillDo && !hasLossyLinks) return t("caption.up.enough", {}, count);
+  if (anyNodesWillDo) return t("caption.up.enough", {}, count);
 
   const lacksLeader = protocolOf(cluster).has_leader && !running.some(({ state }) => leads(state));
   return t(lacksLeader ? "caption.up.no_leader" : "caption.up", {}, count);

@@ -127,7 +127,7 @@ function describeMoment(shown) {
     transfers,
     isRebalancing: hasMoved,
     sides,
-    hasLossyLinks: scene.links.some(({ cut, loss }) => cut || loss > 0),
+    anyNodesWillDo: anyNodesWillDo(shown) && !scene.links.some(({ cut, loss }) => cut || loss > 0),
     isRushing: isRushing(shown),
     hidesThreshold,
     hidesRule: hidesThreshold || shown.hidesRule === true,
@@ -510,11 +510,19 @@ function hasTrail({ scene: { key, nodes, hints, cluster } }, { state, by, counte
 
 // Partitions and data centers
 
+/** Return true if a write only needs enough nodes, whichever they are. @param {Shown} shown */
+function anyNodesWillDo({ timeline, scene: { cluster, nodes, at_us } }) {
+  if (!uses(cluster, "r") || cluster.n !== nodes.length || cluster.write_to !== "all") return false;
+  // While data moves, a write also needs a quorum of the old replicas.
+  return timeline.all("replicas", at_us).every(([, { pending }]) => !pending.length);
+}
+
 /**
  * Return the parts of the network, if every node is in one. A client is only on a side if it reaches no other.
  * @param {Shown} shown @returns {PartitionSide[]}
  */
-function sidesOf({ scene, hidesThreshold }) {
+function sidesOf(shown) {
+  const { scene, hidesThreshold } = shown;
   const { nodes, clients, cluster } = scene;
   const cut = cutLinks(scene);
   const ids = leftToRight(nodes, [], cluster).map(({ id }) => id);
@@ -534,14 +542,13 @@ function sidesOf({ scene, hidesThreshold }) {
     groups.sort((a, b) => rank(a) - rank(b));
   }
 
-  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && cluster.write_to === "all";
   return groups.map((group) => {
     const up = nodes.filter(({ id, state }) => group.includes(id) && !["down", "frozen"].includes(state.status)).length;
     return {
       nodes: group,
       clients: areClientsDivided ? clients.filter((_, i) => clientGroups[i] === group).map(({ id }) => id) : [],
       up,
-      canWrite: isSimpleSplit && anyNodesWillDo && !hidesThreshold ? up >= cluster.thresholds.write : null,
+      canWrite: isSimpleSplit && anyNodesWillDo(shown) && !hidesThreshold ? up >= cluster.thresholds.write : null,
     };
   });
 }

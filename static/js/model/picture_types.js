@@ -53,7 +53,7 @@
  * @property {TransferView[]} transfers those since the last move, or of the selected operation, in time order
  * @property {boolean} isRebalancing whether the latest news is that data has moved, or a copy is dropped
  * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
- * @property {boolean} hasLossyLinks whether a link is cut or loses messages. A partition cuts links, too
+ * @property {boolean} anyNodesWillDo whether a write is OK if enough nodes are up, whichever they are
  * @property {{ node: string, cause: string, relation: string, write: Operation } | null} staleReply if a node is just
  *   giving the selected read an answer without this write: why it lacks it, and what the read will do with the write
  * @property {import("../wire.js").MissingState | null} missing the last OK write of the key, if no node has it
