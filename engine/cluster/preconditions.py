@@ -184,6 +184,8 @@ def _check_read_from_one(command: commands.OperationCommand, cluster: Cluster) -
         _check_support(cluster, "read_from" in cluster.protocol.settings, "read_from")
     if node := command.options.replica:
         _member(cluster, node, "read_from")
+        if cluster.protocol.has_leader and command.via not in (None, node):
+            raise Refused("invalid", "via", reason="With a leader, via and read_from must name the same node")
         if cluster.settings.session == "sticky":
             raise Refused("sticky_session", "read_from", client=command.client)
         replicas = cluster.topology.placements[0].replicas(command.key)

@@ -252,7 +252,7 @@ class EncodedEvent:
         socket = viewer.socket
         direct: Any = getattr(socket, "direct", None)
         has_websocket = direct is not None and socket.upgraded and not socket.closed
-        # Writing directly would overtake messages that are still in the queue. Its ``empty`` takes two more calls.
+        # Writing directly would overtake messages that are still in the queue. ``queue.empty()`` is slower.
         if has_websocket and not socket.queue.queue and direct.is_free:
             direct.write(self._framed)
             return True

@@ -42,7 +42,7 @@ export class StageInput {
     };
     const { svg } = this;
     svg.addEventListener("click", (event) => this.click(event));
-    svg.addEventListener("contextmenu", (event) => this.menu(event));
+    svg.addEventListener("contextmenu", (event) => this.rightClick(event));
     svg.addEventListener("keydown", (event) => this.key(event));
     svg.addEventListener("pointerdown", (event) => this.down(event));
     svg.addEventListener("pointermove", (event) => this.move(event));
@@ -90,7 +90,7 @@ export class StageInput {
   }
 
   /** A right click or a long press does the same as a click. @param {MouseEvent} event */
-  menu(event) {
+  rightClick(event) {
     const thing = this.thingAt(event);
     if (!thing) return;
     event.preventDefault();

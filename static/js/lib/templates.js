@@ -5,7 +5,7 @@
  * Put `keyed(id, …)` around a form that is for another thing now, or it keeps the text that was typed for the last one.
  *
  * @import { ElementPart, TemplateResult } from "lit"
- * @typedef {{ name: string, text: string, onClick?: () => void }} Fact text "": hidden; onClick makes the text a button
+ * @typedef {{ name: string, text: string }} Fact text "": hidden
  */
 import { Directive, directive, html, noChange, nothing, render, repeat } from "lit";
 import { announceChanges } from "./announcer.js";
@@ -26,12 +26,7 @@ export function show(template, root) {
 
 /** Draw a list of names and texts. @param {Fact[]} allFacts */
 export function facts(allFacts) {
-  const row = (/** @type {Fact} */ { name, text, onClick }) => {
-    const value = onClick
-      ? html`<button class="button link-button to" type="button" @click=${onClick}>${text}</button>`
-      : text;
-    return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
-  };
+  const row = (/** @type {Fact} */ { name, text }) => html`<div><dt>${name}</dt><dd>${text}</dd></div>`;
   const visibleFacts = allFacts.filter(({ text }) => text);
   return html`<dl class="facts">${repeat(visibleFacts, ({ name }) => name, row)}</dl>`;
 }

@@ -50,6 +50,7 @@ def test_only_the_replicas_of_a_key_can_be_named() -> None:
     [
         ({}, Read("B", "x", read_from="n9"), "unknown_node"),
         ({}, Read("B", "x", r=2, read_from="n1"), "invalid"),
+        ({"strategy": "leader"}, Read("B", "x", via="n2", read_from="n3"), "invalid"),
         ({"session": "sticky"}, Read("B", "x", read_from="n1"), "sticky_session"),
         ({"strategy": "cassandra"}, Read("B", "x", read_from="n1"), "unsupported"),
     ],

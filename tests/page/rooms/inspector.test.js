@@ -124,6 +124,29 @@ test("a node says what became of the latest write", async () => {
   }
 });
 
+test("a node says that it has kept its value, that it's no replica, or that it has a delete", async () => {
+  const late = [
+    [1, write("A", "apple")],
+    [10, { ...write("B", "plum"), timestamp_us: 1 }],
+  ];
+  const cases = [
+    [{ versions: "clock" }, late, "n1 got Ben’s write of plum, but kept what it had, because that wins."],
+    [
+      { n: 1, w: 1, r: 1 },
+      [[1, write("A", "apple")]],
+      "n3 doesn’t need Ada’s write of apple, because it isn’t a replica of x.",
+    ],
+    [{}, [[1, { type: "delete", client: "A", key: "x" }]], "n2 has Ada’s delete."],
+  ];
+  for (const [settings, commands, reason] of cases) {
+    const page = await openPage(
+      await runAt(30, [[0, { type: "configure", latency: "EVEN", ...settings }], ...commands]),
+    );
+    await select(page, "node", reason.slice(0, 2));
+    await page.shows(".why-line", reason);
+  }
+});
+
 test("a node can be frozen, slowed down, wiped, and crashed", async () => {
   const page = sandbox;
   await select(page, "node", "n2");

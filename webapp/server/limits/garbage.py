@@ -8,6 +8,7 @@ one whenever there are many new objects. We only do that if the process has grow
 import gc
 import math
 from collections.abc import Callable
+from contextlib import suppress
 
 import psutil
 
@@ -82,7 +83,9 @@ class Collector:
     def check_forever(self, sleep: Callable[[float], object]) -> None:
         while True:
             sleep(CHECK_EVERY_S)
-            self.collect_if_grown()
+            # Measuring opens a file, which fails while connections have them all.
+            with suppress(OSError):
+                self.collect_if_grown()
 
     def _growth_bytes(self) -> float:
         return self._uncounted_bytes() - self._own_bytes

@@ -161,12 +161,12 @@ function expectedField({ app, clients }) {
  */
 function optionsFor(type, chosen) {
   const { quorum, takes_value, compares } = typeOf(type);
-  const read_from = reads(type) && !compares && chosen.read_from;
+  const read_from = reads(type) && !compares ? chosen.read_from : "";
   const level = chosen[quorum === "w" ? "write_level" : "read_level"];
   return {
-    ...(chosen.via && { via: chosen.via }),
+    ...(chosen.via && !read_from && { via: chosen.via }),
     ...(read_from && { read_from }),
-    ...(chosen[quorum] && { [quorum]: Number(chosen[quorum]) }),
+    ...(chosen[quorum] && !read_from && { [quorum]: Number(chosen[quorum]) }),
     ...(level && { level }),
     ...(chosen.ttl && takes_value && !compares && { ttl_us: Number(chosen.ttl) }),
   };

@@ -175,14 +175,15 @@ export class ClientControls {
 
   /**
    * Start an operation on the key that's on screen.
-   * @param {string} type @param {string} client @param {object} [options] more fields of its command
+   * @param {string} type @param {string} client @param {{ read_from?: string }} [options] more fields of its command
    */
   send(type, client, options = {}) {
     const { app } = this;
     const { compares, takes_value, sign } = typeOf(type);
     const value = this.operandOf(client, type);
     const expected = compares && sampleFor(this.expected.trim());
-    const via = this.coordinatorOf(client);
+    // A read from a chosen node is sent to that node.
+    const via = (options.read_from ?? "one") === "one" && this.coordinatorOf(client);
     const fields = { ...(value && { value }), ...(via && { via }), ...(expected && { expected }), ...options };
     void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...fields }));
     if (takes_value && sign !== "-") this.values.set(client, this.suggest(client));

@@ -1,5 +1,5 @@
 /**
- * The card next to the selected thing: what the user can do with it, why it's as it is, and its details.
+ * The card next to the selected thing: what the user can do with it, an explanation, and its details.
  *
  * The details are in inspector_things.js and why.js, which are loaded when something is first selected. When the card
  * opens, the focus stays on the stage until the user moves it with a key.

@@ -3,7 +3,7 @@
  *
  * @import { App, View } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
- * @import { Inspection, NodeState, OperationState, RecordState } from "../../wire.js"
+ * @import { Inspection, MessageState, NodeState, OperationState, RecordState } from "../../wire.js"
  * @import { CardInput, InspectorCard } from "./card_types.js"
  * @import { ThingAction } from "./thing_actions.js"
  *
@@ -17,7 +17,7 @@ import { clientName, dataText, milliseconds, t, withClientNames } from "../../li
 import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { recordStandings } from "../../model/node_cards.js";
-import { isOperation, writes } from "../../model/operations.js";
+import { isOperation, typeOf, writes } from "../../model/operations.js";
 import { cellsOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween, writesIn } from "../../model/scene.js";
@@ -82,16 +82,30 @@ function whyOfNode({ scene, timeline, at_us }, node) {
     key === scene.key && writes(type) && applied !== false;
   const [operation, write] = scene.operations.find(([, state]) => isWrite(state)) ?? [];
   if (!operation || !write) return { text: "" };
-  const facts = { node, client: clientName(write.client), value: write.value ?? "" };
-  const record = scene.nodes.find(({ id }) => id === node)?.record;
-  if (record && writesIn(record).includes(operation)) return { text: t("why.node.has", facts), operation };
+  const { record, replica } = scene.nodes.find(({ id }) => id === node) ?? {};
+  const stored = record ? writesIn(record) : [];
+  const messages = timeline
+    .flightsBetween(write.invoked_us, at_us)
+    .flatMap(({ versions }) => versions.findLast((version) => version.at_us <= at_us)?.fields ?? [])
+    .filter((message) => message.operation === operation);
+  const kept = messages.findLast((message) => message.source === node && message.kept?.loser)?.kept;
+  // The requests of a compare-and-set have several rounds, and most of them store nothing.
+  const isDelivery = (/** @type {MessageState} */ { role, target, version }) =>
+    role === "request" && target === node && version !== null && !typeOf(write.type).compares;
+  const fate = messages.findLast(isDelivery)?.fate;
 
-  const request = timeline.flights.findLast(({ versions: [{ fields }], from_us }) => {
-    const isRequest = fields.operation === operation && fields.role === "request" && fields.version !== null;
-    return isRequest && fields.target === node && from_us <= at_us;
-  });
-  const fate = request?.versions.findLast((version) => version.at_us <= at_us)?.fields?.fate;
-  return { text: t(`why.node.${!fate || fate === "delivered" ? "lacks" : fate}`, facts), operation };
+  let reason = !fate || fate === "delivered" ? "lacks" : fate;
+  if (stored.includes(operation)) reason = "has";
+  else if (kept?.winners.every((winner) => stored.includes(winner.write))) reason = "kept";
+  else if (replica === false) reason = "no_replica";
+  const name = t(
+    write.type === "write" ? "why.node.write" : `why.node.${write.type === "delete" ? "delete" : "change"}`,
+    {
+      client: clientName(write.client),
+      value: write.value ?? "",
+    },
+  );
+  return { text: t(`why.node.${reason}`, { node, write: name, key: scene.key }), operation };
 }
 
 /** A sentence, and a button that explains the operation behind it. @param {InspectorCard} card @param {{ text: string, operation?: string | null }} why */

@@ -98,7 +98,7 @@ export class SpaceTime {
     this.plane.addEventListener("pointerover", (event) => this.hover(/** @type {Element} */ (event.target)));
     this.plane.addEventListener("pointerleave", () => this.hover(null));
     this.plane.addEventListener("click", (event) => this.click(/** @type {Element} */ (event.target)));
-    this.plane.addEventListener("contextmenu", (event) => this.menu(event));
+    this.plane.addEventListener("contextmenu", (event) => this.rightClick(event));
   }
 
   // Drawing
@@ -351,7 +351,7 @@ export class SpaceTime {
   }
 
   /** @param {MouseEvent} event */
-  menu(event) {
+  rightClick(event) {
     const thing = thingOf(/** @type {Element} */ (event.target));
     if (!thing || !this.app.canAct) return;
     event.preventDefault();
