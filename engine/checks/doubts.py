@@ -88,8 +88,9 @@ class LiveDoubts:
         return self._observe_conditions(change)
 
     def _after_new_copy(self, key: str) -> list[str]:
-        """Return the key if it has a doubt or a missing write. One more copy can only end those."""
-        return [key] if key in self._doubts or key in self._missing else []
+        """Return the key if one more copy matters: it may end a doubt, or be an old value on an empty disk."""
+        write = self._copies.last_ok(key)
+        return [key] if key in self._doubts or key in self._missing or (write and write.may_vanish) else []
 
     def _observe_conditions(self, change: Change) -> list[str]:
         before = self._conditions.nodes.get(change.id)

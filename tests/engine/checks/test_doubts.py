@@ -5,7 +5,20 @@ from typing import Any
 import pytest
 
 from engine.model.changes import DoubtState, MissingState
-from engine.model.commands import AddNode, Configure, Crash, Delete, Gossip, Read, RestartAll, Skew, Wipe, Write
+from engine.model.commands import (
+    AddNode,
+    Configure,
+    Crash,
+    Delete,
+    Gossip,
+    Hold,
+    Read,
+    Release,
+    RestartAll,
+    Skew,
+    Wipe,
+    Write,
+)
 from tests.support.checked_run import CheckedRun
 
 APPLE = Write("A", "x", "apple")
@@ -49,6 +62,12 @@ def test_empty_disks_only_miss_a_delete_if_another_has_the_old_value() -> None:
     assert CheckedRun().do(APPLE, Delete("A", "x"), Wipe("n1"), Wipe("n2")).all("doubt") == {}
     run = CheckedRun().do(APPLE, Crash("n3"), Delete("A", "x"), RestartAll(), Wipe("n1"))
     assert run.all("doubt") == {"fresh_reads": DoubtState("few_replicas", "x", "∅", 1)}
+
+
+def test_a_late_write_on_a_wiped_disk_outlives_its_delete() -> None:
+    run = CheckedRun(nodes=1).do(APPLE, wait_us=0).do(Hold("m1"), Delete("B", "x"), Wipe("n1"))
+    assert run.all("doubt") == run.all("missing") == {}
+    assert run.do(Release("m1")).all("missing") == {"x": MissingState("∅", is_hinted=False)}
 
 
 def test_a_strict_quorum_doesnt_cover_a_write_that_fallbacks_have() -> None:
