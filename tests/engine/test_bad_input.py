@@ -207,7 +207,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "no_node_up",
         "unknown_strategy",
         "unsupported",
-        "wrong_node",
+        *("wrong_node", "not_replica", "sticky_session"),
         "time_runs_forward",
         "too_long",
     }

@@ -28,7 +28,7 @@ from webapp.i18n.catalog import ENGLISH, narrate, sentence
 COMMANDS = {command.kind: command for command in get_args(OperationCommand)}
 # test_datatypes.py has the others.
 ON_REGISTERS = [kind for kind, row in OPERATION_TYPES.items() if row.datatype in (None, "register")]
-TEXTS = ("operation.{}", "action.{}", "move.{}", "move.{}_key", "history.kind.{}")
+TEXTS = ("operation.{}", "clients.{}", "move.{}", "move.{}_key", "history.kind.{}")
 TEXTS += ("walkthrough.{}", "walkthrough.{}_via", "card.{}.pending", "card.{}.ok", "card.{}.tried")
 
 

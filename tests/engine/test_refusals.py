@@ -43,6 +43,7 @@ def clusters() -> Iterator[Story]:
         yield after(datatype=datatype, strategy="cassandra", datacenters=lay_out({"us": 2, "eu": 1}))
     yield after(strategy="coordinator", versions="vector")
     yield after(WRITE, strategy="chain")
+    yield after(session="sticky")
 
     # Faults
     yield after(WRITE, qs.Hold("m1"), qs.Crash("n1"), qs.Freeze("n2"))
@@ -80,7 +81,7 @@ def clusters() -> Iterator[Story]:
 def operations() -> Iterator[Command]:
     """Yield each kind of operation: plain, and with each option that it has."""
     options = [("client", "Z"), ("w", 9), ("r", 9), ("level", "ANY"), ("level", "SERIAL"), ("timestamp_us", 1)]
-    options += [("via", node) for node in NODES]
+    options += [(name, node) for name in ("via", "read_from") for node in NODES]
     with_value = [kind("A", "x", "pear") for kind in (qs.Write, qs.CompareAndSet, qs.AddItem, qs.RemoveItem)]
     without_value = [kind("A", "x") for kind in (qs.Read, qs.Delete, qs.Increment, qs.Clear)]
     for operation in (*with_value, *without_value):

@@ -157,7 +157,8 @@ export async function flawsOf({ changes, moments }) {
   for (const at_us of moments) {
     drawAt(at_us);
     const bodies = all(":is(.node, .client) > .body");
-    const labels = all("text, button:not(.node-button), .node-button > span");
+    // A socket's button is only a frame around it. What's visible is the socket's own text.
+    const labels = all("text, button:not(.node-button), .node-button:not(.socket-button) > span");
     const paths = all(".wire, .idle path");
     for (const flaw of [
       ...labelFlaws(labels),
