@@ -15,7 +15,7 @@ GROUPS = ("settings-requests", "settings-repair", "settings-conflicts", "setting
 # The controls in the window, even the disabled ones. The site's menu, the nodes' labels on the clients' cards, and the
 # strip's marks don't count.
 FIRST_SCREEN = """() => [...document.querySelectorAll("button, summary, select, textarea, input, a[href]")]
-  .filter((control) => !control.closest(".places, .brand, .skip, #search-open, .strip"))
+  .filter((control) => !control.closest(".places, .brand, .skip, #search-open, [data-ask], .strip"))
   .filter((control) => control.checkVisibility({ visibilityProperty: true }))
   .filter((control) => control.getBoundingClientRect().top < innerHeight)
   .map((control) => control.id || control.ariaLabel || control.value || control.textContent.trim())"""

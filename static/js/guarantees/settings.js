@@ -80,7 +80,8 @@ export class SettingsControls {
     this.cluster = cluster;
     const { n, w, r, nodes } = cluster;
     const first = view.timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
-    this.first = { n: first.n, w: first.w, r: first.r };
+    // Nodes may have left since then.
+    this.first = { n: Math.min(first.n, nodes), w: Math.min(first.w, nodes), r: Math.min(first.r, nodes) };
     for (const [i, slider] of this.sliders.entries()) {
       slider.max = String(nodes);
       /** @type {HTMLElement} */ (slider.parentElement).hidden = !this.hasSlider(cluster, String(NAMES[i]));
@@ -95,7 +96,7 @@ export class SettingsControls {
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
     const hasAllSliders = NAMES.every((name) => this.hasSlider(cluster, name));
-    const isUnchanged = first.n === n && first.w === w && first.r === r;
+    const isUnchanged = this.first.n === n && this.first.w === w && this.first.r === r;
     this.reset.hidden = !hasAllSliders || isUnchanged;
     setText(this.reset, t("quorum.was", this.first));
     byId("gossip", HTMLElement).hidden = !uses(shown, "gossip_every_us");

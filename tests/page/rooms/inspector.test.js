@@ -209,13 +209,24 @@ test("a clock that someone else sets doesn’t change the number that you’re t
   assert.equal(page.one(".skew input").value, "0");
 });
 
-test("a node leaves the cluster only if enough others stay", async () => {
-  const page = await openPage(await runAt(1, [[0, { type: "configure", n: 5 }]]));
+test("Remove node lowers n if it must, as the panel's − does, and the last node stays", async () => {
+  const page = await openPage();
+  const sizes = () => `${page.scene.cluster.nodes} nodes, n = ${page.scene.cluster.n}`;
   await select(page, "node", "n3");
   await expand(page, "More actions");
-  assert.equal(page.one("[data-action=remove]").title, "The cluster needs at least 5 nodes.");
-  await page.command({ type: "configure", n: 3, w: 2, r: 2 });
   await page.press("[data-action=remove]:not([aria-disabled])");
+  await until(() => sizes() === "4 nodes, n = 4");
+  await page.reads("#show-n", "4");
+  await page.fill("#set-w", "1");
+  await page.press("#quorum-was", "Back to n = 4, w = 3, r = 3");
+  await until(() => page.scene.cluster.w === 3);
+  for (const left of [3, 2, 1]) {
+    await page.press("#remove-node");
+    await until(() => sizes() === `${left} nodes, n = ${left}`);
+  }
+  await select(page, "node", "n1");
+  await expand(page, "More actions");
+  await until(() => page.one("[data-action=remove]").title === "The last node can’t be removed.");
   await select(page, "node", "n3");
   await page.shows(SUMMARY, "Doesn’t exist at this time.");
 });

@@ -31,7 +31,6 @@ test("the cluster's reads appear on the curve", async () => {
         page.scene.operations.every(([, { outcome }]) => outcome === "ok"),
     );
   }
-  await page.press("#staleness-again");
   await page.shows("#staleness-measured", "In this cluster, 2 of 2 reads were fresh.");
   assert.ok(page.all("#staleness-chart .measured").length > 0);
 });

@@ -75,6 +75,8 @@ export class Staleness {
       this.computeTimer = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
     }
 
+    // Without traffic, every new read is measured automatically.
+    byId("staleness-again", HTMLElement).hidden = !scene.traffic;
     if (this.isMeasuring) return;
     const isNewRoom = this.lastMeasurement.room !== this.app.run.room;
     const { turns, at_us: measured_us } = this.lastMeasurement;

@@ -27,6 +27,7 @@ import { clientName, sampleText, t } from "../../lib/words.js";
 import { isOperation, typeOf } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { actorsOf, cutLinks, endsOf, homeOf, isPartitioned, linksBetween } from "../../model/scene.js";
+import { removal } from "../settings/node_count.js";
 
 const SLOW_FACTORS = [1, 3, 10];
 /** The message loss of a link that's made lossy with one click. */
@@ -165,7 +166,7 @@ function nodeActions(id, { scene }) {
     offer("remove", {
       group: "rest",
       why: whyNotRemove(id, state, cluster),
-      commands: [{ type: "remove_node", node: id }],
+      commands: removal(cluster, id),
     }),
   ];
 }
@@ -196,8 +197,7 @@ function whyNotRemove(id, state, cluster) {
   if (!protocol.can_change_members) return t("settings.fixed_members");
   if (state.status === "leaving") return t("refused.leaving", { node: id });
   if (protocol.has_leader && leads(state)) return t("refused.leads", { node: id });
-  const needed = cluster.thresholds.nodes_min;
-  return cluster.nodes <= needed ? t("refused.too_few_nodes", { needed }) : undefined;
+  return cluster.nodes === 1 ? t("action.why.last_node") : undefined;
 }
 
 /** @param {string} id @param {View} view @returns {ThingAction[]} */

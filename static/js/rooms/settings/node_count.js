@@ -2,13 +2,26 @@
  * The number of nodes, and how it differs from the number of copies. Many nodes also get a list to select one.
  *
  * @import { App, Part, View } from "../../app.js"
+ * @import { RoomCommand } from "../../wire.js"
  */
 import { byId, options, setText } from "../../lib/dom.js";
-import { leads, protocolOf, quorumsOf, usesRing } from "../../lib/protocols.js";
+import { configure, leads, protocolOf, quorumsOf, usesRing } from "../../lib/protocols.js";
 import { sampleText, t } from "../../lib/words.js";
 
 /** With more nodes than this, they may be too narrow to be buttons on the stage. */
 const FEW_NODES = 10;
+
+/**
+ * Return the commands that remove a node. If the others are too few for n, w, or r, they lower those first.
+ * @param {View["scene"]["cluster"]} cluster @param {string} node @param {number} [others] how many nodes stay
+ * @returns {RoomCommand[]}
+ */
+export function removal(cluster, node, others = cluster.nodes - 1) {
+  // Data centers have their own numbers of copies.
+  const tooLarge = cluster.datacenters.length ? [] : quorumsOf(cluster).filter((name) => cluster[name] > others);
+  const lowering = tooLarge.length ? [configure(Object.fromEntries(tooLarge.map((name) => [name, others])))] : [];
+  return [...lowering, { type: "remove_node", node }];
+}
 
 /** @implements {Part} */
 export class NodeCount {
@@ -34,7 +47,7 @@ export class NodeCount {
     void this.app.actions.send({ type: "add_node", ...(datacenter && { datacenter }) });
   }
 
-  /** Remove the newest node. If the others are too few for n, w, or r, lower those first. @param {View["scene"]} scene */
+  /** Remove the newest node. @param {View["scene"]} scene */
   async remove({ cluster, nodes }) {
     const { actions } = this.app;
     const staying = nodes.filter(({ id, state }) => state.status !== "leaving" && !this.removed.has(id));
@@ -44,10 +57,9 @@ export class NodeCount {
     if (!newest || count < 1) return;
 
     this.removed.add(newest.id);
-    // Data centers have their own numbers of copies.
-    const tooLarge = members ? [] : quorumsOf(cluster).filter((name) => cluster[name] > count);
-    if (tooLarge.length) void actions.configure(Object.fromEntries(tooLarge.map((name) => [name, count])));
-    const answer = await actions.send({ type: "remove_node", node: newest.id });
+    // They're sent together, so that another click can't come between them.
+    const answers = await Promise.all(removal(cluster, newest.id, count).map((command) => actions.send(command)));
+    const answer = answers.at(-1);
     if (!answer || "error" in answer) this.removed.delete(newest.id);
   }
 
