@@ -72,8 +72,11 @@ class LiveDoubts:
             has_new_write = self._copies.observe(change, state, self._conditions.settings)
             return [state.key] if has_new_write or self._observe_read(state) else []
         if type(state) is RecordState:
-            self._records.setdefault(state.key, {})[state.node] = state
-            return self._after_new_copy(state.key)
+            records = self._records.setdefault(state.key, {})
+            # A former leader can go back to an earlier record.
+            is_rollback = state.node in records and records[state.node].version > state.version
+            records[state.node] = state
+            return [state.key] if is_rollback else self._after_new_copy(state.key)
         if type(state) is HintState:
             self._hints.setdefault(state.key, {})[change.id] = state
             return self._after_new_copy(state.key)
@@ -162,7 +165,9 @@ class LiveDoubts:
         replicas = self._on_replicas(key)
         lacking = [node for node, record in replicas.items() if record is None or record.version < read.version]
         has_older_value = any(replicas[node] for node in lacking)
-        if (has_older_value or not read.may_vanish) and self._can_miss(key, lacking):
+        last_write = self._copies.last_ok(key)
+        may_vanish = read.may_vanish or (last_write is not None and last_write.may_vanish)
+        if (has_older_value or not may_vanish) and self._can_miss(key, lacking):
             return DoubtState("few_replicas", key, read.value, len(replicas) - len(lacking))
         return None
 

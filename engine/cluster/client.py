@@ -440,7 +440,7 @@ class ClientRPC(ClientRole):
         elif request.may_have_begun:
             self.conclude(request, "no_answer")
         else:
-            self.conclude(request, self.all_refused)
+            self.conclude(request, "all_refused" if request.options.replica else self.all_refused)
 
     # Timeouts
 

@@ -120,9 +120,9 @@ import { isFolded, toast } from "./lib/dom.js";
 import { Loop } from "./lib/loop.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
-import { isOperation } from "./model/operations.js";
+import { isOperation, reads } from "./model/operations.js";
 import { speedupAt } from "./model/pacing.js";
-import { hasBars, hasChanged, latestPhase, sceneAt, stillBefore } from "./model/scene.js";
+import { FIRST_KEY, hasBars, hasChanged, latestPhase, sceneAt, stillBefore } from "./model/scene.js";
 
 const EVERY_MS = 120;
 /** Shortest time between two draws of a part in a row that isn't expanded. */
@@ -192,7 +192,7 @@ export class App {
      */
     this.comparedBranch = null;
     /** The key that reads, writes, and the picture are about. */
-    this.key = "x";
+    this.key = FIRST_KEY;
     /** Its replicas, if no frame has them yet. @type {import("./model/scene.js").UnusedKey | null} */
     this.unusedKey = null;
     /** Whether the key is that of the latest operation, until the user chooses another. */
@@ -372,11 +372,22 @@ export class App {
     const [id = "", operation] = timeline.operationsBy(at_us, 1)[0] ?? [];
     if (id === this.followed) return;
     this.followed = id;
+    // The user may be typing a key on that card.
+    if (chosen && this.selection.thing?.kind === "client") {
+      chosen.operation = id;
+      return;
+    }
+    const numberOf = (/** @type {string} */ name) => Number(name.slice("op".length));
+    const isOwn = (this.own ?? operation?.client) === operation?.client;
     // Automatic requests would keep taking the key away, and so would those of other students.
     const isAutomatic = timeline.at("workload", "workload", at_us) ?? timeline.at("traffic", "traffic", at_us);
-    const isOwn = (this.own ?? operation?.client) === operation?.client;
     if (id === chosen?.operation) this.key = chosen.key;
-    else if (operation && isOwn && !isAutomatic) this.key = operation.key;
+    else if (!operation && !chosen) this.key = FIRST_KEY;
+    else if (operation && isOwn && !isAutomatic) {
+      this.key = operation.key;
+      // Otherwise, the choice would come back with a look at the past.
+      if (chosen && numberOf(id) > numberOf(chosen.operation ?? "")) this.chosen = null;
+    }
   }
 
   /**
@@ -400,7 +411,10 @@ export class App {
     const operation = timeline.at("operation", id, Infinity);
     const then_us = timeline.at("read_report", id, Infinity)?.replied_us ?? operation?.responded_us ?? Infinity;
     const isMovingOn = timeline.at("strip", "strip", Infinity) !== null && then_us < Infinity;
-    const isOutdated = operation && (isMovingOn || hasChanged(timeline, operation.key, then_us, this.playhead.now()));
+    // A write's explanation says where its value is now.
+    const isOutdatedRead =
+      operation && reads(operation.type) && hasChanged(timeline, operation.key, then_us, this.playhead.now());
+    const isOutdated = operation && (isMovingOn || isOutdatedRead);
     if (isOutdated && this.playhead.isLive) {
       this.isRevisiting = true;
       this.playhead.seek(then_us);
@@ -545,10 +559,12 @@ export class App {
     const wall_ms = playhead.wall_ms();
     if (this.followsKey) this.followKey(timeline, at_us);
     // An operation's quorum only makes sense next to the values of its key.
-    const key = timeline.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
-    const scene = sceneAt(timeline, at_us, key, this.unusedKey);
+    const timelineOfThing = (selection.thing?.isOther && other?.timeline) || timeline;
+    const key = timelineOfThing.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
+    const isChosen = this.chosen?.key === key;
+    const scene = sceneAt(timeline, at_us, key, this.unusedKey, isChosen);
     if (!scene) return null;
-    const otherScene = other && sceneAt(other.timeline, at_us, key);
+    const otherScene = other && sceneAt(other.timeline, at_us, key, null, isChosen);
 
     const changes = timeline.changesBy(at_us);
     this.otherChanges = other?.timeline.changesBy(at_us);

@@ -6,6 +6,8 @@
  * @import { Classroom } from "../model/classroom.js"
  * @import { Joined, ShareView, TeacherView } from "../wire.js"
  */
+import { FIRST_KEY } from "../model/scene.js";
+
 /** Shortest time between two reports of what the teacher looks at. */
 const REPORT_EVERY_MS = 100;
 /** While the past plays, repeat the report this often, so that latecomers start at the right moment. */
@@ -43,7 +45,9 @@ function applyView(app, shared, before) {
     else if (!isSelected) selection.change({ kind, id, isOther, isOffered: true });
   }
   app.heldStrip_us = shared.strip_us ?? null;
-  app.showKey(shared.key ?? "x");
+  app.showKey(shared.key ?? FIRST_KEY);
+  // The teacher's page also reports that one if no one has chosen it.
+  if (app.key === FIRST_KEY) app.chosen = null;
 }
 
 /**

@@ -119,6 +119,7 @@ function drawClient(client, words, drawing) {
   const { id, operation } = client;
   const place = /** @type {Place} */ (layout.places.get(id));
   const isSelected = selection.is("client", id);
+  const isEditable = Boolean(drawing.editedKey && drawing.actions.get(id)?.length);
   const result = words.blank || valuesText(valuesAfter(words.verb, operation));
   // Screen readers also get the words that don't fit.
   const facts = [
@@ -137,7 +138,7 @@ function drawClient(client, words, drawing) {
   const drawHead = () =>
     layout.card === "tiny" ? tinyCard(client, words, place, layout) : head(client, words, place, drawing);
   // The sockets are outside the button, because its name has to include all of its text.
-  return svg`<g class=${classes("client", { selected: isSelected, folded: layout.isFolded })} data-client=${id}
+  return svg`<g class=${classes("client", { selected: isSelected, folded: layout.isFolded, editable: isEditable })} data-client=${id}
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? "img" : "button"}
     tabindex=${isSmall ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
     ${plate(place, sizesOf(layout).radius, 4)}

@@ -173,7 +173,11 @@ function operationCaption(picture, operation, suggests) {
     values: values.length,
     value: chipsFor(values),
   });
-  const detail = [namesKey && t("caption.key", { key: state.key }), ...sentences];
+  // Its reasons are about values that the nodes don't show, and empty nodes would look as if those were lost.
+  const detail =
+    state.key === picture.key
+      ? [namesKey && t("caption.key", { key: state.key }), ...sentences]
+      : [t("caption.other_key", { key: state.key }), t("caption.shown_key", { key: picture.key })];
   const staleRead = operation.missed ? operation.id : null;
   return { ...caption(headline, detail, values), staleRead };
 }

@@ -55,14 +55,15 @@ import { reads } from "./operations.js";
 /** How many operations a scene contains. */
 const OPERATIONS = 60;
 /** The key that a page shows until the user chooses another. */
-const FIRST_KEY = "x";
+export const FIRST_KEY = "x";
 
 /**
  * Return the scene without the messages in flight, which move all the time. Return null before the first frame.
  * @param {Timeline} timeline @param {number} at_us @param {string} chosenKey
- * @param {UnusedKey | null} [unused] @returns {Scene | null}
+ * @param {UnusedKey | null} [unused] @param {boolean} [isChosen] whether the user has asked for that key
+ * @returns {Scene | null}
  */
-export function sceneAt(timeline, at_us, chosenKey, unused = null) {
+export function sceneAt(timeline, at_us, chosenKey, unused = null, isChosen = false) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   if (!cluster) return null;
   const records = timeline.all("record", at_us).map(([, record]) => record);
@@ -71,7 +72,10 @@ export function sceneAt(timeline, at_us, chosenKey, unused = null) {
   // A workload with several keys doesn't use the first key, and its nodes would look empty.
   const hasFirstKey = (/** @type {{ key: string }} */ { key }) => key === FIRST_KEY;
   const isUnused =
-    chosenKey === FIRST_KEY && !records.some(hasFirstKey) && !operations.some(([, state]) => hasFirstKey(state));
+    !isChosen &&
+    chosenKey === FIRST_KEY &&
+    !records.some(hasFirstKey) &&
+    !operations.some(([, state]) => hasFirstKey(state));
   const session = timeline.at("console", "console", at_us);
   // A console shows the row that was named last.
   const usedKey = session ? operations[0]?.[1].key : records[0]?.key;

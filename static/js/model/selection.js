@@ -6,7 +6,7 @@
  * @property {Kind} kind
  * @property {string} id a link's is `source>target`
  * @property {boolean} [isOffered] the page selected it, not the user, so its card stays closed
- * @property {boolean} [isOther] it's an operation of the comparison cluster
+ * @property {boolean} [isOther] it's in the comparison cluster
  * @property {string} [pairedWith] the read or write to compare the operation with
  */
 export class Selection {
@@ -22,9 +22,10 @@ export class Selection {
     return this.thing?.kind === kind && this.thing.id === id;
   }
 
-  /** @param {Kind} kind @param {string} id */
-  select(kind, id) {
-    if (!this.is(kind, id)) this.change({ kind, id });
+  /** @param {Kind} kind @param {string} id @param {boolean} [isOther] */
+  select(kind, id, isOther = false) {
+    const isSame = this.is(kind, id) && Boolean(this.thing?.isOther) === isOther;
+    if (!isSame) this.change(isOther ? { kind, id, isOther } : { kind, id });
   }
 
   clear() {

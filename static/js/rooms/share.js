@@ -10,6 +10,7 @@ import { engine, fetchFrom } from "../lib/http.js";
 import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
+import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
 
 export class Share {
@@ -70,8 +71,8 @@ export class Share {
     const { room } = this.app.connection;
     // Without it, a link would show the key of the latest operation.
     const { key, timeline } = this.app;
-    const latestKey = timeline.operationsBy(this.at_us, 1)[0]?.[1].key ?? "x";
-    const keyQuery = key === "x" && latestKey === "x" ? [] : [`key=${encodeURIComponent(key)}`];
+    const latestKey = timeline.operationsBy(this.at_us, 1)[0]?.[1].key ?? FIRST_KEY;
+    const keyQuery = key === FIRST_KEY && latestKey === FIRST_KEY ? [] : [`key=${encodeURIComponent(key)}`];
     field("share-room").value = room ? sharedUrlOf([`r/${room}`, ...keyQuery].join("?")) : "";
     const hint = this.app.run.loadsInParts ? "share.long_run_hint" : "share.run_hint";
     setText(

@@ -172,6 +172,7 @@ export class Stages {
     };
     return new Stage(box, {
       ...this.handlers,
+      onSelect: (kind, id) => app.selection.select(kind, id, isOther || app.side === 1),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
       inspectsNodes: () => !app.lessonControls(),
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),

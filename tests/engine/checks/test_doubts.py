@@ -7,18 +7,23 @@ import pytest
 from engine.model.changes import DoubtState, MissingState
 from engine.model.commands import (
     AddNode,
+    Compact,
     Configure,
     Crash,
     Delete,
     Gossip,
     Hold,
+    Promote,
     Read,
     Release,
+    Restart,
     RestartAll,
     Skew,
+    SkipTime,
     Wipe,
     Write,
 )
+from engine.model.units import DAY
 from tests.support.checked_run import CheckedRun
 
 APPLE = Write("A", "x", "apple")
@@ -37,6 +42,21 @@ def test_a_larger_quorum_doesnt_cover_an_earlier_write(settings: dict[str, Any])
         "no_lost_writes": DoubtState("few_disks", "x", "apple", 1),
     }
     assert run.do(*[Gossip()] * 4).all("doubt") == {}
+
+
+def test_a_value_that_was_read_may_vanish_after_a_delete() -> None:
+    run = CheckedRun(read_repair="blocking", versions="clock", tombstone_gc="timeout")
+    run.do(APPLE, Read("B", "x"), Delete("A", "x"), SkipTime(11 * DAY), Compact())
+    assert run.all("record") == {}
+    assert run.all("doubt") == {}
+
+
+def test_a_write_is_missing_once_its_former_leader_has_rolled_it_back() -> None:
+    run = CheckedRun(strategy="leader", w=1)
+    run.do(APPLE, Crash("n2"), Crash("n3"), Write("A", "x", "plum"), Crash("n1"), Restart("n2"), Restart("n3"))
+    run.do(Promote("n2"), Restart("n1"), Write("B", "y", "fig"))
+    assert {record.value for record in run.all("record").values()} == {"apple", "fig"}
+    assert run.all("missing")["x"].value == "plum"
 
 
 def test_a_level_doesnt_cover_an_earlier_write() -> None:

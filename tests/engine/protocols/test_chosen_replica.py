@@ -36,6 +36,7 @@ def test_no_other_node_answers_for_one_that_is_down(settings: dict[str, object])
     replica = NODES[4 - story.versions()[::-1].index(1)]
     story.play(Crash(replica))
     assert result_of(story, Read("B", "x", read_from=replica)) == "fail"
+    assert story.last_operation().code != "no_leader"
 
 
 def test_only_the_replicas_of_a_key_can_be_named() -> None:

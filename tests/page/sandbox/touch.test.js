@@ -41,6 +41,13 @@ for (const settings of [{ strategy: "client" }, { strategy: "leader" }])
     assert.equal((await ended(page, "op4")).value, "plum");
   });
 
+test("with coordinators, a node's card reads from it", async () => {
+  const page = await withStaleNode({ strategy: "coordinator" });
+  await page.inspect("node", "n4");
+  await page.press("#inspector button", "Read from n4 as Ben");
+  assert.equal((await ended(page, "op3")).via, "n4");
+});
+
 test("a label of a node that isn't a replica says which ones are", async () => {
   const page = await withStaleNode({ n: 2, w: 1, r: 1 });
   const { id } = page.scene.nodes.find(({ replica }) => replica === false);
@@ -67,6 +74,7 @@ test("a client's card writes any value to any key, and the stage shows that key"
   const page = await withStaleNode();
   await page.inspect("client", "A");
   await page.fill("#key", "cart");
+  await page.shows("#caption", "That’s about key x. The nodes show key cart.");
   await page.fill("#value", "milk");
   await page.press("#inspector [data-do=write]");
   await page.gone("#inspector");
@@ -75,6 +83,10 @@ test("a client's card writes any value to any key, and the stage shows that key"
   await page.inspect("node", "n1");
   await page.press("#inspector [data-key=x]");
   await page.shows("[data-node=n1]", /plum.*key x/);
+  page.app.showKey("cart");
+  page.app.leave();
+  await page.app.connection.join("start_over", { running: true });
+  await until(() => page.scene.operations.length === 0 && page.scene.key === "x");
 });
 
 test("the stage follows the key of the latest operation, also in the past, and a link keeps a chosen one", async () => {
@@ -99,6 +111,45 @@ test("the stage follows the key of the latest operation, also in the past, and a
   assert.equal(viewer.scene.key, "x");
   await page.command({ type: "read", client: "B", key: "cart" });
   await until(() => viewer.scene.key === "cart");
+});
+
+test("a typed key survives the operations of others, and doesn't come back in the past", async () => {
+  const page = await withStaleNode();
+  await page.inspect("client", "A");
+  await page.fill("#key", "z");
+  await page.command({ type: "read", client: "B", key: "x" });
+  await ended(page, "op3");
+  assert.deepEqual([page.one("#key").value, page.scene.key], ["z", "z"]);
+  await page.press("#inspector [data-do=write]");
+  const { invoked_us, key } = await ended(page, "op4");
+  assert.equal(key, "z");
+  page.app.playhead.seek(invoked_us - 1);
+  await until(() => page.scene.key === "x");
+});
+
+test("the key x can be chosen while only another one has a value", async () => {
+  const page = await openPage(await runAt(20, [[0, write("y", "apple")]]));
+  await page.inspect("client", "A");
+  await page.fill("#key", "x");
+  await page.shows("[data-node=n1]", /no value/);
+});
+
+test("in a comparison, a node's card is about the cluster that was clicked", async () => {
+  const page = await openPage(
+    await runAt(20, [
+      [0, { type: "configure", latency: "EVEN" }],
+      [0, { type: "compare", settings: { type: "configure", n: 1, w: 1, r: 1 } }],
+      [1, write("x", "apple")],
+    ]),
+  );
+  const click = async (/** @type {string} */ selector) =>
+    (await until(() => page.one(selector))).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
+  await click("#stage-other g.node[data-node=n3]");
+  await page.shows(".why-line", "isn’t a replica of x");
+  await click("#stage g.node[data-node=n3]");
+  await page.shows(".why-line", "n3 has Ada’s write");
+  await page.press("#inspector button", "Read from n3");
+  await page.shows(".toast", "n3 isn’t a replica of x in the second cluster.");
 });
 
 test("a click on a result explains it", async () => {

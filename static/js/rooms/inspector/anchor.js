@@ -83,9 +83,10 @@ function obstacles() {
 }
 
 /** Return a function that finds a thing. On the stage, an operation is on its client's card. @param {Thing} thing @param {View} view */
-function finder({ kind, id, isOther }, { timeline, other }) {
+function finder({ kind, id, isOther }, { timeline, other, side }) {
   const name = `"${CSS.escape(id)}"`;
-  const stage = isOther ? "#stage-other" : "#stage";
+  // A lesson may show only the second cluster, on the first stage.
+  const stage = isOther && side === null ? "#stage-other" : "#stage";
   const client = ((isOther && other?.timeline) || timeline).at("operation", id, Infinity)?.client;
   const selectors = [
     kind === "operation" ? `${stage} .client[data-client="${client}"]` : `${stage} svg [data-${kind}=${name}]`,

@@ -14,16 +14,23 @@ import { merges, protocolOf, purges, readQuorumOf, uses } from "../../lib/protoc
 import { DAY_US, sampleFor, sampleText, t } from "../../lib/words.js";
 import { changesIn, furtherIn, reads, typeOf } from "../../model/operations.js";
 import { inOrder } from "../../model/quorums.js";
+import { FIRST_KEY } from "../../model/scene.js";
+import { choosesCoordinators } from "./clients.js";
 
 /** The first one is short enough to watch. */
 const TTLS_US = [10_000, DAY_US, 30 * DAY_US];
 /** With more keys than this, the field suggests the others. */
 const KEY_BUTTONS_MAX = 6;
 
+/** Return false while input is paused, and for another branch. @param {InspectorCard} card */
+export function takesCommands({ app }) {
+  return app.held === null && !(app.selection.thing?.isOther && app.comparedBranch);
+}
+
 /** @param {InspectorCard} card @param {View} view @param {string} client */
 export function clientForm(card, view, client) {
-  const { app, clients } = card;
-  if (!clients.mayUse(client) || app.held !== null) return nothing;
+  const { clients } = card;
+  if (!clients.mayUse(client) || !takesCommands(card)) return nothing;
   const { cluster } = view.scene;
   const changes = changesIn(cluster);
   const [usual] = changes;
@@ -65,10 +72,10 @@ function keysIn({ scene }) {
 function keyField({ app, input }, view) {
   const choose = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
     input.key = target.value;
-    app.showKey(sampleFor(target.value.trim()) || "x");
+    app.showKey(sampleFor(target.value.trim()) || FIRST_KEY);
   };
   // What the user types must not be translated or completed under their fingers.
-  const isTyped = input.key !== undefined && (sampleFor(input.key.trim()) || "x") === app.key;
+  const isTyped = input.key !== undefined && (sampleFor(input.key.trim()) || FIRST_KEY) === app.key;
   const keys = keysIn(view);
   return html`<label>${t("clients.key")}
     <input id="key" list="keys" maxlength="32" autocomplete="off" autocapitalize="off" spellcheck="false"
@@ -120,8 +127,9 @@ export function optionFields(card, { scene }, client) {
   const asSet = (/** @type {number} */ count) => t("clients.as_set", { count });
 
   const fields = [];
-  if (protocolOf(cluster).has_coordinator)
-    fields.push(field("via", t("clients.via"), choices(clients.coordinatorOf(client) ?? t("clients.any"), nodes)));
+  if (choosesCoordinators(cluster)) fields.push(coordinatorField(card, client, nodes));
+  else if (protocolOf(cluster).has_coordinator)
+    fields.push(field("via", t("clients.via"), choices(t("clients.as_usual"), nodes)));
   if (clients.readsFromNodes(cluster))
     fields.push(field("read_from", t("clients.read_from"), choices(t("clients.as_usual"), nodes)));
   if (uses(cluster, "w")) fields.push(field("w", t("clients.w"), choices(asSet(cluster.w), sizes)));
@@ -143,6 +151,17 @@ export function optionFields(card, { scene }, client) {
 
 /** @param {unknown} value @param {string} [label] @returns {Choices[number]} */
 const choice = (value, label = String(value)) => [String(value), label];
+
+/** This is the same choice as with the nodes' labels, which a small card doesn't have. @param {InspectorCard} card @param {string} client @param {string[]} nodes */
+function coordinatorField({ clients }, client, nodes) {
+  const chosen = clients.coordinatorOf(client);
+  const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
+    clients.choose(client, target.value || null);
+  return html`<label>${t("clients.via")} <select id="how-via" @change=${choose}>
+    <option value="">${t("clients.any")}</option>
+    ${nodes.map((node) => html`<option value=${node} ?selected=${node === chosen}>${node}</option>`)}
+  </select></label>`;
+}
 
 /** This one stays, because the button on the stage names it. @param {InspectorCard} card */
 function expectedField({ app, clients }) {

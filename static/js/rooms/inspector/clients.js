@@ -6,7 +6,7 @@
  * @import { Scene } from "../../model/scene.js"
  * @import { ClusterState, RoomCommand } from "../../wire.js"
  */
-import { byId } from "../../lib/dom.js";
+import { byId, toast } from "../../lib/dom.js";
 import { hasLevels, protocolOf, purges, readQuorumOf, uses } from "../../lib/protocols.js";
 import { clientName, sampleFor, sampleText, t } from "../../lib/words.js";
 import { changesIn, furtherIn, typeOf } from "../../model/operations.js";
@@ -98,21 +98,33 @@ export class ClientControls {
    * @param {string} client @param {View | null} view that of its cluster @returns {NodeButtons | null}
    */
   nodeButtonsOf(client, view) {
-    const { app, coordinators } = this;
+    const { app } = this;
     if (!view || !this.mayUse(client) || app.held !== null || app.boot.lesson) return null;
     const facts = (/** @type {string} */ node) => ({ node, client: clientName(client) });
     if (choosesCoordinators(view.scene.cluster)) {
       const chosen = this.coordinatorOf(client);
-      const run = (/** @type {string} */ node) => {
-        if (node === chosen) coordinators.delete(client);
-        else coordinators.set(client, node);
-        app.redraw();
-      };
+      const run = (/** @type {string} */ node) => this.choose(client, node === chosen ? null : node);
       return { chosen, describe: (node) => t("clients.choose_coordinator", facts(node)), run };
     }
     if (!this.readsFromNodes(view.scene.cluster)) return null;
-    const run = (/** @type {string} */ node) => this.send("read", client, { read_from: node });
+    const run = (/** @type {string} */ node) => this.readFrom(client, node);
     return { describe: (node) => t("clients.read_from_node", facts(node)), run };
+  }
+
+  /** @param {string} client @param {string | null} coordinator null: any node */
+  choose(client, coordinator) {
+    if (coordinator) this.coordinators.set(client, coordinator);
+    else this.coordinators.delete(client);
+    this.app.redraw();
+  }
+
+  /** @param {string} client @param {string} node */
+  readFrom(client, node) {
+    // The server only reports what the first cluster refuses. A comparison cluster would just skip the read.
+    const other = this.app.view?.other?.scene;
+    const isSkipped = other?.nodes.some(({ id, replica }) => id === node && replica === false);
+    if (other && isSkipped) toast(t("clients.no_replica_in_other", { node, key: other.key }));
+    else this.send("read", client, { read_from: node });
   }
 
   /** Return the coordinator that the user has chosen for a client, as long as that applies. @param {string} client */
@@ -128,6 +140,11 @@ export class ClientControls {
 
   /** Return true if the user can choose the node that answers a read. @param {ClusterState} cluster */
   readsFromNodes(cluster) {
+    return this.mayReadOne(cluster) && cluster.session !== "sticky";
+  }
+
+  /** @param {ClusterState} cluster */
+  mayReadOne(cluster) {
     const canReadOne = uses(cluster, "follower_reads") || uses(cluster, "read_from");
     return canReadOne && this.app.introduced?.has("read-one") !== false;
   }
@@ -210,7 +227,7 @@ export class ClientControls {
     const { app } = this;
     const mayRead = !app.lessonControls() && scene.clients.some(({ id }) => this.mayUse(id));
     // A selector with :has() would be checked again whenever a message appears on the stage.
-    byId("panel").classList.toggle("offers-read-one", mayRead && this.readsFromNodes(scene.cluster));
+    byId("panel").classList.toggle("offers-read-one", mayRead && this.mayReadOne(scene.cluster));
   }
 
   /** In a new run, begin with the first values again. A branch in the middle of a run continues with the next ones. */
@@ -275,7 +292,7 @@ export class ClientControls {
 }
 
 /** Return true if any node can handle a client's requests. @param {ClusterState} cluster */
-function choosesCoordinators(cluster) {
+export function choosesCoordinators(cluster) {
   const { has_coordinator, has_leader } = protocolOf(cluster);
   return has_coordinator && !has_leader;
 }

@@ -147,7 +147,7 @@ export class Inspector {
     if (event.key !== "i" && !isEnterOnSelected) return;
     event.preventDefault();
     event.stopPropagation();
-    if (focused) selection.select(focused.kind, focused.id);
+    if (focused && !selection.is(focused.kind, focused.id)) selection.select(focused.kind, focused.id, focused.isOther);
     void this.enter();
   }
 
@@ -168,9 +168,10 @@ export class Inspector {
     if (!wasInside || !thing) return;
     const attribute = thing.kind === "operation" ? "data-why" : `data-${thing.kind}`;
     // The group of a client's buttons has the same attribute, but can't take the focus.
+    const stage = thing.isOther ? "#stage-other" : ".stages";
     const element =
-      document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`) ??
-      document.querySelector(`.stages .client[data-client="${operation?.client}"]`);
+      document.querySelector(`${stage} [${attribute}="${CSS.escape(thing.id)}"]:is([tabindex], button)`) ??
+      document.querySelector(`${stage} .client[data-client="${operation?.client}"]`);
     // While a cluster runs by itself, its strip has the operations.
     const strip =
       thing.kind === "operation" && document.querySelectorAll(".strip [role=slider]")[Number(thing.isOther ?? 0)];
@@ -185,5 +186,5 @@ export function focusedThing() {
   );
   const data = /** @type {SVGElement | null} */ (element)?.dataset ?? {};
   const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((name) => data[name]);
-  return kind ? { kind, id: data[kind] ?? "" } : null;
+  return kind ? { kind, id: data[kind] ?? "", isOther: Boolean(element?.closest("#stage-other")) } : null;
 }

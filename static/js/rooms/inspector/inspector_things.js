@@ -22,7 +22,7 @@ import { cellsOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween, writesIn } from "../../model/scene.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
-import { clientForm, keyButtons, optionFields } from "./client_form.js";
+import { clientForm, keyButtons, optionFields, takesCommands } from "./client_form.js";
 import { Lookup } from "./lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
@@ -67,10 +67,24 @@ function nodeDetails(card, view, thing) {
     body: html`
       ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${whyLine(card, whyOfNode(view, id))}
+      ${readButton(card, view, id)}
       ${card.app.boot.lesson ? nothing : keyButtons(card, view)}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${more(card, "details", t("inspector.details"), details)}`,
   };
+}
+
+/** Offer a read from a node. The last client makes it, because the first one usually writes. @param {InspectorCard} card @param {View} view @param {string} node */
+function readButton(card, { scene }, node) {
+  const { app, clients } = card;
+  const client = scene.clients.findLast(({ id }) => clients.mayUse(id))?.id;
+  if (!client || !takesCommands(card) || app.boot.lesson || !clients.readsFromNodes(scene.cluster)) return nothing;
+  const read = () => {
+    card.close();
+    clients.readFrom(client, node);
+  };
+  return html`<button class="button small tinted read-from needs-connection" type="button" data-do="read" @click=${read}
+    >${t("clients.read_from_node", { node, client: clientName(client) })}</button>`;
 }
 
 /**
@@ -84,6 +98,7 @@ function whyOfNode({ scene, timeline, at_us }, node) {
   if (!operation || !write) return { text: "" };
   const { record, replica } = scene.nodes.find(({ id }) => id === node) ?? {};
   const stored = record ? writesIn(record) : [];
+  /** @type {MessageState[]} */
   const messages = timeline
     .flightsBetween(write.invoked_us, at_us)
     .flatMap(({ versions }) => versions.findLast((version) => version.at_us <= at_us)?.fields ?? [])
@@ -93,10 +108,14 @@ function whyOfNode({ scene, timeline, at_us }, node) {
   const isDelivery = (/** @type {MessageState} */ { role, target, version }) =>
     role === "request" && target === node && version !== null && !typeOf(write.type).compares;
   const fate = messages.findLast(isDelivery)?.fate;
+  const isHint = (/** @type {View["scene"]["hints"][number]} */ { holder, key, version }) =>
+    holder === node && key === scene.key && write.version !== null && compare(version, write.version) === 0;
+  const hint = scene.hints.find(isHint);
 
   let reason = !fate || fate === "delivered" ? "lacks" : fate;
   if (stored.includes(operation)) reason = "has";
   else if (kept?.winners.every((winner) => stored.includes(winner.write))) reason = "kept";
+  else if (hint) reason = "hint";
   else if (replica === false) reason = "no_replica";
   const name = t(
     write.type === "write" ? "why.node.write" : `why.node.${write.type === "delete" ? "delete" : "change"}`,
@@ -105,13 +124,16 @@ function whyOfNode({ scene, timeline, at_us }, node) {
       value: write.value ?? "",
     },
   );
-  return { text: t(`why.node.${reason}`, { node, write: name, key: scene.key }), operation };
+  return {
+    text: t(`why.node.${reason}`, { node, write: name, key: scene.key, target: hint?.target ?? "" }),
+    operation,
+  };
 }
 
 /** A sentence, and a button that explains the operation behind it. @param {InspectorCard} card @param {{ text: string, operation?: string | null }} why */
 function whyLine({ app }, { text, operation }) {
   if (!text) return nothing;
-  const explain = () => operation && app.revisit(operation, false);
+  const explain = () => operation && app.revisit(operation, app.selection.thing?.isOther === true);
   return html`<p class="why-line">${text}
     ${operation ? html`<button class="button link-button" type="button" data-explains=${operation} @click=${explain}>${t("card.why")}</button>` : nothing}</p>`;
 }
@@ -200,8 +222,8 @@ function operationDetails(_card, { timeline, at_us }, { id }) {
  * @param {unknown} [faults] fields for those who may break things @param {unknown} [options] fields for everyone
  */
 function actions(card, view, thing, faults = nothing, options = nothing) {
-  if (view.scene.session) return nothing;
   const { app, input } = card;
+  if (view.scene.session || (thing.isOther && app.comparedBranch)) return nothing;
   // A client has a form for its operations.
   const offered = actionsOffered(app, thing, view).filter(({ code }) => !isOperation(code));
   const row = (/** @type {ThingAction["group"]} */ group) => {
@@ -341,7 +363,7 @@ function links(card, { scene, selection }, id) {
     .filter((other) => other !== id)
     .map((other) => ({ other, faults: faultsBetween(scene, id, other) }));
   const open = (/** @type {string} */ other) => {
-    selection.select("link", `${id}>${other}`);
+    selection.select("link", `${id}>${other}`, selection.thing?.isOther);
     void card.enter();
   };
   const item = (/** @type {(typeof rows)[number]} */ { other, faults }) => html`<li class=${faults ? "broken" : ""}>

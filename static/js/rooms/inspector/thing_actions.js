@@ -50,9 +50,11 @@ const ACTIONS = {
  * @param {Thing} thing
  * @param {View} view
  */
-export function actionsOffered(app, { kind, id }, view) {
+export function actionsOffered(app, { kind, id, isOther }, view) {
   // A console stops replying after any command that isn't a line.
   if (view.scene.session) return [];
+  // A command names a message of the first cluster, and never reaches another branch.
+  if (isOther && (kind === "message" || app.comparedBranch)) return [];
   const isSomeoneElsesClient = kind === "client" && app.own !== null && app.own !== id;
   const offered = ACTIONS[kind](id, view).filter(({ code }) => {
     const permission = permissionFor(code);
@@ -77,7 +79,7 @@ function permissionFor(code) {
 export async function perform(app, thing, { why, field, commands }) {
   if (why) return toast(why);
   if (field) {
-    app.selection.select(thing.kind, thing.id);
+    app.selection.select(thing.kind, thing.id, thing.isOther);
     document.dispatchEvent(new CustomEvent("inspect", { detail: { field } }));
   }
   // If the first command starts a branch, the others apply to it.
