@@ -10,10 +10,11 @@ import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { hasLevels, purges } from "./lib/protocols.js";
 import { startRows } from "./lib/rows.js";
+import { loadStyles } from "./lib/styles.js";
+import { FIRST_KEY } from "./model/scene.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { VerdictChip } from "./rooms/analysis/verdict.js";
-import { Away } from "./rooms/away.js";
 import { ClientControls } from "./rooms/inspector/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/keys.js";
@@ -26,7 +27,6 @@ import { BranchesButton } from "./rooms/time/branches.js";
 import { TimeControl, Travel } from "./rooms/time/time.js";
 import { Transport } from "./rooms/time/transport.js";
 import { TrafficControls } from "./rooms/traffic.js";
-import { UnusedKey } from "./rooms/unused_key.js";
 import { Stages, Views } from "./rooms/views.js";
 
 const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
@@ -59,6 +59,10 @@ const ON_DEMAND = [
     load: async () => (await import("./rooms/settings/more_settings.js")).MoreSettings,
     styles: "settings",
   },
+  {
+    isNeeded: ({ scene }) => scene.key !== FIRST_KEY,
+    load: async () => (await import("./rooms/unused_key.js")).UnusedKey,
+  },
   { isNeeded: ({ scene }) => purges(scene.cluster), load: async () => (await import("./rooms/upkeep.js")).Upkeep },
   {
     isNeeded: () => isOpen("measure"),
@@ -78,9 +82,10 @@ export function parts(app) {
     import("./rooms/analysis/comparison.js").then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
   );
   onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
-  onFirst(byId("choose", HTMLElement), "click", () =>
-    import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))),
-  );
+  onFirst(byId("choose", HTMLElement), "click", async () => {
+    const [{ Deliveries }] = await Promise.all([import("./rooms/time/deliveries.js"), loadStyles("deliveries")]);
+    app.add(new Deliveries(app));
+  });
   onFirst(byId("open-tables", HTMLElement), "click", () =>
     import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
   );
@@ -88,16 +93,16 @@ export function parts(app) {
     const { makerLink } = await import("./challenges/links.js");
     if (app.view) location.assign(makerLink(app.view.scene.cluster));
   });
+  // The first picture doesn't need it. It can't wait for a view that does, because a hidden page draws none.
+  if (document.getElementById("away")) void import("./rooms/away.js").then(({ Away }) => app.add(new Away(app)));
   const narration = new Narration(app);
   return [
     ...(document.getElementById("let-it-run") ? [new TrafficControls(app, clients)] : []),
     new Stages(app, clients),
     new Views(app),
-    new UnusedKey(app),
     new TimeControl(app, travel),
     new Transport(app, travel),
     new Presentation(app),
-    ...(document.getElementById("away") ? [new Away(app)] : []),
     new BranchesButton(app),
     new Inspector(app, clients),
     new VerdictChip(app),
@@ -120,10 +125,9 @@ export function parts(app) {
  * @param {() => Promise<void>} load
  */
 function onFirst(target, type, load) {
-  const loadAndRepeat = async (/** @type {Event} */ event) => {
+  const loadAndRepeat = async () => {
     await load();
-    const { detail } = /** @type {CustomEvent} */ (event);
-    target.dispatchEvent(new CustomEvent(type, { detail }));
+    target.dispatchEvent(new Event(type));
   };
   target.addEventListener(type, loadAndRepeat, { once: true });
 }

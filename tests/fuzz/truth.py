@@ -25,8 +25,8 @@ from engine.model.commands import Read, Write
 from engine.model.operations import TOMBSTONE
 from engine.model.values import Record
 from tests.fuzz.truth_runs import Ack, Moment, TeacherRun
-from tests.page.test_scripts import NODE
 from tests.support import ROOT
+from tests.support.page import NODE
 from webapp.guarantees.endpoints import table_of
 
 PAGE = ROOT / "tests" / "support" / "page" / "truth.js"

@@ -173,11 +173,10 @@ function operationCaption(picture, operation, suggests) {
     values: values.length,
     value: chipsFor(values),
   });
-  // Its reasons are about values that the nodes don't show, and empty nodes would look as if those were lost.
-  const detail =
-    state.key === picture.key
-      ? [namesKey && t("caption.key", { key: state.key }), ...sentences]
-      : [t("caption.other_key", { key: state.key }), t("caption.shown_key", { key: picture.key })];
+  // Otherwise, the nodes would look as if they had lost the value.
+  const isOtherKey = state.key !== picture.key;
+  const rest = isOtherKey ? [sentences[0], t("caption.shown_key", { key: picture.key })] : sentences;
+  const detail = [namesKey && t("caption.key", { key: state.key }), ...rest];
   const staleRead = operation.missed ? operation.id : null;
   return { ...caption(headline, detail, values), staleRead };
 }

@@ -2,22 +2,12 @@
  * Describe things in words: operations and links.
  *
  * @import { LinkState, NodeState, OperationState } from "../wire.js"
- * @import { Thing } from "./selection.js"
  * @import { LogLine, Timeline } from "./timeline.js"
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { clientName, dataText, noteText, sampleText, t, textOr } from "../lib/words.js";
 import { TOMBSTONE } from "./operations.js";
-import { endsOf } from "./scene.js";
 import { versionLabel } from "./values.js";
-
-/** @param {Thing} thing */
-export function nameOf({ kind, id }) {
-  if (kind === "client") return t("clients.name", { client: clientName(id) });
-  if (kind === "message") return t("inspector.message", { id });
-  const [source, target] = endsOf(id);
-  return kind === "link" ? t("inspector.link", { source: clientName(source), target: clientName(target) }) : id;
-}
 
 /**
  * Name a node's role, which is up to the protocol; "": it has none.

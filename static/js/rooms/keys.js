@@ -22,34 +22,34 @@ const FASTER = 10 ** 0.5;
 const STORAGE_KEY = "single-keys";
 
 /**
- * All shortcuts of the page: the browser's names of the keys, the code of the help text, and the action. `shift`:
+ * All shortcuts of the page: the browser's names of the keys, the code of the help text after `keys.`, and the action. `shift`:
  * whether Shift must be pressed; undefined: either way.
  * @type {readonly { keys: string[], shift?: boolean, code: string, press: (page: { app: App, travel: Travel }) =>
  *   void }[]}
  */
 const PAGE_KEYS = [
-  { keys: [" "], code: "keys.run", press: ({ travel }) => travel.toggle() },
-  { keys: ["ArrowRight"], shift: false, code: "keys.forward", press: ({ travel }) => travel.forward() },
-  { keys: ["ArrowLeft"], shift: false, code: "keys.back", press: ({ travel }) => travel.back() },
-  { keys: ["ArrowRight"], shift: true, code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
-  { keys: ["ArrowLeft"], shift: true, code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
-  { keys: ["PageDown"], code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
-  { keys: ["PageUp"], code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
-  { keys: ["Home"], code: "keys.first", press: ({ travel }) => travel.first() },
-  { keys: ["End"], code: "keys.live", press: ({ travel }) => travel.live() },
-  { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => multiplySpeed(app, travel, FASTER) },
-  { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => multiplySpeed(app, travel, 1 / FASTER) },
+  { keys: [" "], code: "run", press: ({ travel }) => travel.toggle() },
+  { keys: ["ArrowRight"], shift: false, code: "forward", press: ({ travel }) => travel.forward() },
+  { keys: ["ArrowLeft"], shift: false, code: "back", press: ({ travel }) => travel.back() },
+  { keys: ["ArrowRight"], shift: true, code: "turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["ArrowLeft"], shift: true, code: "turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["PageDown"], code: "turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["PageUp"], code: "turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["Home"], code: "first", press: ({ travel }) => travel.first() },
+  { keys: ["End"], code: "live", press: ({ travel }) => travel.live() },
+  { keys: ["+", "="], code: "faster", press: ({ app, travel }) => multiplySpeed(app, travel, FASTER) },
+  { keys: ["-"], code: "slower", press: ({ app, travel }) => multiplySpeed(app, travel, 1 / FASTER) },
   {
     // A presenter's remote sends this to blank the screen.
     keys: ["b"],
-    code: "keys.branches",
+    code: "branches",
     press: ({ app }) => hasBranches(app) && !isPresenting() && byId("branches", HTMLButtonElement).click(),
   },
-  { keys: ["2"], code: "keys.history", press: () => showRow("history") },
-  { keys: ["3"], code: "keys.measure", press: () => showRow("measure") },
-  { keys: ["v"], code: "keys.view", press: nextView },
-  { keys: ["p"], code: "keys.present", press: () => document.dispatchEvent(new CustomEvent("present")) },
-  { keys: ["?"], code: "keys.help", press: () => byId("open-keys", HTMLButtonElement).click() },
+  { keys: ["2"], code: "history", press: () => showRow("history") },
+  { keys: ["3"], code: "measure", press: () => showRow("measure") },
+  { keys: ["v"], code: "view", press: nextView },
+  { keys: ["p"], code: "present", press: () => document.dispatchEvent(new CustomEvent("present")) },
+  { keys: ["?"], code: "help", press: () => byId("open-keys", HTMLButtonElement).click() },
 ];
 
 /**

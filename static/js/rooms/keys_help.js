@@ -34,7 +34,8 @@ export function showKeys(pageKeys, thingKeys) {
   const page = new Map();
   for (const { keys, shift, code } of pageKeys) {
     const key = keyName(keys[0] ?? "");
-    page.set(code, [...(page.get(code) ?? []), shift ? [t("keys.cap_shift"), key] : [key]]);
+    const help = `keys.${code}`;
+    page.set(help, [...(page.get(help) ?? []), shift ? [t("keys.cap_shift"), key] : [key]]);
   }
   /** @type {HelpLine[]} */
   const group = Object.entries(GROUP_KEYS).map(([code, keys]) => [code, keys.map((key) => [keyName(key)])]);

@@ -2,12 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { t } from "../../../static/js/lib/words.js";
-import { linkText, nameOf } from "../../../static/js/model/descriptions.js";
+import { linkText } from "../../../static/js/model/descriptions.js";
 import { changeCommands, furtherIn, typeOf } from "../../../static/js/model/operations.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import * as settings from "../../../static/js/model/setting_names.js";
 import { versionLabel } from "../../../static/js/model/values.js";
-import { timelineOf } from "../../support/page/runs.js";
+import { timelineOf, useDocument } from "../../support/page/runs.js";
+
+useDocument();
+const { nameOf } = await import("../../../static/js/rooms/inspector/inspector_things.js");
 
 const clusterOf = async (scenario) => (await timelineOf(scenario)).at("cluster", "cluster", 0);
 

@@ -387,7 +387,6 @@ const CLAIMS = {
       seen.ids(({ values }) => values.some((text) => isValue(text, value))),
     ),
   "caption.news.key": ({ key }, seen) => seen.nodes.some(({ text }) => text.includes(`key ${key}`)),
-  "caption.other_key": ({ key }, seen) => seen.cards.some((card) => namesKey(card, key)),
   "caption.shown_key": ({ key }, seen) => seen.nodes.every(({ text }) => (text.match(/key (\w+)/)?.[1] ?? key) === key),
   "caption.start.leaderless": ({ count }, seen) => seen.ids((node) => !node.values.length).length === Number(count),
   "caption.start.empty": (facts, seen) => CLAIMS["caption.start.leaderless"](facts, seen),

@@ -109,12 +109,17 @@ def texts_of(script: str, language: Language, *, may_show_console: bool = True) 
     if not may_show_console:
         spelled = frozenset(code for code in spelled if not code.startswith(("console.", "terminal.")))
     spelled_at_start = assets.code_prefixes(f"js/{script}_page.js", at_start=True)
+    if request.environ.get(SERVERLESS):
+        # Each page then has one more script, for the engine in the browser.
+        local = {code for code in assets.code_prefixes("js/static_site/serverless.js") if code.startswith("local.")}
+        spelled |= local
+        spelled_at_start |= local
     cache_key = (spelled, spelled_at_start, language.code)
     if cache_key not in site().texts:
         words = _starting_with(_needed_prefixes(spelled), all_words(language))
         # A topic stays together, because the page only reports a missing text if it lacks the whole topic.
         first_topics = {prefix.partition(".")[0] for prefix in _needed_prefixes(spelled_at_start)}
-        first = {code: text for code, text in words.items() if code.partition(".")[0] in first_topics}
+        first = {code: text for code, text in words.items() if _topic_of(code) in first_topics}
         later = {code: text for code, text in words.items() if code not in first}
         site().texts[cache_key] = PageTexts(
             version=hashlib.sha256(msgspec.json.encode([first, later])).hexdigest()[:12],
@@ -140,11 +145,14 @@ def texts_url_of(script: str) -> str:
     return url_for("server.texts", version=version, language=language.code, script=script, suffix="js")
 
 
+def _topic_of(code: str) -> str:
+    """Return the first part of a code. The settings' help has none: it's long, and only read in their open groups."""
+    return "" if code.startswith("setting.") and code.endswith(".means") else code.partition(".")[0]
+
+
 def _needed_prefixes(spelled: frozenset[str]) -> tuple[str, ...]:
     """Return the starts of codes that a script spells out, and those of the texts that the server picks for it."""
-    # Without a server, each page has one more script, for the engine in the browser.
-    serverless = assets.code_prefixes("js/static_site/serverless.js")
-    needed = (*spelled, *(code for code in serverless if code.startswith("local.")))
+    needed = tuple(spelled)
     for key, picked in site().picked_texts.items():
         if any(code.startswith(key) for code in spelled):
             needed += tuple(picked)

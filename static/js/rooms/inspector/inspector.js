@@ -13,9 +13,8 @@
 import { explainedSide } from "../../app.js";
 import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { isBusy } from "../../lib/keyboard.js";
+import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
-import { nameOf } from "../../model/descriptions.js";
 
 /** @implements {Part} */
 export class Inspector {
@@ -34,8 +33,8 @@ export class Inspector {
     this.why = null;
     /** @type {import("./anchor.js").Anchor | null} */
     this.anchor = null;
-    /** @type {typeof import("./inspector_things.js").THINGS | null} */
-    this.things = null;
+    /** @type {typeof import("./inspector_things.js").contentOf | null} */
+    this.contentOf = null;
     /** The names of the expanded sections. They stay so for the next thing, until the card closes. @type {Set<string>} */
     this.open = new Set();
     /** @type {import("./card_types.js").CardInput} */
@@ -83,14 +82,15 @@ export class Inspector {
   }
 
   async load() {
-    if (this.things) return;
-    const [{ THINGS }, { Why }, { Anchor }] = await Promise.all([
+    if (this.contentOf) return;
+    const [{ contentOf }, { Why }, { Anchor }] = await Promise.all([
       import("./inspector_things.js"),
       import("./why.js"),
       import("./anchor.js"),
+      loadStyles("inspector"),
     ]);
     this.anchor ??= new Anchor(this.box);
-    this.things = THINGS;
+    this.contentOf = contentOf;
     this.why ??= new Why(this.app);
     this.app.redraw();
   }
@@ -99,15 +99,15 @@ export class Inspector {
   draw(view) {
     this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
     const { thing } = view.selection;
-    if (!thing || this.isQuiet || !this.things || !this.why) return;
-    const details = this.things[thing.kind](this, explainedSide(view), thing);
+    if (!thing || this.isQuiet || !this.contentOf || !this.why) return;
+    const { title, summary, body, exists } = this.contentOf(this, explainedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
-    setText(this.title, details?.title ?? nameOf(thing));
-    setText(this.summary, details?.summary ?? t("inspector.not_there"));
+    setText(this.title, title);
+    setText(this.summary, summary);
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
-    this.why.box.hidden = !isOperation || !details;
-    show(details?.body, this.body);
+    this.why.box.hidden = !isOperation || !exists;
+    show(body, this.body);
     this.box.hidden = false;
     this.why.draw(view);
     if (this.isNew) this.anchor?.follow(thing, view, this.pressed);

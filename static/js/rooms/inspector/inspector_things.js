@@ -34,13 +34,28 @@ const FAULTS = /** @type {const} */ (["loss", "duplicate", "reorder"]);
  * Return a thing's details; null: it doesn't exist at this moment.
  * @type {Record<Thing["kind"], (card: InspectorCard, view: View, thing: Thing) => Details | null>}
  */
-export const THINGS = {
+const DETAILS = {
   node: nodeDetails,
   client: clientDetails,
   message: messageDetails,
   link: linkDetails,
   operation: operationDetails,
 };
+
+/** Return what a thing's card shows. @param {InspectorCard} card @param {View} view @param {Thing} thing */
+export function contentOf(card, view, thing) {
+  const details = DETAILS[thing.kind](card, view, thing);
+  const { title = nameOf(thing), summary = t("inspector.not_there"), body } = details ?? {};
+  return { title, summary, body, exists: Boolean(details) };
+}
+
+/** @param {Thing} thing */
+export function nameOf({ kind, id }) {
+  if (kind === "client") return t("clients.name", { client: clientName(id) });
+  if (kind === "message") return t("inspector.message", { id });
+  const [source, target] = endsOf(id);
+  return kind === "link" ? t("inspector.link", { source: clientName(source), target: clientName(target) }) : id;
+}
 
 /** @param {InspectorCard} card @param {View} view @param {Thing} thing */
 function nodeDetails(card, view, thing) {
@@ -117,13 +132,11 @@ function whyOfNode({ scene, timeline, at_us }, node) {
   else if (kept?.winners.every((winner) => stored.includes(winner.write))) reason = "kept";
   else if (hint) reason = "hint";
   else if (replica === false) reason = "no_replica";
-  const name = t(
-    write.type === "write" ? "why.node.write" : `why.node.${write.type === "delete" ? "delete" : "change"}`,
-    {
-      client: clientName(write.client),
-      value: write.value ?? "",
-    },
-  );
+  const name = t("why.node.operation", {
+    type: write.type,
+    client: clientName(write.client),
+    value: write.value ?? "",
+  });
   return {
     text: t(`why.node.${reason}`, { node, write: name, key: scene.key, target: hint?.target ?? "" }),
     operation,
