@@ -226,7 +226,7 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
         """Return a link as seen from the current page, and make sure that the site gets what it leads to."""
         link_language, target = site.app.extensions["languages"].split(url[1])
         if target.startswith(("words/", _HINTS)) and target not in files:
-            files[target] = client.get(f"/{target}").data
+            files[target] = client.get(f"/{target}", environ_base={SERVERLESS: {"public_url": public_url}}).data
         if target.startswith(("static/", "words/", _HINTS, _DOCS)):
             return top + target
         if "." in target:
