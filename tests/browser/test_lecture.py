@@ -25,9 +25,10 @@ from webapp.classroom.model.chapters import BUILT_IN
 
 pytestmark = pytest.mark.browser
 
+# The nodes' labels on a client's card don't count. They were always part of the picture.
 CONTROLS = """() => [...document.querySelectorAll("a[href], button, input, select, textarea, summary, [role=switch]")]
   .filter((control) => control.checkVisibility({ visibilityProperty: true })
-    && control.getBoundingClientRect().width > 2)
+    && control.getBoundingClientRect().width > 2 && !control.dataset.ask)
   .map((control) => control.id || control.textContent.trim() || control.ariaLabel)"""
 
 # The pixels between each task's check mark or flag, and its text.

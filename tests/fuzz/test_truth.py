@@ -35,7 +35,7 @@ def test_every_claim_is_true(seed: int) -> None:
         ('"stored"', '"kept v1"', "ack: kept"),
         ('"stored"', '"already had it"', "ack: already had it"),
         ("old copy, not a replica", "behind", "node: behind, as a replica"),
-        (" behind ", " write on its way ", "node: write on its way"),
+        (" behind ", " write in flight ", "node: write in flight"),
         ("home replica ", "", "node: marked before the first write"),
         ("enough, with a coordinator on this side", "enough to write", "cut: enough to write"),
         (r'"fresh_reads": "\?"', '"fresh_reads": "✓"', "panel: ✓ of fresh_reads"),

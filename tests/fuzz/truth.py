@@ -154,8 +154,8 @@ def _judge_tags(facts: KeyFacts, name: str, text: str) -> Claims:
         yield "node: not a replica", name not in facts.homes
     if "old copy" in text and facts.has_order:
         yield "node: old copy", facts.disks[name] and facts.is_behind(name)
-    if "on its way" in text:
-        yield "node: write on its way", _awaited_writes(facts, name)
+    if "in flight" in text:
+        yield "node: write in flight", _awaited_writes(facts, name)
     if re.search(r"\bbehind", text):
         yield "node: behind, as a replica", name in facts.homes
         if facts.has_order:

@@ -18,6 +18,7 @@ from engine import Refused, Scenario, Simulation
 from engine.cluster import Message, Timer, first_settings
 from engine.cluster.actor import Wake
 from engine.model import changes
+from engine.model.changes import Kept
 from engine.model.commands import Command, Configure, Delete, OperationCommand, Read, Write
 from engine.model.datacenters import lay_out
 from engine.model.units import MS
@@ -258,6 +259,8 @@ def _message(body: Message) -> str:
 
 def _short(value: object) -> str:
     match value:
+        case Kept(winners=winners):
+            return ",".join(f"{winner.value}@{winner.version.counter}" for winner in winners)
         case Record():
             return f"{value.value}@{value.version.counter}"
         case Version(number, node) | Ballot(number, node):

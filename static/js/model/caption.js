@@ -173,10 +173,9 @@ function operationCaption(picture, operation, suggests) {
     values: values.length,
     value: chipsFor(values),
   });
-  // Otherwise, the nodes would look as if they had lost the value.
-  const isOtherKey = state.key !== picture.key;
-  const rest = isOtherKey ? [sentences[0], t("caption.shown_key", { key: picture.key })] : sentences;
-  const detail = [namesKey && t("caption.key", { key: state.key }), ...rest];
+  // Without their key, the nodes would look as if they had lost the value.
+  const keyCode = state.key === picture.key ? "caption.key" : "caption.other_key";
+  const detail = [namesKey && t(keyCode, { key: state.key, shown: picture.key }), ...sentences];
   const staleRead = operation.missed ? operation.id : null;
   return { ...caption(headline, detail, values), staleRead };
 }

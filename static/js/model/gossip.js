@@ -84,7 +84,7 @@ function hasOperationDuring({ scene, timeline }, { order }) {
 }
 
 /** Return when the last move was made that clears the stage; -1: never. @param {Moment} moment */
-export function lastMoveAt({ scene: { at_us, operations }, timeline }) {
+export function lastCommandAt({ scene: { at_us, operations }, timeline }) {
   const command = timeline
     .notesBy(at_us, NOTES_MAX)
     .findLast(({ note }) => COMMANDED.has(note.code) && !ENDINGS.includes(note.code));
@@ -98,7 +98,7 @@ function newsSince(moment) {
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
   const lastPeriod_us = cluster.gossip_every_us ? changed_us - cluster.gossip_every_us : 0;
-  return Math.max(prepared_us, lastMoveAt(moment) + 1, lastPeriod_us);
+  return Math.max(prepared_us, lastCommandAt(moment) + 1, lastPeriod_us);
 }
 
 /** Return when a round's last message ended; Infinity: one is on its way. @param {Round} round @param {number} at_us */

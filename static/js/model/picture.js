@@ -88,7 +88,7 @@ function describeMoment(shown) {
   const focus = focusOf(shown, selected, gossip.hasStage);
   const moment = { ...shown, toValue };
   const transfers = isRushing(shown) ? [] : transfersAt(moment, selected?.id);
-  const hasMoved = isMoveTheNews(shown, focus, transfers) && !gossip.round?.isRunning;
+  const hasMoved = isRebalancingLatest(shown, focus, transfers) && !gossip.round?.isRunning;
   const focusedClient = gossip.hasStage || hasMoved ? null : (selected?.state.client ?? clientInFocus(shown, focus));
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const staleReply = selected && staleReplyOf(shown, selected, operationOf);
@@ -184,7 +184,7 @@ function focusOf(shown, selected, hidesOperations) {
  * Return true if data has moved since the note in focus. An operation in progress comes first.
  * @param {Shown} shown @param {Focus} focus @param {Picture["transfers"]} transfers
  */
-function isMoveTheNews({ scene }, { line }, transfers) {
+function isRebalancingLatest({ scene }, { line }, transfers) {
   const latest = transfers.findLast(isRebalancing);
   if (!line || !latest || scene.operations[0]?.[1].outcome === "pending") return false;
   // That a node has joined or left says more than the last move, which it has waited for.

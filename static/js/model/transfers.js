@@ -6,7 +6,7 @@
  * @import { Trail, TransferView } from "./picture_types.js"
  * @import { EntityVersion } from "./timeline.js"
  */
-import { describeUpdate, lastMoveAt } from "./gossip.js";
+import { describeUpdate, lastCommandAt } from "./gossip.js";
 import { countUntil } from "./timeline.js";
 
 /** These belong to an exchange, which shows them on its own line. */
@@ -19,7 +19,7 @@ const EXCHANGED = ["gossip", "catch_up"];
  */
 export function transfersAt(moment, operation) {
   const { timeline, scene, prepared_us = 0 } = moment;
-  const moved_us = timeline.at("operation", operation ?? "", scene.at_us)?.invoked_us ?? lastMoveAt(moment);
+  const moved_us = timeline.at("operation", operation ?? "", scene.at_us)?.invoked_us ?? lastCommandAt(moment);
   // A summary or a snapshot doesn't have a transfer next to its record.
   const after_us = Math.max(moved_us, prepared_us - 1, timeline.summarized_us);
   const countBy = (/** @type {readonly EntityVersion[]} */ versions, /** @type {number} */ at_us) =>

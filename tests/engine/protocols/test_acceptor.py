@@ -61,7 +61,7 @@ def test_a_copy_of_an_accepted_record_is_accepted_again_without_replacing_a_newe
 
 def test_an_older_commit_does_not_replace_a_newer_one() -> None:
     cluster = cassandra().run(commit(6, PEAR))
-    assert cluster.trace(commit(5, APPLE)) == ["0 n1 > n2: commit_ack ballot=9.n2"]
+    assert cluster.trace(commit(5, APPLE)) == ["0 n1 > n2: commit_ack kept=pear@2 ballot=9.n2"]
     assert cluster.trace(ask(Prepare, 10), only="promise") == ["0 n1 > n2: promise ballot=10.n2 committed=pear@2"]
 
 

@@ -43,7 +43,7 @@ def test_a_target_that_has_a_newer_record_only_acknowledges() -> None:
     cluster = TracedCluster().run(stored("n3", PEAR), hint(APPLE))
     assert cluster.trace(105) == [
         "100 n1 > n3: handoff apple@1",
-        "101 n3 > n1: handoff_ack apple@1",
+        "101 n3 > n1: handoff_ack apple@1 kept=pear@2",
         "102 hint n1/n3/f: gone",
     ]
 

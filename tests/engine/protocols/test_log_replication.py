@@ -152,7 +152,7 @@ def test_an_ack_for_an_earlier_ballot_or_after_a_crash_does_not_count() -> None:
 def test_a_late_append_does_not_shorten_the_log() -> None:
     cluster = with_two_writes()
     assert cluster.trace(append_to_n3(FIRST_BALLOT, LogEntry(FIRST_BALLOT, KEY, APPLE))) == [
-        "0 n3 > n1: append_reply ballot=1.n1 accepted matched=1"
+        "0 n3 > n1: append_reply kept=pear@2 ballot=1.n1 accepted matched=1"
     ]
 
 

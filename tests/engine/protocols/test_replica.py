@@ -20,7 +20,7 @@ def test_an_older_write_is_acknowledged_but_not_stored() -> None:
     assert cluster.trace(put(PEAR), put(APPLE), GET) == [
         "0 record n1/f: pear@2",
         "0 n1 > A: put_ack pear@2",
-        "0 n1 > A: put_ack apple@1",
+        "0 n1 > A: put_ack apple@1 kept=pear@2",
         "0 n1 > A: get_reply pear@2",
     ]
 

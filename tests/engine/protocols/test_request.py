@@ -62,7 +62,7 @@ def test_a_write_asks_for_the_latest_version_and_then_puts_a_higher_one() -> Non
         "3 n1 > A: put_ack plum@3",
         "3 record n2/f: plum@3",
         "3 n2 > A: put_ack plum@3",
-        "3 n3 > A: put_ack plum@3",
+        "3 n3 > A: put_ack plum@3 kept=fig@7",
         "4 ack client=A node=n1 have=1 needed=2",
         "4 ack client=A node=n2 have=2 needed=2",
         "4 outcome op1: quorum_reached plum",

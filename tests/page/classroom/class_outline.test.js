@@ -20,14 +20,13 @@ test("after a detour, the large button returns to where the class stopped, also 
 
 test("a student who inspects something during a vote is led back to its choices", async () => {
   const mia = await week.student("Mia");
-  const frame = mia.window.document.getElementById("main");
   teacher.app.selection.select("node", "n1");
   await does(teacher, "ask_question", { text: "Which one?" });
   await mia.shows("#poll", "A");
   mia.app.selection.select("client", "A");
-  await until(() => frame.dataset.pane === "details");
+  await mia.shows("#inspector-title", "Ada");
   await mia.press("#live-actions button", "Back to the vote");
-  await until(() => frame.dataset.pane === "text");
+  await mia.gone("#inspector");
 });
 
 test("a lecture ends with its summary, and students who come later are welcomed", async () => {

@@ -33,7 +33,7 @@ test("a node isn't behind while the write is on its way, unless a cut is in betw
   const cut = [0, { type: "link", source: "A", target: "n5", cut: true }];
   const screen = await show(3, [EVEN, ...slow, cut, [1, write("A", "apple")]]);
   screen.seek(2.5);
-  assert.deepEqual(tagsOf(screen).slice(2), ["newest", "write on its way", "behind"]);
+  assert.deepEqual(tagsOf(screen).slice(2), ["newest", "write in flight", "behind"]);
 });
 
 test("a former replica has an old copy, and isn't behind", async () => {

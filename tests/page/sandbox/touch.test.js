@@ -74,7 +74,7 @@ test("a client's card writes any value to any key, and the stage shows that key"
   const page = await withStaleNode();
   await page.inspect("client", "A");
   await page.fill("#key", "cart");
-  await page.shows("#caption", /Key x: .* The nodes show key cart/);
+  await page.shows("#caption", "Key x (the nodes show cart):");
   await page.fill("#value", "milk");
   await page.press("#inspector [data-do=write]");
   await page.gone("#inspector");

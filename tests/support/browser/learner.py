@@ -26,6 +26,8 @@ PASS = f"""async (ms) => {{
 
 # The frame has these controls in every step.
 ALWAYS_THERE = ("hash-ring", "spacetime", "time")
+# These are on the stage, or on the card of a thing.
+ON_THINGS = {"nodes", "inspector", "clients", "read-one", "how", "more-clients"}
 
 # What the learner can do next, once there is something.
 OFFER = """() => {
@@ -194,7 +196,7 @@ class Learner:
             is_required = bool(names.intersection(of))
             assert is_in == is_required, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
-        for name in names - {"nodes", "inspector"} if not self.step.is_goal else ():
+        for name in names - ON_THINGS if not self.step.is_goal else ():
             if setting := re.fullmatch("settings:(.+)", name):
                 expect(reveal_setting(self.page, setting[1], self.device.press)).to_be_visible()
                 self.gestures.close_details()

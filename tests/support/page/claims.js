@@ -387,7 +387,6 @@ const CLAIMS = {
       seen.ids(({ values }) => values.some((text) => isValue(text, value))),
     ),
   "caption.news.key": ({ key }, seen) => seen.nodes.some(({ text }) => text.includes(`key ${key}`)),
-  "caption.shown_key": ({ key }, seen) => seen.nodes.every(({ text }) => (text.match(/key (\w+)/)?.[1] ?? key) === key),
   "caption.start.leaderless": ({ count }, seen) => seen.ids((node) => !node.values.length).length === Number(count),
   "caption.start.empty": (facts, seen) => CLAIMS["caption.start.leaderless"](facts, seen),
   "caption.start.used": ({ count }, seen) => seen.nodes.length === Number(count),
@@ -758,9 +757,13 @@ function claimsIn(sentence) {
  * @param {Element} box the caption @param {ReturnType<typeof readStage>} stage
  */
 export function checkCaption(box, stage) {
-  const [headline, detail] = [".headline", ".detail"].map((part) => textOf(box.querySelector(part)));
+  const [headline, fullDetail] = [".headline", ".detail"].map((part) => textOf(box.querySelector(part)));
+  const [aboutShownKey = "", shownKey] = fullDetail.match(/ \(the nodes show (\w+)\)/) ?? [];
+  const detail = fullDetail.replace(aboutShownKey, "");
   const seen = new Evidence(stage, `${headline} ${detail}`);
   const wrong = [];
+  const showsOtherKey = ({ text }) => (text.match(/key (\w+)/)?.[1] ?? shownKey) !== shownKey;
+  if (shownKey && seen.nodes.some(showsOtherKey)) wrong.push(aboutShownKey);
   const checked = [];
   const [, key] = detail.match(/Key (\w+):/) ?? [];
   const isOfNodes =

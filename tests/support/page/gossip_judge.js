@@ -237,7 +237,7 @@ export class Judge {
         "I have nothing|I don’t have x": () => isDigest && !senderHad,
         "I have V": (name) => isDigest && truth.names(name, senderHad),
         "want my V\\?": (name) => isDigest && !message.pull && truth.names(name, senderHad),
-        "send my share": () => isDigest && !message.call,
+        "send my keys": () => isDigest && !message.call,
         "any news\\?": () => isDigest && (!this.isComplete || !count),
         hashes: () => type === "merkle_hashes",
         "C differs?|the same": (number = 0) => type === "merkle_differs" && count === +number,
