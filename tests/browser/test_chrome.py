@@ -78,7 +78,7 @@ def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Op
 def test_clients_and_buttons_have_clear_names(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     expect(page.locator("g.client[data-client=B]")).to_have_accessible_name(
-        "B Ben Nothing yet Write a value, or read one."
+        "B Ben Nothing yet key x Write a value, or read one."
     )
     # Voice control needs the visible words in the name.
     check_accessible(page, "#stage", rules=["label-content-name-mismatch"])

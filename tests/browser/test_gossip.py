@@ -111,7 +111,8 @@ def test_nothing_overlaps(page: Page, seeds: int) -> None:
     check_geometry(page, runs, SCREENS)
 
 
-PLACES = """() => [...document.querySelectorAll("#stage .node > .body, #stage button")]
+# A folded card has no sockets, and so no buttons on them.
+PLACES = """() => [...document.querySelectorAll("#stage .node > .body, #stage button:not([data-ask])")]
   .map((element) => Object.values(element.getBoundingClientRect().toJSON()).map(Math.round))"""
 
 

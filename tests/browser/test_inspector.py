@@ -66,7 +66,7 @@ def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: 
 
     page.locator("#verdict").focus()
     page.keyboard.press("Enter")
-    expect(page.locator("#verdict-why")).to_be_visible()
+    expect(page.locator("#verdict-go")).to_be_visible()
     press_until_focused(page, "Tab", "#verdict-go")
     page.keyboard.press("Enter")
     expect(page.locator("#verdict-why")).to_be_hidden()

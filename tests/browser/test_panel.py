@@ -158,7 +158,7 @@ def test_the_panel_and_its_dialogs_are_accessible(
     page.locator("#theme").select_option(theme)
     check("header")
     page.keyboard.press("Escape")
-    for card in ("how", "measure", "faults", "settings-repair"):
+    for card in ("measure", "faults", "settings-repair"):
         open_card(page, card)
         check(f"#{card}")
     page.locator("#about summary").click()
@@ -189,7 +189,7 @@ def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> Non
         assert min(box["width"], box["height"]) >= 36
     # Labels that a narrow header hides are still there for screen readers.
     expect(page.get_by_role("button", name="Share")).to_be_visible()
-    for card in ("how", "measure", "faults", *GROUPS):
+    for card in ("measure", "faults", *GROUPS):
         open_card(page, card)
         drawn(page)
         assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

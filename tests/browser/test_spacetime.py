@@ -116,6 +116,8 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
     expect(page.locator(".st-label[data-id=n1]")).to_have_class(re.compile("selected"))
     assert now_us(page) == moved_us
 
+    page.click("#inspector-close")
+
     # Below the axis, a finger scrolls, and a tap moves the playhead.
     page.set_viewport_size(PHONE)
     show(page, "spacetime")

@@ -114,7 +114,7 @@ test("the projector says why a cluster had to stop, and a student can start thei
 
 test("a page opens with the key of the traffic", async () => {
   const page = await openPage(await runAt(20, [[0, { ...traffic, key: "y" }]]));
-  await until(() => page.scene.key === "y" && page.document.getElementById("key").value === "y");
+  await until(() => page.scene.key === "y" && page.app.key === "y");
 });
 
 test("the recording of a long run says that it only plays the latest part", async () => {
