@@ -126,7 +126,8 @@
       before = place.thing && name !== "button inspector-close" ? [await still()] : [];
       await enter(place);
       const named = () => controlsIn(place.scope).find((control) => nameOf(control) === name);
-      if (place.thing || !named()) await still();
+      // A row that was closed still has the entries of the run before, until it's drawn again.
+      if (place.thing || place.opens.length > 0 || !named()) await still();
       for (const late_ms = performance.now() + WITHIN_MS; isNewRun && !named() && performance.now() < late_ms; )
         await still();
       return named() ?? null;
