@@ -261,7 +261,9 @@ def judge_transfers(facts: KeyFacts, stage: Shown) -> Claims:
         arrivals = [a for a in facts.moment.arrivals if (a.target, a.key) == (name, facts.key)]
         for cause, words in TAGS.items():
             if tag := re.search(rf"{words} (n\d+|[AB])", node["text"]):
-                yield f"transfer: tag of {cause}", [(a.cause, a.source) for a in arrivals[-1:]] == [(cause, tag[1])]
+                last = [(arrival.cause, arrival.source) for arrival in arrivals[-1:]]
+                is_own = tag[1] == name and last == [("own", name)]
+                yield f"transfer: tag of {cause}", is_own or last == [(cause, tag[1])]
         if "dropped its copy" in node["text"]:
             yield "transfer: tag of a drop", not facts.disks[name] and arrivals
     for cause, sentence in SENTENCES.items():

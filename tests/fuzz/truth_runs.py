@@ -88,10 +88,12 @@ class TeacherRun:
         log: list[Command] = []
         for number in range(COMMANDS):
             command = self._command(number) if number else self._first_settings()
+            disks = self._disks()
             try:
                 self._simulation.apply(command)
             except Refused:
                 continue
+            self._note_own_changes(disks)
             log.append(command)
             self._wait(self._rng.choice(WAITS_US))
             self.moments.append(Moment(self._simulation.fork(), tuple(log), tuple(self._arrivals), tuple(self.acks)))
@@ -164,7 +166,7 @@ class TeacherRun:
         is_done = False
         while not is_done:
             envelopes = dict(self._cluster.network.in_flight)
-            disks = {name: dict(node.storage.records) for name, node in self._cluster.nodes.items()}
+            disks = self._disks()
             hints = {name: dict(getattr(node.storage, "hints", {})) for name, node in self._cluster.nodes.items()}
             is_done = simulation.run_slice(until_us, 1)
             changes = self._monitored.drain()
@@ -175,6 +177,18 @@ class TeacherRun:
                     target = message.target
                     self._note_arrivals(envelopes[name], disks[target])
                     self._note_acks(envelopes[name], messages, disks[target], hints[target])
+            targets = {message.target for message in messages.values() if message.fate == "delivered"}
+            self._note_own_changes({name: disk for name, disk in disks.items() if name not in targets})
+
+    def _disks(self) -> dict[str, dict[str, Siblings]]:
+        return {name: dict(node.storage.records) for name, node in self._cluster.nodes.items()}
+
+    def _note_own_changes(self, disks: dict[str, dict[str, Siblings]]) -> None:
+        """Note what nodes have stored without a message, such as their own hint, or a repair after a timeout."""
+        for name in disks.keys() & self._cluster.nodes.keys():
+            for key, records in self._cluster.nodes[name].storage.records.items():
+                if records != disks[name].get(key):
+                    self._arrivals.append(Arrival("own", name, name, key))
 
     def _note_arrivals(self, envelope: Envelope, before: dict[str, Siblings]) -> None:
         for key, records in self._cluster.nodes[envelope.target].storage.records.items():

@@ -79,7 +79,7 @@ function keyField({ app, input }, view) {
   const keys = keysIn(view);
   return html`<label>${t("clients.key")}
     <input id="key" list="keys" maxlength="32" autocomplete="off" autocapitalize="off" spellcheck="false"
-      .value=${live(isTyped ? input.key : sampleText(app.key))} @input=${choose} @focus=${isTyped ? null : selectText}>
+      .value=${live(isTyped ? input.key : sampleText(app.key))} @input=${choose} @focus=${selectUnless(() => input.key)}>
     <datalist id="keys">${keys.length > KEY_BUTTONS_MAX ? keys.map((key) => html`<option value=${sampleText(key)}></option>`) : nothing}</datalist>
   </label>`;
 }
@@ -91,11 +91,15 @@ function valueField({ clients }, cluster, client) {
   const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => clients.type(client, target.value);
   return html`<label>${t("clients.value")}
     <input id="value" maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" autocapitalize="off" spellcheck="false"
-      placeholder=${placeholder} .value=${live(text)} @input=${type} @focus=${text === clients.typed ? null : selectText}></label>`;
+      placeholder=${placeholder} .value=${live(text)} @input=${type} @focus=${selectUnless(() => clients.typed)}></label>`;
 }
 
-/** Typing replaces a suggestion. @param {{ target: HTMLInputElement }} event */
-const selectText = ({ target }) => target.select();
+/** Return a handler that selects a suggestion, so that typing replaces it. @param {() => string | undefined} typed */
+function selectUnless(typed) {
+  return (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    if (target.value !== typed()) target.select();
+  };
+}
 
 /** Offer the other keys that the nodes store. @param {InspectorCard} card @param {View} view */
 export function keyButtons({ app }, view) {
