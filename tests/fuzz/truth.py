@@ -88,8 +88,11 @@ class KeyFacts:
         return {node for node, records in copies.items() if any(r.version >= self.newest_ok.version for r in records)}
 
     def is_missing(self, *, with_hints: bool) -> bool:
-        """Return True if no node has the newest OK write."""
-        return self.has_order and self.newest_ok is not None and not self.holders(with_hints=with_hints)
+        """Return True if no node has the newest OK write. After a delete, empty disks alone are right."""
+        if not self.has_order or self.newest_ok is None:
+            return False
+        is_deleted = self.newest_ok.type == "delete" and not any(self.disks.values())
+        return not is_deleted and not self.holders(with_hints=with_hints)
 
     def can_read_stale(self) -> bool:
         """Return True if some read quorum has only older values. After a delete, empty disks alone are right."""

@@ -431,6 +431,9 @@ export class Judge {
     const brought = (text) => isBetween(text, targets(due), targets(truth.news.filter(isRecent)));
     const changedNothing = !targets(truth.news.filter(inRound)).length && !truth.isRunning;
     const isCatchUp = truth.calls.length > 0 && truth.calls.every((call) => call.isCatchUp);
+    // A node can restart during a round, which then still brings news to others.
+    const haveOnlyCaughtUp = (text) =>
+      isCatchUp && (text.match(/n\d+/g) ?? []).every((node) => truth.calls.some(({ source }) => source === node));
     return {
       "NS caught up to V": (nodes, name) => caughtUp(nodes) && isNewest(name) && !behind.length,
       "NS caught up, but NS (is|are) still behind": (nodes, others) => caughtUp(nodes) && are(others, behind),
@@ -440,7 +443,7 @@ export class Judge {
         this.isNumber(number) && +count === fresh.length && +total === replicas.length && isNewest(name),
       "After round C, all C nodes have V": (number, count, name) =>
         this.isNumber(number) && +count === fresh.length && !behind.length && isNewest(name),
-      "Gossip brought NS newer records": (nodes) => brought(nodes) && !(truth.isRoundDue && isCatchUp),
+      "Gossip brought NS newer records": (nodes) => brought(nodes) && !(truth.isRoundDue && haveOnlyCaughtUp(nodes)),
       "NS (is|are) back, and (has|have) pulled newer records": (nodes) => brought(nodes) && isCatchUp,
       "This gossip round changed nothing": () => changedNothing && !(truth.isRoundDue && isCatchUp),
       "The catch-up after the restart found nothing new": () => changedNothing && isCatchUp,
@@ -494,6 +497,8 @@ export class Judge {
       "N and N didn’t compare this key": missed("skipped"),
       "NS (is|are) still behind": (nodes) => are(nodes, behind),
       "No node is behind|All replicas agree": () => !behind.length,
+      "NS (isn’t a replica|aren’t replicas), and only (has an old copy|have old copies)": (text) =>
+        (text.match(/n\d+/g) ?? []).every((node) => now.stored[node] && !now.replicas.includes(node)),
       "The replicas still differ": () => behind.length,
       "NS (is|are) no longer (a replica|replicas), so (it has|they have) dropped (its copy|their copies)": (text) =>
         (text.match(/n\d+/g) ?? []).every((node) => !now.stored[node] && !now.replicas.includes(node)),
