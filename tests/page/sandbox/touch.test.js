@@ -8,7 +8,7 @@ const write = (key, value) => ({ type: "write", client: "A", key, value });
 /** @param {string} client @param {string} node */
 const label = (client, node) => `#stage [data-owner=${client}][data-ask=${node}]`;
 
-/** Open a run in which only n5 has missed plum, and let it go on quickly. @param {object} [settings] */
+/** Open a run in which only n5 has missed plum, and speed it up. @param {object} [settings] */
 async function withStaleNode(settings = {}) {
   const run = await runAt(40, [
     [0, { type: "configure", latency: "EVEN", ...settings }],

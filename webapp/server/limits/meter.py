@@ -32,7 +32,7 @@ _log = logging.getLogger(__name__)
 class ProcessorClock:
     """This thread's processor time in seconds. It's never more than ``EXACT_EVERY_S`` ahead, and never goes back.
 
-    Reading it exactly is a system call. A vote takes a dozen switches, so in between, the wall clock stands in.
+    Reading it exactly is a system call. Tasks switch very often, so in between, the wall clock stands in.
     A short wait then counts as work, and the next task gets that much for free. A busy server has no such waits.
     """
 

@@ -100,7 +100,7 @@ class FairQueue:
         self._places = places
         self._places_of_account = max(1, places - 1)
         self._waiting_max = waiting_max
-        # No task waits while it has this lock. So it needn't be a green one, which takes ten times as long.
+        # No task waits while it has this lock. So it needn't be a green one, which is slower.
         self._lock = _thread.RLock()
         self._running: set[Turn] = set()
         self._server: _Line = {}

@@ -1,5 +1,5 @@
 /**
- * Where a thing's card goes: next to the thing, on the side where it hides the least. Pure.
+ * Place a card next to its thing, on the side where it hides the least. Pure.
  *
  * @import { Box } from "../../draw/geometry.js"
  *

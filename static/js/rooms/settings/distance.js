@@ -1,5 +1,6 @@
 /**
- * Who is far from whom. It's next to n, w, and r, because it explains why small quorums give stale reads.
+ * The nodes that are far from each client. It's next to n, w, and r, because it explains why
+ * small quorums give stale reads.
  *
  * @import { App, Part, View } from "../../app.js"
  */
