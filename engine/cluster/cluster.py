@@ -537,7 +537,10 @@ class Cluster:
     def _note_message(self, code: str, message: str) -> None:
         envelope = self.network.find(message)
         assert envelope is not None
-        self._note(code, message=message, type=envelope.body.type, source=envelope.source, target=envelope.target)
+        # A move or a catch-up only borrows the messages of gossip, so it's named for its cause.
+        cause = envelope.body.batch_cause()
+        name = f"by.{cause}" if cause else envelope.body.type
+        self._note(code, message=message, type=name, source=envelope.source, target=envelope.target)
 
     def _add_node(self, datacenter: str | None) -> None:
         self._nodes_created += 1

@@ -83,6 +83,32 @@ def test_each_group_is_two_clicks_away_and_fits_a_laptop(server: Server, open_pa
         expect(page.locator("#more-rows > [open]")).to_have_count(1)
 
 
+def test_the_keyboard_alone_opens_each_group_and_changes_its_settings(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+
+    def tab_to(selector: str) -> None:
+        target = page.locator(selector)
+        expect(target).to_be_attached()
+        for _ in range(CONTROLS_IN_3_1):
+            page.keyboard.press("Tab")
+            if target.evaluate("(element) => element === document.activeElement"):
+                expect(target).to_be_in_viewport()
+                return
+        pytest.fail(f"Tab doesn't reach {selector}")
+
+    tab_to("#more-rows > summary")
+    page.keyboard.press("Enter")
+    fields = ["#setting-sloppy", "#gossip-run", "#setting-versions", "#setting-latency"]
+    keys = ["Space", "Space", "ArrowDown", "ArrowUp"]
+    for changed, (group, field, key) in enumerate(zip(GROUPS, fields, keys, strict=True), 1):
+        tab_to(f"#{group} > summary")
+        page.keyboard.press("Enter")
+        tab_to(field)
+        page.keyboard.press(key)
+        expect(page.locator("#changed-settings li")).to_have_count(changed)
+        expect(page.locator(field)).to_be_focused()
+
+
 # Around the stage
 
 

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from engine.model.changes import MessageState, TransferState
-from engine.model.commands import AddNode, Command, Configure, Crash, Gossip, Read, Repair, Restart, Write
+from engine.model.commands import AddNode, Command, Configure, Crash, Gossip, Hold, Read, Repair, Restart, Write
 from tests.support.engine import Story, story_of
 
 
@@ -88,3 +88,13 @@ def test_a_write_back_is_a_read_repair() -> None:
     story = story_of(3, n=3, w=2, r=2, read_repair="blocking")
     story.play(Crash("n2"), Write("A", "x", "apple"), Restart("n2"), Crash("n3"), Read("B", "x"))
     assert transfers(story) == [("n2", "read_repair", "B")]
+
+
+def test_the_log_names_a_held_message_of_a_move_for_its_cause() -> None:
+    story = story_of(2, n=1, w=1, r=1)
+    story.play(Write("A", "x", "apple"))
+    story.do(Configure(n=2))
+    story.play(Hold(story.flying("gossip_digest")[0]))
+    story.notes()
+    (held,) = (change.fields for change in story.changes if getattr(change.fields, "code", "") == "held")
+    assert held.facts["type"] == "by.move"
