@@ -512,7 +512,7 @@ export class CoachView {
       if (!isChangingRoom(state)) puzzle.credit(isShowing);
       void puzzle.handIn();
       setText(this.puzzleStatus, puzzle.statusText(used.length + queued.length, mayAct, this.isPuzzleBusy(facts)));
-      this.ending.show(puzzle.isSolved, puzzle.solution.isOwn);
+      this.ending.show(puzzle.isSolved, puzzle.solution.isOwn, sentBy(state, puzzle.solved_us).length);
     } else this.ending.show(false, false);
 
     const isDone = isPuzzle ? puzzle.isSolved : this.isReached;

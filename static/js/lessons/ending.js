@@ -28,15 +28,20 @@ export class Ending {
     share?.addEventListener("click", () => copyLink(new URL(share.dataset.link + PUZZLE_HASH, location.href).href));
   }
 
-  /** @param {boolean} isSolved @param {boolean} isOwn whether the learner solved the puzzle, and didn't just watch */
-  show(isSolved, isOwn) {
+  /**
+   * @param {boolean} isSolved
+   * @param {boolean} isOwn whether the learner solved the puzzle, and didn't just watch
+   * @param {number} [actions] how many they needed; 0: there's no count to show
+   */
+  show(isSolved, isOwn, actions = 0) {
     const isNews = isSolved && this.texts.some(({ hidden }) => hidden);
     for (const text of this.texts) text.hidden = !isSolved;
     this.card.toggleAttribute("data-solved", isSolved && isOwn);
     byId("lesson-solved", HTMLElement).hidden = !(isSolved && isOwn);
     document.getElementById("lesson-ahead")?.toggleAttribute("hidden", !isSolved);
+    // After a reload in a class, the count arrives later than the solution.
+    if (isSolved) setText(this.title, isOwn ? t("ending.solved", {}, actions) : t("puzzle.shown"));
     if (!isNews) return;
-    setText(this.title, isOwn ? t("ending.solved", {}, this.course.step.actions) : t("puzzle.shown"));
     announce(joinSentences([this.title, ...this.texts].map(spokenText)));
     markMilestones(this.course.progress);
     document.getElementById("lesson-sandbox")?.setAttribute("href", urlOf(`r/${this.course.room}`));

@@ -73,6 +73,12 @@ export class Puzzle {
     return this.course.isDone && this.solution.room === this.app.run.room;
   }
 
+  /** When its last task was met. Later moves aren't part of the solution. */
+  get solved_us() {
+    const { timeline } = this.app.run;
+    return Math.max(...this.course.step.tasks.map((task) => timeline.at("goal", task, Infinity)?.done_us ?? 0));
+  }
+
   /** Whether the ending has taken the puzzle's place. */
   get isSolvedByLearner() {
     return this.isSolved && this.solution.isOwn;

@@ -156,7 +156,7 @@ test("a puzzle gets its actions back, and a solution after Undo is the learner's
   await Promise.all([coachOf(page).undo(), coachOf(page).undo()]);
   assert.equal(coachOf(page).state.sent.length, 2);
   await act(page, crash("n3"), write("fig"));
-  await page.shows(".solved", "You solved it");
+  await page.shows(".solved", "You solved it in 4 actions");
   await page.reads("#lesson-on.primary", "Continue");
   await page.reads("#lesson-back", "Back");
   await coachOf(page).undo();

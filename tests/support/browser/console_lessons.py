@@ -40,3 +40,4 @@ def finish(browser: Browser, server: Server, slug: str, device: type[Finger] | t
             if step.kind != "puzzle":
                 learner.next_step()
         assert learner.known["finished"]
+        expect(learner.page.locator("#lesson-solved h2")).to_have_text(f"You solved it in {len(step.script)} actions")
