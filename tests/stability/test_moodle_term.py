@@ -35,6 +35,8 @@ from tests.support.server import Server, until
 from tests.support.services import free_port
 from tests.support.stability import MOODLE_SITE, MOODLE_TERM, UPGRADES, upgrade
 from webapp.cli import main
+from webapp.i18n.catalog import ENGLISH
+from webapp.lessons.outline import OUTLINE
 
 pytestmark = pytest.mark.server
 
@@ -45,6 +47,42 @@ PLATFORM = MOODLE_SITE["platform"]
 def test_the_results_are_the_same(tmp_path: Path) -> None:
     with upgrade(MOODLE_TERM, "database", tmp_path) as server:
         check_results(server)
+
+
+@pytest.mark.slow
+def test_assigned_questions_work_after_they_have_left_their_check(tmp_path: Path) -> None:
+    with upgrade(MOODLE_TERM, "database", tmp_path) as server:
+        known = class_of(server, MOODLE_SITE)
+        dev, eve = (MOODLE_SITE["students"][name] for name in ("Dev Test", "Eve Test"))
+        # Saving an assignment again doesn't bring it up to date.
+        known.do("assign", chapter="scale", due_ms=2**42, extras=[])
+        sheet = known.ask("GET", "assignments", token=eve)
+        for assignment in sheet["assignments"]:
+            chapter = assignment["chapter"]
+            assert [item["key"] for item in assignment["items"]] == MOODLE_SITE["keys"][chapter]
+            reviews = boot(fetch(server, f"class/{MOODLE_SITE['class']}/questions/{chapter}").text)["reviews"]
+            for item in (item for item in assignment["items"] if item["kind"] == "question"):
+                kind = item["key"].removeprefix("question-")
+                assert item["title"] == ENGLISH.words[f"question.kind.{kind}"]
+                assert reviews["usual"][kind] in reviews["lessons"]
+
+                path = f"assignments/{chapter}/{item['key']}"
+                solved = known.ask("GET", path, token=dev)
+                assert solved["choice"] == solved["answer"]["right"], kind
+                (choice, _label), *_others = known.ask("GET", path, token=eve)["card"]["choices"]
+                result = known.ask("POST", path, {"proof": {"type": "choice", "choice": choice}}, eve)["result"]
+                assert result["points"] == (choice == known.ask("GET", path, token=eve)["answer"]["right"])
+
+
+@pytest.mark.slow
+def test_a_teachers_chapter_can_have_questions_that_have_left_their_check(tmp_path: Path) -> None:
+    items = [{"kind": "question", "name": name} for name in OUTLINE.retired_questions]
+    with upgrade(MOODLE_TERM, "database", tmp_path) as server:
+        group = class_of(server, GROUP)
+        chapter = group.ask("POST", "chapters", {"quorumscope_chapter": 1, "title": "Old", "items": items})["id"]
+        group.go_live()
+        for place in range(len(items)):
+            group.do("go_to_item", chapter=chapter, place=place)
 
 
 @pytest.fixture

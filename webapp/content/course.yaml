@@ -96,7 +96,6 @@ chapters:
       - {slug: leader-or-leaderless}
     questions:
       across_partition: sloppy-quorums
-      gossip_rounds: gossip-at-scale
       across_datacenters: data-centers
       choose_levels: data-centers
     reading:
@@ -111,6 +110,10 @@ chapters:
     questions: {}
     reading:
       "Cassandra: A Decentralized Structured Storage System": Lakshman and Malik, 2010
+
+# Kinds that have left their check. Assignments and teachers' chapters that have them still work.
+retired_questions:
+  gossip_rounds: gossip-at-scale
 
 # Addresses of earlier versions, and where they lead now.
 moved:

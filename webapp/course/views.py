@@ -53,7 +53,7 @@ def chapter_summary(chapter: CourseChapter) -> dict[str, Any]:
         "url": url_for("course.chapter", name=name),
         "minutes": sum(lesson["minutes"] for lesson in lessons),
         "lessons": lessons,
-        "questions": {"id": f"questions-{name}", "count": len(chapter.questions)} | _check_link(chapter),
+        "questions": {"id": f"questions-{name}"} | _check_link(chapter),
         "reading": chapter.reading,
     }
 
@@ -85,7 +85,7 @@ def reviews() -> dict[str, Any]:
         path = f"lessons/{slug}?review#{lesson.experiment.steps[0].id}"
         lessons[slug] = {"number": number, "title": lesson_summary(lesson)["title"], "path": path}
     usual = {kind: slug for chapter in OUTLINE.chapters for kind, slug in chapter.questions.items()}
-    return {"lessons": lessons, "usual": usual}
+    return {"lessons": lessons, "usual": usual | OUTLINE.retired_questions}
 
 
 def linked(lesson: Lesson) -> dict[str, Any]:

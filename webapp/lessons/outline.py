@@ -40,9 +40,13 @@ class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):
-    """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash."""
+    """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash.
+
+    ``retired_questions`` is like a chapter's ``questions``, for kinds that are in no check anymore.
+    """
 
     chapters: tuple[CourseChapter, ...]
+    retired_questions: dict[str, str]
     moved: dict[str, str]
 
 

@@ -1,13 +1,14 @@
 /**
  * The rule for a chapter's check mark: one right answer to each kind of question, or three in a row after a miss. Pure.
  *
- * The progress has the learner's `seed`, and counts their `tries`. For the question with the number 2, it has "right" or
- * "wrong" under `2`, the place of the choice under `choice-2`, and maybe a slug under `lesson-2`. `retries-2` counts how
- * often the question was replaced, and `needs-2` how many right answers its kind still needs.
+ * The progress has the learner's `seed`, and counts their `tries`. For the kind whose `storedName` is 2, it has "right"
+ * or "wrong" under `2`, the place of the choice under `choice-2`, and maybe a slug under `lesson-2`. `retries-2` counts
+ * how often the question was replaced, and `needs-2` how many right answers its kind still needs.
  *
  * @import { Progress } from "../learner/progress.js"
  * @import { QuestionCard } from "../wire.js"
  */
+import { storedName } from "../learner/numbered_questions.js";
 
 /** Two would be too easy to guess. tests/webapp/course/test_guessing.py measures that. */
 const STREAK = 3;
@@ -20,14 +21,15 @@ export const gistOf = ({ quorums, rules, situation, choices }) => JSON.stringify
 
 export class ChapterCheck {
   /**
-   * @param {Progress} progress @param {string} id
-   * @param {(string | undefined)[]} handedIn for each kind of question, its result in an assignment
+   * @param {Progress} progress @param {string} id @param {string[]} kinds
+   * @param {(string | undefined)[]} [handedIn] for each kind of question, its result in an assignment
    */
-  constructor(progress, id, handedIn) {
+  constructor(progress, id, kinds, handedIn = []) {
     this.progress = progress;
     this.id = id;
     this.handedIn = handedIn;
-    this.places = [...handedIn.keys()];
+    this.names = kinds.map((kind) => storedName(id, kind));
+    this.places = [...kinds.keys()];
   }
 
   get answers() {
@@ -62,12 +64,12 @@ export class ChapterCheck {
 
   /** @param {"choice" | "lesson" | "retries" | "needs"} name @param {number} place */
   stored(name, place) {
-    return this.answers[`${name}-${place + 1}`];
+    return this.answers[`${name}-${this.names[place]}`];
   }
 
   /** @param {number} place @returns {string | undefined} */
   outcome(place) {
-    return this.answers[place + 1];
+    return this.answers[this.names[place]];
   }
 
   /** @param {number} place */
@@ -93,29 +95,35 @@ export class ChapterCheck {
 
   /** @param {number} place @param {{ isRight: boolean, choice: number, lesson?: string | null }} answer */
   record(place, { isRight, choice, lesson }) {
-    const number = place + 1;
+    const name = this.names[place];
     const tries = numberIn(this.answers.tries);
     const result = {
-      [number]: isRight ? "right" : "wrong",
-      [`choice-${number}`]: String(choice),
-      [`needs-${number}`]: String(isRight ? Math.max(0, this.needs(place) - 1) : STREAK),
-      ...(lesson && { [`lesson-${number}`]: lesson }),
+      [name]: isRight ? "right" : "wrong",
+      [`choice-${name}`]: String(choice),
+      [`needs-${name}`]: String(isRight ? Math.max(0, this.needs(place) - 1) : STREAK),
+      ...(lesson && { [`lesson-${name}`]: lesson }),
       ...(tries !== undefined && { tries: String(tries + 1) }),
     };
     this.progress.change(this.id, (known) => ({
-      reached: Math.max(known.reached, number),
+      reached: Math.max(known.reached, place + 1),
       answers: { ...known.answers, ...result },
     }));
-    if (this.missing.length === 0) this.progress.change(this.id, () => ({ finished: true }));
+    this.markIfPassed();
+  }
+
+  /** It can also pass without an answer, if the only kind that was missing has left the check. */
+  markIfPassed() {
+    const isNewlyPassed = this.missing.length === 0 && !this.progress.lesson(this.id).finished;
+    if (isNewlyPassed) this.progress.change(this.id, () => ({ finished: true }));
   }
 
   /** Replace a question with a new one of its kind. @param {number} place */
   replace(place) {
-    const number = place + 1;
-    const outdated = [`${number}`, `choice-${number}`, `lesson-${number}`];
+    const name = this.names[place];
+    const outdated = [name, `choice-${name}`, `lesson-${name}`];
     this.progress.change(this.id, (known) => {
-      const kept = Object.entries(known.answers).filter(([name]) => !outdated.includes(name));
-      return { answers: { ...Object.fromEntries(kept), [`retries-${number}`]: String(this.retries(place) + 1) } };
+      const kept = Object.entries(known.answers).filter(([key]) => !outdated.includes(key));
+      return { answers: { ...Object.fromEntries(kept), [`retries-${name}`]: String(this.retries(place) + 1) } };
     });
   }
 }

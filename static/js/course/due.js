@@ -62,7 +62,7 @@ function markDue(classes) {
   const handedIn = new Map();
   for (const milestone of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-progress]"))) {
     const id = milestone.dataset.progress ?? "";
-    const { isDone, due_ms, isUpcoming } = dueOf(id, Number(milestone.dataset.questions ?? 0), items);
+    const { isDone, due_ms, isUpcoming } = dueOf(id, items);
     if (isDone !== undefined) handedIn.set(id, isDone);
     milestone.querySelector(".due-date")?.remove();
     if (due_ms === undefined) continue;

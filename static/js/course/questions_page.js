@@ -24,7 +24,11 @@ const progress = Progress.load();
 
 // The server tells anyone the answers to these numbers. Only those of the assignment can give a point.
 const assigned = assignedItems(await joinedClasses());
-const due = assigned.find(({ key, result }) => !result && kinds.some((kind) => key === `question-${kind}`));
+const due = assigned.find(({ kind, key, chapter, result }) => {
+  // The chapter's assignment may have kinds that have left its check.
+  const isOfChapter = kind === "question" && id === `questions-${chapter}`;
+  return !result && (isOfChapter || kinds.some((name) => key === `question-${name}`));
+});
 if (due) location.replace(urlOf(`class/${due.joined.id}/questions/${due.chapter}#${due.key}`));
 
 /** Return the best result that a kind of question has in the learner's classes. @param {string} kind */
@@ -33,7 +37,8 @@ function resultInClass(kind) {
   return words.find((word) => word === "solved") ?? words[0];
 }
 
-const check = new ChapterCheck(progress, id, kinds.map(resultInClass));
+const check = new ChapterCheck(progress, id, kinds, kinds.map(resultInClass));
+check.markIfPassed();
 /** The seed of the question on screen. */
 let shownSeed = 0;
 

@@ -7,6 +7,7 @@
  * @typedef {{ id: string, isOwn: boolean, isQuestions: boolean }} Milestone a lesson, or a chapter's questions.
  *   isOwn: the site has added it, so it isn't part of the course
  */
+import { kindsOfVersion2 } from "./numbered_questions.js";
 
 /**
  * Return the state of each milestone. The next is the unfinished one that the learner worked on last, or else the first
@@ -37,10 +38,10 @@ export function statesOf(milestones, progress, handedIn) {
 
 /**
  * Return whether a milestone is handed in, or else its deadline. Without `isDone`, the browser's own progress decides.
- * @param {string} id @param {number} questionCount how many it has @param {ReturnType<typeof assignedItems>} items
+ * @param {string} id @param {ReturnType<typeof assignedItems>} items
  * @returns {{ isDone?: boolean, due_ms?: number, isUpcoming?: boolean }}
  */
-export function dueOf(id, questionCount, items) {
+export function dueOf(id, items) {
   const assigned = items.filter(({ kind, key, chapter, is_graded }) =>
     ["question", "tickets"].includes(kind) ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
   );
@@ -49,9 +50,10 @@ export function dueOf(id, questionCount, items) {
   const next = upcoming ?? unfinished.at(-1);
   if (next) return { isDone: false, due_ms: next.due_ms, isUpcoming: next === upcoming };
 
-  // After a wrong answer, the course has new questions. An assignment of version 2.0 has fewer questions, and keeps the
-  // check mark that it had for any answers.
-  const needsRetry = assigned.length >= questionCount && assigned.some(({ result }) => result?.word === "wrong");
+  // After a wrong answer, the course has new questions. An assignment of version 2.0 keeps the check mark that it had
+  // for any answers.
+  const isOfVersion2 = assigned.every(({ key }) => kindsOfVersion2(id).some((kind) => key === `question-${kind}`));
+  const needsRetry = !isOfVersion2 && assigned.some(({ result }) => result?.word === "wrong");
   return assigned.length && !needsRetry ? { isDone: true } : {};
 }
 

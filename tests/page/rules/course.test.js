@@ -273,27 +273,28 @@ test("for assigned work, the class says what's done", () => {
 
 const item = (fields) => ({ due_ms: 100, joined: { sheet: { now_ms: 100 } }, ...fields });
 const lesson = (fields) => item({ kind: "lesson", key: "lesson-a", is_graded: true, ...fields });
-const question = (word) => item({ kind: "question", chapter: "one", result: word && { word } });
+const KINDS_OF_3_1 = ["across_partition", "gossip_rounds", "across_datacenters", "choose_levels"];
+const question = (word, place = 0) =>
+  item({ kind: "question", key: `question-${KINDS_OF_3_1[place]}`, chapter: "scale", result: word && { word } });
 
 test("a lesson is due at its next deadline, or else at the last one that was missed", () => {
   const dueAmong = (...deadlines) =>
     dueOf(
       "a",
-      0,
       deadlines.map((due_ms) => lesson({ due_ms })),
     );
   assert.deepEqual(dueAmong(200, 99, 100), { isDone: false, due_ms: 100, isUpcoming: true });
   assert.deepEqual(dueAmong(99, 1, 2), { isDone: false, due_ms: 99, isUpcoming: false });
-  assert.deepEqual(dueOf("a", 0, [lesson({ result: { word: "solved" } })]), { isDone: true });
-  assert.deepEqual(dueOf("a", 0, [lesson({ is_graded: false }), lesson({ key: "lesson-b" }), question()]), {});
+  assert.deepEqual(dueOf("a", [lesson({ result: { word: "solved" } })]), { isDone: true });
+  assert.deepEqual(dueOf("a", [lesson({ is_graded: false }), lesson({ key: "lesson-b" }), question()]), {});
 });
 
-test("after a wrong answer, the course's own progress decides, unless fewer questions were assigned", () => {
-  const isDone = (count, ...words) => dueOf("questions-one", count, words.map(question)).isDone;
-  assert.equal(isDone(2, "solved", "solved"), true);
-  assert.equal(isDone(2, "wrong", undefined), false);
-  assert.equal(isDone(2, "solved", "wrong"), undefined);
-  assert.equal(isDone(3, "solved", "wrong"), true);
+test("after a wrong answer, the course's own progress decides, unless the assignment is from version 2.0", () => {
+  const isDone = (...words) => dueOf("questions-scale", words.map(question)).isDone;
+  assert.equal(isDone("solved", "solved", "solved", "solved"), true);
+  assert.equal(isDone("solved", "solved", "wrong", undefined), false);
+  assert.equal(isDone("solved", "solved", "wrong", "solved"), undefined);
+  assert.equal(isDone("solved", "solved", "wrong"), true);
 });
 
 test("open chapters come by deadline, and count the points and exercises that are left", () => {

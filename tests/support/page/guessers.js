@@ -23,7 +23,7 @@ function randomBelow(limit) {
 /** Return how many answers it takes to pass; Infinity: too many. */
 function answersToPass(choose) {
   const progress = new Progress(null);
-  const check = new ChapterCheck(progress, "questions", Array(kinds.length));
+  const check = new ChapterCheck(progress, "questions", Object.keys(kinds));
   check.begin(0);
   // Questions are slow to draw, so each kind starts anywhere in its sample.
   const starts = kinds.map(({ length }) => randomBelow(length));

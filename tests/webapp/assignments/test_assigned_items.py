@@ -7,7 +7,15 @@ from msgspec import structs
 
 from tests.support.gradebook import ADA, COURSE_QUESTION, EXERCISE, LESSON, OWN_QUESTION, Gradebook, refusal
 from webapp.classroom.model import events
-from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, ExerciseItem, Item, LessonItem, SandboxItem
+from webapp.classroom.model.chapters import (
+    ChallengeItem,
+    ClassChapter,
+    ExerciseItem,
+    Item,
+    LessonItem,
+    QuestionItem,
+    SandboxItem,
+)
 from webapp.classroom.own_chapters import editing
 from webapp.classroom.own_chapters.own_lessons import slug_in
 from webapp.lessons.lesson import LessonFiles
@@ -182,6 +190,17 @@ def test_a_chapter_of_the_course_keeps_its_lessons_and_their_order_when_the_cour
     assert keys(book, "course") == [LESSON.key, COURSE_QUESTION.key]
     book.assign(200, "course", extras=(EXERCISE.key,))
     assert keys(book, "course") == [COURSE_QUESTION.key, EXERCISE.key, LESSON.key]
+
+
+def test_a_live_class_keeps_its_item_when_a_check_changes() -> None:
+    book = Gradebook()
+    items = book.state.coursework.chapter("scale").items
+    book.record(events.ItemStarted("scale", 0, items[-1].key))
+    assert (book.state.live.item, book.state.live.place) == (items[-1], len(items) - 1)
+
+    book.record(events.ItemStarted("scale", len(items), "question-gossip_rounds"))
+    assert book.state.live.item == QuestionItem(name="gossip_rounds")
+    assert book.state.lectures.progress["scale"].place == len(items) - 1
 
 
 def test_a_class_keeps_a_chapter_that_the_course_has_dropped() -> None:

@@ -31,7 +31,9 @@ def test_everything_has_exactly_one_place() -> None:
     )
     assert sorted(name for entry in ENTRIES for name in entry.incidents) == sorted(INCIDENTS)
     assert sorted(name for entry in ENTRIES for name in entry.exercises) == sorted(exercises())
-    assert sorted(kind for chapter in OUTLINE.chapters for kind in chapter.questions) == sorted(KINDS)
+    in_checks = [kind for chapter in OUTLINE.chapters for kind in chapter.questions]
+    assert sorted([*in_checks, *OUTLINE.retired_questions]) == sorted(KINDS)
+    assert {*OUTLINE.retired_questions.values()} <= NUMBERS.keys()
     for chapter in OUTLINE.chapters:
         assert len(chapter.questions.keys() & DECISIONS.keys()) == (0 if chapter.is_on_call else 1)
         assert {*chapter.questions.values()} <= {lesson.slug for lesson in chapter.lessons}

@@ -231,6 +231,11 @@ class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
         candidates = (*self.items[place:], *self.items)
         return next((item for item in candidates if item.key == key), None)
 
+    def place_now(self, key: str, place: int) -> int:
+        """Return where an item is that was at a place, like ``find``. If it's gone, return the closest place."""
+        places = [other for other, item in enumerate(self.items) if item.key == key] or range(len(self.items))
+        return min(places, key=lambda other: abs(other - place), default=0)
+
 
 def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
     """Return a chapter of the course's outline, with its items in the order in which they're taught."""
@@ -247,6 +252,9 @@ def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
 
 
 BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}
+
+RETIRED = {item.key: item for item in (QuestionItem(name=name) for name in outline.OUTLINE.retired_questions)}
+"""The questions that have left the course's chapters, by their keys."""
 
 
 def course_item(key: str) -> Item:

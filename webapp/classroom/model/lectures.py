@@ -12,7 +12,15 @@ from msgspec import Struct, field
 from engine.model.outcomes import Refused
 from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
-from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem, ClassChapter, Item, QuestionItem, SandboxItem
+from webapp.classroom.model.chapters import (
+    RETIRED,
+    BeTheNodeItem,
+    ChallengeItem,
+    ClassChapter,
+    Item,
+    QuestionItem,
+    SandboxItem,
+)
 from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
 
 # The events that begin or continue a lecture.
@@ -240,7 +248,9 @@ class Lectures:
             lecture.polls.append(self.polls[-1])
 
     def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
-        item = self._chapters[event.chapter].find(event.key, event.place)
+        chapter = self._chapters[event.chapter]
+        item = chapter.find(event.key, event.place) or RETIRED.get(event.key)
+        place = chapter.place_now(event.key, event.place)
         activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
         left = self.live
         sandboxes_left = dict(left.sandboxes_left)
@@ -252,14 +262,14 @@ class Lectures:
             is_on=True,
             chapter=event.chapter,
             started=seq,
-            place=event.place,
+            place=place,
             item=item,
             is_detour=event.is_detour,
             activity=activity,
             sandboxes_left=sandboxes_left,
         )
         if not event.is_detour:
-            self.progress[event.chapter] = Bookmark(event.place, None, wall_ms)
+            self.progress[event.chapter] = Bookmark(place, None, wall_ms)
 
     def _change_mode(self, event: ModeChanged) -> None:
         live = self.live
