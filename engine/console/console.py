@@ -9,7 +9,8 @@ from engine.cluster.node import Node
 from engine.cluster.preconditions import check
 from engine.cluster.protocol import first_settings
 from engine.console import replies
-from engine.console.shapes import READ, THREE_COPIES, NotRun, is_shell, recognize
+from engine.console.offers import CONNECT, FULL_REPAIR, READ, THREE_COPIES
+from engine.console.shapes import NotRun, is_shell, recognize
 from engine.kernel.journal import Journal
 from engine.kernel.packing import unpacked
 from engine.kernel.schedule import SCRIPT, Schedule
@@ -63,7 +64,9 @@ class Console:
         self._waiting: list[str] = []
         self._keys = [FIRST_KEY]
         self._columns: list[str] = []
-        self._operation: str | None = None
+        self._operations: list[str] = []
+        self._has_repaired_incrementally = False
+        self._needs_full_repair = False
         self._typing_us = 0
         self._paused_us: dict[str, Us] = {}
         self._connect("n1")
@@ -121,7 +124,7 @@ class Console:
         echo = "".join(character if character.isprintable() else "�" for character in text)
         self.line = LineState(prompt="$" if is_shell(text) else self._prompt, text=echo, began_us=now_us)
         self._show_line()
-        self._operation = None
+        self._operations = []
 
         try:
             self._run(text)
@@ -139,8 +142,8 @@ class Console:
     def _conclude(self) -> None:
         if self._is_other_cluster:
             self._report(reply="", outcome=None, note="no_reply")
-        elif self._operation:
-            self._conclude_operation(self._operation)
+        elif self._operations:
+            self._conclude_operations()
         elif self.line.shape == "repair":
             self._conclude_repair()
 
@@ -185,8 +188,12 @@ class Console:
             self._cluster.settle()
 
     def _has_just_answered(self) -> bool:
-        operation = self._journal.world.get("operation", f"op{self._cluster.operations}")
-        return isinstance(operation, OperationState) and operation.responded_us == self._schedule.now_us
+        names = [*self._operations, f"op{self._cluster.operations}"]
+        return any(operation.responded_us == self._schedule.now_us for operation in self._states_of(names))
+
+    def _states_of(self, operations: list[str]) -> list[OperationState]:
+        states = (self._journal.world.get("operation", name) for name in operations)
+        return [state for state in states if isinstance(state, OperationState)]
 
     def _has_work(self) -> bool:
         cluster = self._cluster
@@ -201,7 +208,7 @@ class Console:
     def _check_none_frozen(self) -> None:
         for node in self._nodes:
             if node.frozen:
-                raise NotRun("frozen", f"docker unpause {node.id}", node=node.id)
+                raise NotRun("frozen", node=node.id)
 
     def _unnoticed_pauses(self, observer: Node[Any]) -> list[str]:
         return [node.id for node in self._nodes if node.frozen and node.id not in observer.believed_down]
@@ -210,15 +217,14 @@ class Console:
         """Make sure that a real node would agree with this one on who's down."""
         for name in self._unnoticed_pauses(observer):
             if self._clock_us - self._paused_us.get(name, self._clock_us) > _DOUBT_AFTER_US:
-                raise NotRun("detector", "sleep 30", node=name)
+                raise NotRun("detector", node=name)
 
     def _reach(self, name: str) -> Node[Any]:
         """Return the node that gets the line."""
         node = self._cluster.nodes[name]
         if not node.listens:
-            revive = f"docker {'unpause' if node.frozen else 'start'} {name}"
-            offers = (f"docker exec -it {other.id} cqlsh" for other in self._nodes if other.listens)
-            raise NotRun("host_down", next(offers, revive) if name == self._host else revive, node=name)
+            offers = (CONNECT % {"node": other.id} for other in self._nodes if other.listens)
+            raise NotRun("host_down", next(offers, None) if name == self._host else None, node=name)
         self._report(node=name)
         return node
 
@@ -275,11 +281,12 @@ class Console:
     def _send_statement(self, shape: LineShape, parts: dict[str, str]) -> None:
         host = self._reach(self._host)
         if not self._is_connected:
-            raise NotRun("disconnected", f"docker exec -it {host.id} cqlsh", node=host.id)
-        table = parts.pop("table", None)
-        if table == "orders" and not self._has_keyspace:
-            reply = replies.NO_KEYSPACE_TO_DESCRIBE if shape == "describe" else replies.NO_KEYSPACE
-            self._report(outcome="error", reply=reply)
+            raise NotRun("disconnected", CONNECT % {"node": host.id}, node=host.id)
+        if shape == "describe":
+            self._describe(**parts)
+            return
+        if parts.pop("table", None) == "orders" and not self._has_keyspace:
+            self._report(outcome="error", reply=replies.NO_KEYSPACE)
             return
         match shape:
             case "select":
@@ -288,26 +295,42 @@ class Console:
                 self._write(host, **parts)
             case "alter":
                 self._alter(host, **parts)
-            case "describe":
-                self._report(reply=replies.TABLE if table else replies.KEYSPACE % self._cluster.settings.n)
             case _:
                 self._has_keyspace = True
 
+    def _describe(self, what: str | None = None, table: str | None = None) -> None:
+        needs_keyspace = table == "orders" or what == "keyspace"
+        if needs_keyspace and not self._has_keyspace:
+            self._report(outcome="error", reply=replies.NO_KEYSPACE_TO_DESCRIBE if what else replies.NO_SUCH_KEYSPACE)
+        elif table:
+            self._report(reply=replies.TABLE)
+        elif what == "keyspaces":
+            self._report(reply=replies.KEYSPACES)
+        elif what == "tables":
+            self._report(reply=replies.TABLES if self._has_keyspace else replies.ALL_TABLES)
+        else:
+            copies = str(self._cluster.settings.n)
+            self._report(reply=replies.KEYSPACE % copies, value=copies)
+
     def _select(self, columns: str, key: str | None = None) -> None:
         names = ["name", "cake"] if columns == "*" else columns.replace(" ", "").split(",")
+        one_row = READ % {"name": (key or self._keys[-1]).replace("'", "''")}
         if len(set(names)) < len(names):
-            raise NotRun("one_table", READ)
-        if key is None and not self._is_scan_like_read():
-            raise NotRun("scan", READ)
+            raise NotRun("one_table", one_row)
+        if key is None and not self._is_scan_like_reads():
+            raise NotRun("scan", one_row)
         if self._level == "ANY":
             self._report(outcome="error", reply=replies.READ_AT_ANY)
             return
-        self._operate(commands.Read(CLIENT, key or FIRST_KEY, via=self._host, level=self._level))
+        # The stage follows the last read, and the lessons are about the first key.
+        keys = [key] if key else reversed(self._keys)
+        self._operate(*(commands.Read(CLIENT, name, via=self._host, level=self._level) for name in keys))
         self._columns = names
+        self._report(key=key)
 
-    def _is_scan_like_read(self) -> bool:
-        has_one_row = {*self._keys, *self._cluster.stored_keys()} == {FIRST_KEY}
-        return has_one_row and self._cluster.settings.n == len(NODES) and not any(node.frozen for node in self._nodes)
+    def _is_scan_like_reads(self) -> bool:
+        """Return True if a scan does what a read of each row does. Otherwise, that depends on a cluster's tokens."""
+        return self._cluster.settings.n == len(NODES) and not any(node.frozen for node in self._nodes)
 
     def _write(self, host: Node[Any], key: str, value: str | None = None, timestamp: str | None = None) -> None:
         is_new = key not in self._keys
@@ -321,22 +344,25 @@ class Console:
             self._operate(commands.Delete(CLIENT, key, via=host.id, level=self._level, timestamp_us=timestamp_us))
         else:
             self._operate(commands.Write(CLIENT, key, value, via=host.id, level=self._level, timestamp_us=timestamp_us))
-        self._report(value=value)
+        self._report(key=key, value=value)
         if is_new:
             self._keys.append(key)
 
-    def _operate(self, command: commands.OperationCommand) -> None:
+    def _operate(self, *batch: commands.OperationCommand) -> None:
         try:
-            validated(to_builtins(command), type(command))
+            for command in batch:
+                validated(to_builtins(command), type(command))
         except Refused:
             raise NotRun("limits") from None
         self._check_detector(self._cluster.nodes[self._host])
-        self._do(command)
-        self._operation = f"op{self._cluster.operations}"
-        self._report(key=command.key)
+        first = self._cluster.operations + 1
+        self._do(*batch)
+        self._operations = [f"op{first + place}" for place in range(len(batch))]
         self._wait(_POLL_US)
 
-    def _conclude_operation(self, name: str) -> None:
+    def _conclude_operations(self) -> None:
+        # All rows of a scan have the same replicas, and so the same outcome.
+        name = self._operations[-1]
         operation = self._journal.world.get("operation", name)
         coordination = self._journal.world.get("coordination", f"{name}@{self._host}")
         host = self._cluster.nodes.get(self._host)
@@ -355,10 +381,22 @@ class Console:
         elif operation.outcome != "ok":
             self._report(outcome=None, note="no_reply")
         elif is_read:
-            self._report(value=operation.value, reply=replies.rows(self._columns, operation))
-            cakes = {_cake(node, operation.key) for node in self._nodes if node.listens and node.id in alive}
+            reads = self._states_of(self._operations)
+            self._report(value=operation.value, reply=replies.rows(self._columns, reads))
+            replicas = [node for node in self._nodes if node.listens and node.id in alive]
+            cakes = {tuple(_cake(node, read.key) for read in reads) for node in replicas}
             if coordination.needed == 1 and len(cakes) > 1:
                 self._report(note="luck")
+            if self.line.key is None and coordination.needed > 1:
+                self._report(compared={node: True for node in NODES if self._has_answered_all(node)})
+
+    def _has_answered_all(self, node: str) -> bool:
+        """Return True if each of the line's reads has waited for this node's reply."""
+        states = (self._journal.world.get("coordination", f"{name}@{self._host}") for name in self._operations)
+        return all(
+            isinstance(state, CoordinationState) and any(answer.node == node for answer in state.answers)
+            for state in states
+        )
 
     def _alter(self, host: Node[Any], option: str, strategy: str, datacenter: str, copies: str) -> None:
         is_our_strategy = (option, strategy, datacenter) == ("class", "NetworkTopologyStrategy", "datacenter1")
@@ -371,6 +409,7 @@ class Console:
             self._report(outcome="error", reply=replies.ALTER_WHILE_DOWN % replies.endpoint(host.believed_down))
         elif int(copies) != before:
             self._do(commands.Configure(n=int(copies)))
+            self._needs_full_repair = self._has_repaired_incrementally
             self._report(reply=replies.MORE_COPIES if int(copies) > before else "")
 
     # The shell
@@ -382,11 +421,7 @@ class Console:
                 self._check_detector(node)
                 self._report(reply=replies.status(NODES, node.believed_down, settings.n))
             case "repair":
-                self._check_none_frozen()
-                if settings.n == 1:
-                    raise NotRun("one_copy")
-                self._do(commands.Repair(node.id))
-                self._wait(_POLL_US)
+                self._repair(node, is_full="full" in parts)
             case "endpoints":
                 reply = "\n".join(map(replies.address, node.replicas(parts["key"])))
                 self._report(reply=reply, key=parts["key"], note="tokens" if settings.n < len(NODES) else None)
@@ -397,12 +432,25 @@ class Console:
             case _:
                 node.role(Hints).switch(is_on=shape == "enablehandoff")
 
+    def _repair(self, node: Node[Any], *, is_full: bool) -> None:
+        """An incremental repair skips what an earlier one has covered. That only matters for new replicas."""
+        self._check_none_frozen()
+        if self._cluster.settings.n == 1:
+            raise NotRun("one_copy")
+        if self._needs_full_repair and not is_full:
+            raise NotRun("incremental", FULL_REPAIR)
+        self._do(commands.Repair(node.id))
+        self._has_repaired_incrementally |= not is_full
+        self._wait(_POLL_US)
+
     def _conclude_repair(self) -> None:
         notes = [note.fields for note in map(unpacked, self._journal.world.notes) if note.at_us >= self.line.began_us]
         repairs = [note for note in notes if isinstance(note, NoteState) and note.code.startswith("repair_")]
         match repairs:
             case [*_, NoteState("repair_done")]:
-                self._report(reply=replies.REPAIR)
+                # With fewer copies, a node's repair leaves out the rows that it doesn't store.
+                has_all_rows = self._cluster.settings.n == len(NODES)
+                self._report(reply=replies.REPAIR, compared=dict.fromkeys(NODES, True) if has_all_rows else {})
             case [*_, NoteState("repair_refused", {"nodes": str(down)})]:
                 self._report(outcome="error", reply=replies.REPAIR_FAILED % replies.endpoint(down.split(", ")))
             case _:

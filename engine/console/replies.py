@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from engine.console.partitioner import token
 from engine.model.changes import OperationState
 
 UNAVAILABLE = (
@@ -29,6 +30,13 @@ READ_AT_ANY = (
     'InvalidRequest: Error from server: code=2200 [Invalid query] message="ANY ConsistencyLevel is only '
     'supported for writes"'
 )
+NO_SUCH_KEYSPACE = "'orders' not found in keyspaces"
+KEYSPACES = (
+    "shop    system_auth         system_schema  system_views\n"
+    "system  system_distributed  system_traces  system_virtual_schema"
+)
+TABLES = "orders"
+ALL_TABLES = "Keyspace shop\n-------------\norders\n\nKeyspace system\n…"
 LEVEL = "Current consistency level is %s."
 LEVEL_SET = "Consistency level set to %s."
 TABLE = (
@@ -101,12 +109,13 @@ def status(nodes: Sequence[str], down: Sequence[str], copies: int) -> str:
     return "\n".join(lines)
 
 
-def rows(columns: Sequence[str], read: OperationState) -> str:
-    """Return the table for a read's result, which has one row or none."""
+def rows(columns: Sequence[str], reads: Sequence[OperationState]) -> str:
+    """Return the table with a row for each read that has found a cake."""
     found = []
-    if read.value and read.version:
-        cells = {"name": read.key, "cake": read.value, "writetime(cake)": str(read.version.counter)}
-        found.append([cells[column] for column in columns])
+    for read in sorted(reads, key=lambda read: token(read.key)):
+        if read.value and read.version:
+            cells = {"name": read.key, "cake": read.value, "writetime(cake)": str(read.version.counter)}
+            found.append([cells[column] for column in columns])
     widths = [max(map(len, texts)) for texts in zip(columns, *found, strict=True)]
     head = " " + " | ".join(map(str.ljust, columns, widths)).rstrip()
     rule = "+".join("-" * (width + 2) for width in widths)

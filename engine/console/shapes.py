@@ -1,11 +1,12 @@
 """Recognize the console's lines. There is no grammar: a line has one of these shapes, or it isn't run.
 
-For other lines, we name what the console lacks, or offer a similar one. We never say whether Cassandra accepts them.
+For other lines, we name what the console lacks, or offer one with the same verb. We never say whether Cassandra
+accepts them.
 """
 
 import re
-from itertools import pairwise
 
+from engine.console.offers import offer_for
 from engine.console.tokens import CQL_TOKEN
 from engine.model.changes import Fact, LineShape
 from engine.model.commands import LINE_LENGTH_MAX
@@ -20,20 +21,25 @@ _CQL_SHAPES: dict[str, LineShape] = {
     rf"select (?P<columns>\*|{_COLUMN}(?: , {_COLUMN})*) from {_TABLE}(?:{_WHERE})? ;": "select",
     rf"update {_TABLE}{_USING} set cake = (?P<value>\$0){_WHERE} ;": "write",
     rf"insert into {_TABLE} \( name , cake \) values \( (?P<key>\$0) , (?P<value>\$1) \){_USING} ;": "write",
+    rf"insert into {_TABLE} \( cake , name \) values \( (?P<value>\$0) , (?P<key>\$1) \){_USING} ;": "write",
     rf"delete from {_TABLE}{_USING}{_WHERE} ;": "write",
     r"consistency(?: (?P<level>any|one|two|three|quorum|all|local_one|local_quorum))?(?: ;)?": "consistency",
     r"use shop ;": "use",
-    rf"desc(?:ribe)? (?:(?:keyspace )?shop|table {_TABLE})(?: ;)?": "describe",
+    r"desc(?:ribe)? (?:keyspace )?shop(?: ;)?": "describe",
+    rf"desc(?:ribe)? (?:(?P<what>table) )?{_TABLE}(?: ;)?": "describe",
+    r"desc(?:ribe)? (?P<what>keyspace|keyspaces|tables)(?: ;)?": "describe",
     rf"alter keyspace shop with replication = {_REPLICATION} ;": "alter",
     # cqlsh waits for the rest of any statement. We only do so if all its words can be in ours.
     r"(?:select|update|insert|delete|use|alter)(?: (?:[*.,=(){}:]|\$?[0-9]+|shop|orders|name|cake|writetime|from|where"
     r"|using|timestamp|set|into|values|keyspace|with|replication))*": "incomplete",
 }
 _NODETOOL = r"(?:docker exec (?:-it )?(?P<node>n[123]) )?nodetool"
+_REPAIRED = r"(?: shop(?: orders)?)?"
 _NODES = r"(?P<nodes>(?: n[123])+)"
 _SHELL_SHAPES: dict[str, LineShape] = {
     rf"{_NODETOOL} status(?: shop)?": "status",
-    rf"{_NODETOOL} repair --?full shop(?: orders)?": "repair",
+    rf"{_NODETOOL} repair (?P<full>--?full){_REPAIRED}": "repair",
+    rf"{_NODETOOL} repair{_REPAIRED}(?: (?P<full>--?full))?": "repair",
     rf"{_NODETOOL} getendpoints shop orders (?P<key>[A-Za-z0-9_]{{1,32}})": "endpoints",
     rf"{_NODETOOL} enablehandoff": "enablehandoff",
     rf"{_NODETOOL} disablehandoff": "disablehandoff",
@@ -53,7 +59,7 @@ _FINAL_COMMENT = re.compile(r"(?:--|//)[\w .,!?-]*")
 
 _FEATURES = re.compile(
     r"""^(?:create|drop|truncate|begin|copy|grant|tracing|expand|paging|capture|source|alter\ table)\b
-      | ^desc(?:ribe)?\ (?:keyspaces|tables|cluster|schema)\b
+      | ^desc(?:ribe)?\ (?:cluster|schema)\b
       | \b(?:if\ not\ exists|if|ttl|allow\ filtering|limit|order\ by|count|token|in|json)\b
       | \b(?:serial|local_serial|each_quorum)\b
       | nodetool\ (?:ring|info|flush|compact|cleanup|drain|decommission|describecluster|gossipinfo|tablestats)\b
@@ -68,32 +74,13 @@ _ADVICE = {
     "^(select|insert|update|delete|use|desc)": "one_table",
     "": "unknown",
 }
-READ = "SELECT * FROM shop.orders WHERE name = 'ada';"
-THREE_COPIES = "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3};"
-EXAMPLES = (
-    READ,
-    "INSERT INTO shop.orders (name, cake) VALUES ('ada', 'plum');",
-    "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';",
-    "DELETE FROM shop.orders WHERE name = 'ada';",
-    THREE_COPIES,
-    *(f"CONSISTENCY {level};" for level in ("ONE", "QUORUM", "ALL")),
-    "USE shop;",
-    "DESCRIBE KEYSPACE shop;",
-    "DESCRIBE TABLE shop.orders;",
-    "nodetool status shop",
-    "nodetool repair --full shop",
-    "nodetool getendpoints shop orders ada",
-    "nodetool disablehandoff",
-    "docker stop n3",
-    "docker start n3",
-    "docker exec -it n3 cqlsh",
-    "sleep 6h",
-)
-_LIKENESS_MIN = 0.5
 
 
 class NotRun(Exception):
-    """A line that the console doesn't run. The text ``console.note.<note>`` says why, and ``offer`` is one to try."""
+    """A line that the console doesn't run. The text ``console.note.<note>`` says why, and ``offer`` is one to try.
+
+    An offer either changes nothing, or has the verb of the line. So it never starts a node to make a read work.
+    """
 
     def __init__(self, note: str, offer: str | None = None, **facts: Fact) -> None:
         super().__init__(note)
@@ -152,24 +139,4 @@ def _why_not(outline: str, text: str) -> NotRun:
         name = feature[0] if is_shell(feature[0]) else feature[0].upper()
         return NotRun("tracing") if name == "TRACING" else NotRun("feature", name=name)
     note = next(note for pattern, note in _ADVICE.items() if re.search(pattern, outline))
-    return NotRun(note, _nearest_example(text))
-
-
-def _letter_pairs(text: str) -> list[set[tuple[str, str]]]:
-    """Return the pairs of adjacent letters in a line's verb, and in all of it. difflib would slow down a replay."""
-    letters = f" {text.strip().lower()} "
-    return [set(pairwise(letters[:7])), set(pairwise(letters))]
-
-
-_EXAMPLE_PAIRS = {example: _letter_pairs(example) for example in EXAMPLES}
-
-
-def _nearest_example(text: str) -> str | None:
-    typed = _letter_pairs(text)
-
-    def likeness(example: str) -> float:
-        compared = zip(typed, _EXAMPLE_PAIRS[example], strict=True)
-        return sum(len(ours & theirs) / len(ours | theirs) for ours, theirs in compared)
-
-    nearest = max(EXAMPLES, key=likeness)
-    return nearest if likeness(nearest) > _LIKENESS_MIN else None
+    return NotRun(note, offer_for(text))

@@ -526,8 +526,9 @@ class LineState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="line")
     """One of the console's last 50 lines. Until it ``is_finished``, the fields after that one are empty.
 
     ``reply`` is what the real program prints. Our own ``note`` is the text ``console.note.<note>`` with ``facts``, and
-    ``offer`` is a line to try instead. ``value`` is the cake that it read or wrote, or the level or number of copies
-    that it set. ``node`` got the line, or is the last one that Docker's line names.
+    ``offer`` is a line to try instead. ``value`` is the cake that it read or wrote (in a scan: ada's), the level that
+    it set, or the number of copies that it set or showed. ``node`` got the line, or is the last one that Docker's line
+    names. ``compared`` is true for each node whose rows a scan or a repair has all compared with another node's.
 
     After the line, cqlsh has this ``level``, ``up`` nodes are running, and ``disks`` has each node's cake for ada.
     """
@@ -547,6 +548,7 @@ class LineState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="line")
     value: str | None = None
     node: str | None = None
     slept_s: int = 0
+    compared: dict[str, bool] = {}
     level: WriteLevel | None = None
     up: int | None = None
     disks: dict[str, str | None] = {}

@@ -1934,8 +1934,9 @@ export interface Lie {
  * One of the console's last 50 lines. Until it `is_finished`, the fields after that one are empty.
  *
  * `reply` is what the real program prints. Our own `note` is the text `console.note.<note>` with `facts`, and
- * `offer` is a line to try instead. `value` is the cake that it read or wrote, or the level or number of copies
- * that it set. `node` got the line, or is the last one that Docker's line names.
+ * `offer` is a line to try instead. `value` is the cake that it read or wrote (in a scan: ada's), the level that
+ * it set, or the number of copies that it set or showed. `node` got the line, or is the last one that Docker's line
+ * names. `compared` is true for each node whose rows a scan or a repair has all compared with another node's.
  *
  * After the line, cqlsh has this `level`, `up` nodes are running, and `disks` has each node's cake for ada.
  */
@@ -1955,6 +1956,7 @@ export interface LineState {
   readonly value: string | null;
   readonly node: string | null;
   readonly slept_s: number;
+  readonly compared: Record<string, boolean>;
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
   readonly up: number | null;
   readonly disks: Record<string, string | null>;

@@ -8,7 +8,7 @@ from msgspec import Struct, structs
 from msgspec import inspect as shapes
 
 from engine import SCENARIOS
-from engine.console.shapes import EXAMPLES
+from engine.console.offers import EXAMPLES
 from engine.model.datacenters import DATACENTERS_MAX, lay_out
 from engine.model.settings import CLIENTS_MAX, NODES_MAX
 from tests.fuzz.requests import CLASS_COMMANDS, OTHER_EVENTS, ROOM_COMMANDS, RequestMaker

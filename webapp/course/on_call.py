@@ -82,7 +82,10 @@ def draw_ticket(seed: int, number: int) -> tuple[Ticket, str]:
 def look(ticket: Ticket, texts: Lines) -> TicketView:
     """Return the replies to a learner's lines, without the fields that show more than a real console does."""
     shift = _Shift(*ticket.setup)
-    lines = [structs.replace(shift.enter(text), began_us=0, level=None, up=None, disks={}) for text in texts]
+    lines = [
+        structs.replace(line, began_us=0, level=None, up=None, disks={}, compared={})
+        for line in map(shift.enter, texts)
+    ]
     return TicketView(lines, shift.prompt, ticket.symptom)
 
 
@@ -91,7 +94,7 @@ def judge(ticket: Ticket, texts: Lines, guest: str = GUEST) -> TicketView:
     shift = _Shift(*ticket.setup)
     before = shift.settings
     lines = [shift.enter(text) for text in texts]
-    changes = _changes(lines, before, shift.settings, {"ada", "ben", guest})
+    changes = _changes(lines, before, shift.settings, {"ada", "ben", guest}, shift.repairing_scans)
 
     verdict: TicketVerdict = "closed" if len(changes) <= 1 else "too_much"
     shown_from = len(lines)
@@ -107,7 +110,11 @@ def judge(ticket: Ticket, texts: Lines, guest: str = GUEST) -> TicketView:
 
 
 def _changes(
-    lines: list[LineState], before: dict[str, object], after: dict[str, object], customers: set[str]
+    lines: list[LineState],
+    before: dict[str, object],
+    after: dict[str, object],
+    customers: set[str],
+    repairing_scans: list[LineState],
 ) -> set[str]:
     """Return what a learner has changed, or tried to. A level or a node that they've put back was only for looking."""
     changes = {name for name in before if before[name] != after[name]}
@@ -116,12 +123,13 @@ def _changes(
     touched_nodes: set[str] = set()
     for line in lines:
         has_effect = line.outcome in ("ok", "timeout")
+        is_repair = line.shape == "repair" or line in repairing_scans
         nodes = set(_NODE.findall(line.text))
         if line.shape == "alter" and has_effect:
             changes.add("copies")
         elif line.shape == "write" and has_effect and line.key in customers:
             changes.add("rows")
-        elif line.shape == "repair" and has_effect and not includes_repair:
+        elif is_repair and has_effect and not includes_repair:
             changes.add("repair")
         elif line.shape in ("start", "stop"):
             touched_nodes |= nodes
@@ -132,23 +140,36 @@ def _changes(
 
 
 class _Shift:
-    """A cluster with a console. The app's ``level`` is the last that a line has set, even in an earlier cqlsh."""
+    """A cluster with a console.
+
+    Attributes:
+        level: The app's, which is the last that a line has set, even in an earlier cqlsh.
+        repairing_scans: The scans that have changed a copy. Any other has only looked.
+    """
 
     def __init__(self, *setup: str) -> None:
         self._simulation = Simulation(SCENARIOS["console"], 1)
         self._monitored = MonitoredCluster(self._simulation)
         self.level = "ONE"
+        self.repairing_scans: list[LineState] = []
         # A line waits for Ada's first order.
         for text in ("CONSISTENCY;", *setup):
             self.enter(text)
 
     def enter(self, text: str) -> LineState:
+        records = self._records
         line = self._simulation.enter(text)
+        if line.shape == "select" and line.key is None and self._records != records:
+            self.repairing_scans.append(line)
         if line.shape == "consistency" and line.value:
             self.level = line.value
         elif line.shape in ("connect", "consistency") and line.level != self.level:
             return structs.replace(line, note="app_level", facts={"level": self.level})
         return line
+
+    @property
+    def _records(self) -> dict[str, object]:
+        return {entity.id: entity.fields for entity in self._simulation.snapshot() if entity.kind == "record"}
 
     @property
     def prompt(self) -> str:

@@ -2,6 +2,7 @@
 
 import random
 import re
+import string
 from contextlib import suppress
 from typing import Any
 
@@ -15,7 +16,8 @@ from engine import SCENARIOS, Refused, Simulation
 from engine.checks.monitored import MonitoredCluster
 from engine.cluster.client import PENDING_MAX
 from engine.console import EPOCH_US
-from engine.console.shapes import EXAMPLES, READ, THREE_COPIES
+from engine.console.offers import EXAMPLES, THREE_COPIES
+from engine.console.partitioner import token
 from engine.model.changes import Change, ConsoleState, LineState, NoteState
 from engine.model.commands import EnterLine
 from engine.model.goals import Goal, problems
@@ -25,6 +27,7 @@ from webapp.i18n.catalog import sentence
 
 CONSOLE = SCENARIOS["console"]
 ONE_COPY = THREE_COPIES.replace("3", "1")
+READ = "SELECT * FROM shop.orders WHERE name = 'ada';"
 SCAN = "SELECT * FROM shop.orders;"
 REPAIR = "nodetool repair --full shop"
 
@@ -64,7 +67,8 @@ NOT_RUN = [
     ("help", "help"),
     ("tracing", "tracing on"),
     ("feature", "nodetool ring"),
-    ("other_repair", "nodetool repair"),
+    ("other_repair", "nodetool repair -pr"),
+    ("incremental", "nodetool repair", THREE_COPIES.replace("3", "2"), THREE_COPIES, "nodetool repair shop"),
     ("one_statement", "USE shop; USE shop;"),
     ("one_table", READ.replace("*", "cake, cake")),
     ("one_table", READ.replace("*", "ca\N{KELVIN SIGN}e")),
@@ -84,7 +88,7 @@ NOT_RUN = [
     ("replication", THREE_COPIES.replace("3", "4")),
     ("replication", THREE_COPIES.replace("class", "CLASS")),
     ("too_many_rows", *(write(name=f"guest{number}") for number in range(10))),
-    ("scan", write(name="ben"), SCAN),
+    ("scan", write(name="o''neil"), ONE_COPY, SCAN),
     ("scan", ONE_COPY, SCAN),
     ("scan", "docker pause n2", SCAN),
     ("one_copy", ONE_COPY, REPAIR),
@@ -113,13 +117,83 @@ def test_a_line_in_doubt_is_not_run(case: tuple[str, ...]) -> None:
         assert sim.enter(line.offer).outcome == "ok"
 
 
-def test_it_offers_the_nearest_line_or_names_what_it_lacks() -> None:
+@pytest.mark.parametrize(
+    ("text", "offer"),
+    [
+        ("CONSISTENCY QUOROM;", "CONSISTENCY QUORUM;"),
+        ("SET CONSISTENCY ONE;", "CONSISTENCY ONE;"),
+        ("CONSISTENCY LEVEL;", "CONSISTENCY;"),
+        ("SELCT * FROM orders;", READ),
+        ('SELECT cake FROM orders WHERE name = "ben";', READ.replace("ada", "ben")),
+        ("udpate orders set cake = fig where name = ‘Ben’;", write("fig", "Ben")),
+        (
+            'INSERT INTO orders (cake, name) VALUES ("fig", "ben");',
+            "INSERT INTO shop.orders (name, cake) VALUES ('ben', 'fig');",
+        ),
+        ("SHOW TABLES;", "DESCRIBE TABLES;"),
+        ("cqlsh", "docker exec -it n1 cqlsh"),
+        ("docker exec n2 cqlsh", "docker exec -it n2 cqlsh"),
+        ("docker ps", "nodetool status shop"),
+        ("nodetool stauts", "nodetool status shop"),
+        ("docker compose stop n2", "docker stop n2"),
+        ("docker exec n1 nodetool repair -pr shop", REPAIR),
+        ("docker restart n2", None),
+        ("hello world", None),
+    ],
+)
+def test_an_offer_has_the_same_verb_row_and_node(text: str, offer: str | None) -> None:
+    assert after().enter(text).offer == offer
+
+
+LOOKS = [
+    *(f"docker {verb}" for verb in ("ps", "ps -a", "top n3", "stats", "stat n3", "logs n3", "inspect n2", "port n1")),
+    *(f"docker {verb}" for verb in ("compose ps", "container ls", "images", "stop --help", "help start", "pause -h")),
+    *(f"nodetool {verb}" for verb in ("status", "statushandoff", "describering shop", "netstats", "repair_admin list")),
+    *(f"nodetool {verb}" for verb in ("help repair", "repair --preview", "repair shop --validate", "getsstables")),
+    *(f"docker exec {rest}" for rest in ("n2 nodetool status", "-it n2 cqlsh", "n3 nodetool getmaxhintwindow")),
+    *(f"SELECT {rest};" for rest in ("deleted FROM orders", "last_update FROM stop", "cake, cake FROM shop.orders")),
+    *(f"SHOW {rest};" for rest in ("TABLES", "CONSISTENCY", "VERSION", "UPDATES", "REPLICAS 1")),
+    *(READ, SCAN, "DESCRIBE orders;", "DESCRIBE KEYSPACE shop;", "CONSISTENCY;", "CONSISTENCY ALL?", "cqlsh"),
+    *("help delete", "man docker stop", "UPDATE?", "ls", "is n3 paused"),
+]
+FAULTS = [
+    (),
+    ("docker stop n2",),
+    ("docker stop n1 n2 n3",),
+    ("docker pause n1",),
+    ("docker pause n2", "sleep 20"),
+    ("docker stop n1", "docker start n1"),
+    (ONE_COPY,),
+]
+
+
+def with_typos(text: str, rng: random.Random) -> list[str]:
+    """Return a line as it is, and with some slips in its letters."""
+    place = rng.choice([place for place, letter in enumerate(text) if letter.isalpha()])
+    start, end = text[:place], text[place + 1 :]
+    wrong_letter = rng.choice(string.ascii_lowercase)
+    return [text, text.upper(), text.lower(), f"{text};", f"sudo {text}", start + end, start + wrong_letter + end]
+
+
+@pytest.mark.parametrize("faults", FAULTS, ids=", ".join)
+def test_a_line_that_only_looks_is_never_offered_a_change(faults: tuple[str, ...]) -> None:
+    rng = random.Random(1)
+    sim = after(*faults)
+    # With a typo in its one word that asks, a line does name a change.
+    plain_looks = [text for text in LOOKS if not re.search("-[-h]", text)]
+    texts = [*LOOKS, *(typo for text in plain_looks for _ in range(5) for typo in with_typos(text, rng))]
+    offers = {sim.fork().enter(text).offer: text for text in dict.fromkeys(texts)}
+    assert len(offers) > 5
+    for offer in filter(None, offers):
+        line = sim.fork().enter(offer)
+        sets_level = line.shape == "consistency" and line.value
+        looking_shapes = ("select", "describe", "consistency", "status", "statushandoff", "window", "connect")
+        assert line.shape in (*looking_shapes, "not_run") and not sets_level, (offers[offer], offer)
+
+
+def test_it_offers_a_node_that_answers_or_names_what_it_lacks() -> None:
     sim = after("docker stop n1 n2")
-    assert sim.enter("CONSISTENCY QUOROM;").offer == "CONSISTENCY QUORUM;"
-    assert sim.enter("SELCT * FROM orders;").offer == READ
-    assert sim.enter("hello world").offer is None
     assert sim.enter(READ).offer == "docker exec -it n3 cqlsh"
-    assert sim.enter("docker exec n2 nodetool status").offer == "docker start n2"
     assert sim.enter("select * from orders limit 1;").facts == {"name": "LIMIT"}
     assert sim.enter("nodetool flush").facts == {"name": "nodetool flush"}
 
@@ -131,6 +205,28 @@ def test_fuzzed_and_huge_lines_are_not_run(example: str, noise: str, place: int,
     line = sim.enter(example[:place] + f"{noise}~" * times + example[place:])
     assert_only_the_transcript_changed(sim, line)
     assert line.text.isprintable() and len(line.text) <= 301
+
+
+@pytest.mark.parametrize(
+    ("texts", "compared"),
+    [
+        (("CONSISTENCY ALL;", SCAN), {"n1", "n2", "n3"}),
+        (("CONSISTENCY QUORUM;", "docker stop n2", SCAN), {"n1", "n3"}),
+        (("CONSISTENCY ALL;", READ), set()),
+        ((SCAN,), set()),
+        (("nodetool repair",), {"n1", "n2", "n3"}),
+    ],
+)
+def test_a_line_says_whose_rows_it_has_all_compared(texts: tuple[str, ...], compared: set[str]) -> None:
+    *earlier, text = texts
+    sim = after("nodetool disablehandoff", "docker stop n3", write(), write(name="ben"), "docker start n3", *earlier)
+    assert sim.enter(text).compared.keys() == compared
+    for node in compared:
+        assert [getattr(sim.get("record", f"{node}/{name}"), "value", None) for name in ("ada", "ben")] == ["plum"] * 2
+
+
+def test_a_token_is_the_one_that_cassandra_printed() -> None:
+    assert token("ada") == 2362850973533975508
 
 
 def test_a_huge_line_is_cut_before_anything_reads_or_logs_it() -> None:
@@ -203,6 +299,7 @@ def test_lines_wait_for_their_turn_and_goals_wait_for_their_replies() -> None:
 
 def test_a_full_table_still_takes_its_own_names() -> None:
     sim = after(*(write(name=f"guest{number}") for number in range(9)))
+    assert sim.enter(SCAN).reply.endswith("(10 rows)")
     assert sim.enter(write()).outcome == "ok"
 
 
@@ -240,11 +337,12 @@ def test_it_does_not_speak_for_a_scenario_with_other_settings(changes: dict[str,
     assert [line.note for line in lines_in(sim.snapshot())] == ["other_cluster"]
 
 
-def test_lines_in_a_row_are_not_concurrent() -> None:
+@pytest.mark.parametrize("text", [READ, SCAN])
+def test_lines_in_a_row_are_not_concurrent(text: str) -> None:
     sim = Simulation(CONSOLE, 1)
     cluster = MonitoredCluster(sim)
     sim.enter(write().replace("SET", "USING TIMESTAMP 1 SET"))
-    assert sim.enter(READ).value == "apple"
+    assert sim.enter(text).value == "apple"
     assert [change.id for change in cluster.drain() if change.kind == "stale_read"] == ["op3"]
 
 
@@ -267,7 +365,7 @@ def test_the_python_api_runs_lines_to_their_end() -> None:
     assert sim.get("line", "line5") == after(*texts).get("line", "line5")
 
 
-LINES = [*EXAMPLES, ONE_COPY, "CONSISTENCY ANY", "sleep 30", "docker exec -it n1 cqlsh", write(name="ben")]
+LINES = [*EXAMPLES, ONE_COPY, "CONSISTENCY ANY", "sleep 30", "docker exec -it n3 cqlsh", write(name="ben"), SCAN]
 LINES += [f"docker {verb} {node}" for verb in ("stop", "start", "pause", "unpause") for node in ("n1", "n2")]
 OTHERS = [qs.RestartAll(), qs.Wipe("n1"), qs.Freeze("n3"), qs.Workload(500), qs.Link("n1", "n2", cut=True)]
 OTHERS += [qs.RemoveNode("n1"), qs.Configure(strategy="leader"), qs.Configure(n=2), qs.Slow("n1", 100), qs.AddClient()]

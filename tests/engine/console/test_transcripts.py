@@ -36,4 +36,4 @@ def test_no_recorded_line_gets_a_wrong_reply() -> None:
     compared: Counter[str] = Counter()
     for session in SESSIONS:
         compared["beginner" if session["name"] == "beginner" else "stories"] += replay(session)
-    assert compared == {"stories": 90, "beginner": 24}
+    assert compared == {"stories": 156, "beginner": 27}

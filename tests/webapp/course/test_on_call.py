@@ -13,6 +13,7 @@ from webapp.assignments.hand_ins import TICKETS_MAX
 from webapp.course.on_call import STREAK, draw_ticket, judge, look
 from webapp.course.tickets import ALL, QUORUM, REPAIR, Ticket, alter, connect, read, tickets, write
 
+SCAN = "SELECT * FROM shop.orders;"
 TICKETS = tickets()
 BY_CAUSE: dict[str, Ticket] = {ticket.cause: ticket for ticket in TICKETS}
 FIXES = sorted({tuple(ticket.fix) for ticket in TICKETS})
@@ -62,6 +63,11 @@ def test_before_the_drill_only_the_symptom_and_the_replies_differ() -> None:
         ("all", ["docker stop n3", "docker start n3", "docker start n3", QUORUM], "closed"),
         ("one", [write("test", "fig"), QUORUM], "closed"),
         ("down", [REPAIR, "docker start n3", REPAIR], "closed"),
+        ("all", [SCAN, QUORUM], "closed"),
+        ("milliseconds", [ALL, SCAN, QUORUM, write("ada", "plum")], "closed"),
+        ("unrepaired", [ALL, SCAN, QUORUM], "closed"),
+        ("unrepaired", [SCAN, "nodetool repair"], "closed"),
+        ("unrepaired", [ALL, SCAN, QUORUM, write("ada", "plum")], "too_much"),
         ("all", [QUORUM, "nodetool disablehandoff"], "too_much"),
         # Ada's next order would lose.
         ("milliseconds", [write("ada", "plum", timestamp=4_102_444_800_000_000)], "stale"),
@@ -93,6 +99,7 @@ def closes(place: int, lines: tuple[str, ...]) -> bool:
 def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
     restarts = ("docker stop n2", "docker start n2", "docker stop n3", "docker start n3")
     moves = [*FIXES, restarts, (ALL, read("ada"), read("ben"), QUORUM), ("CONSISTENCY ONE;",)]
+    moves += [(ALL, SCAN, QUORUM), (ALL, SCAN, QUORUM, write("ada", "plum"))]
     recipes = [*moves, *((*move, QUORUM) for move in moves), sum(FIXES, ())]
     draws = ([draw_ticket(seed, number + 1) for number in range(STREAK)] for seed in range(2000))
     shifts = [[tickets(guest).index(ticket) for ticket, guest in drawn] for drawn in draws]
