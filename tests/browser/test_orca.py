@@ -66,7 +66,7 @@ def test_solve_a_lesson(reader: Orca) -> None:
     reader.press("space", "selected")
     go_on(reader, "You called it.*Replies that said pear: 1 of 3")
 
-    go_on(reader, "keep the pears from him")
+    go_on(reader, "let Ben try to read")
     enter_cluster(reader)
     switch(reader, "n3 n4 n5", "is down. It keeps")
     operate(reader, "Read", r"(?=.*Goal reached)(?=.*Ben’s read fails)")

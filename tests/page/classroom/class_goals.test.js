@@ -122,7 +122,7 @@ test("students try first, and the story goes on from one student's way, also aft
   for (const label of ["Let students try", "Show the lesson’s way", "Show: Crash n4"]) await pressLarge(teacher, label);
 });
 
-test("a read that fails doesn't keep the pears from Ben if one of them replies", async () => {
+test("a read that fails doesn't reach the goal if a pear replies", async () => {
   const { teacher } = await liveAt("price");
   await Promise.all([crash("n4"), READ].map((move) => teacher.app.actions.send(move)));
   await teacher.shows(".near", "A pear still reached Ben.");
@@ -247,7 +247,7 @@ test("a teacher's own lesson with goals works by its script, and earns its point
   await page.shows(".step", "only n4 and n5 missed the write");
 
   await page.press("#lesson-next", "Next");
-  await page.shows(".step", "No more witnesses");
+  await page.shows(".step", "What if all three pears are down?");
   inMenu(page, "#lesson-skip").click();
   for (const title of ["No answer", "pull them apart", "Any two majorities"]) {
     await page.shows(".step h2", title);

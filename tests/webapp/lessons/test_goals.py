@@ -5,10 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from engine.model.commands import Command, Crash, Skew, Write
+from engine.model.commands import Command, Crash, EnterLine, Skew, Write
 from tests.support.lesson_problems import except_about_length
 from tests.support.seeds import with_seeds
 from tests.support.simulated_learner import simulate
+from webapp.course.tickets import ALL, alter, read, write
 from webapp.lessons.checking import check, ending_problems, hint_problems
 from webapp.lessons.lesson import SHIPPED, Lesson, LessonFiles, built_in
 from webapp.lessons.maps import THINK_S, saved_hints
@@ -17,6 +18,8 @@ from webapp.lessons.prose import plain
 LESSONS = list(built_in())
 PLUM = Write(client="A", key="x", value="plum")
 PEAR = Write(client="B", key="x", value="pear")
+SCAN = "SELECT * FROM shop.orders;"
+FIG = write("ada", "fig")
 SAMPLE_MARKS = {"two-writers": (), "deletes": pytest.mark.slow}
 
 each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
@@ -101,6 +104,38 @@ def test_a_crash_counts_while_the_request_is_in_flight(slug: str, step_id: str) 
     player.send(crash)
     player.settle()
     assert list(ending_problems(lesson, step, player)) == []
+
+
+@pytest.mark.parametrize(
+    ("slug", "step_id", "texts", "is_reached"),
+    [
+        ("down-for-six-hours", "catch-up", ["nodetool repair"], True),
+        ("down-for-six-hours", "catch-up", [ALL, SCAN], True),
+        ("down-for-six-hours", "catch-up", [write("ben", "fig"), ALL, SCAN], True),
+        ("down-for-six-hours", "catch-up", ["docker stop n2", SCAN], True),
+        ("down-for-six-hours", "catch-up", [ALL, read("ada"), SCAN], True),
+        ("down-for-six-hours", "catch-up", [ALL, read("ada"), "CONSISTENCY ONE;", SCAN], False),
+        ("down-for-six-hours", "catch-up", ["docker stop n3", SCAN, "nodetool repair"], False),
+        ("down-for-six-hours", "puzzle", ["docker pause n3", "sleep 6h", FIG, "docker unpause n3"], True),
+        ("down-for-six-hours", "puzzle", [alter(2), FIG, alter(3)], True),
+        ("down-for-six-hours", "puzzle", [FIG], False),
+        ("down-for-six-hours", "puzzle", ["docker stop n3", FIG, "docker start n3"], False),
+        ("say-it-in-cassandra", "keyspace", ["DESCRIBE TABLES;", "DESCRIBE shop.orders;"], False),
+        ("say-it-in-cassandra", "puzzle", [write("ben", "fig"), "docker start n1 n2", ALL, SCAN], True),
+        ("say-it-in-cassandra", "puzzle", ["docker start n1 n2", "nodetool repair", read("ada")], False),
+    ],
+)
+def test_at_the_console_the_result_counts(slug: str, step_id: str, texts: list[str], is_reached: bool) -> None:
+    lesson = built_in().get(slug)
+    part, place = lesson.experiment.part_of(step_id)
+    player = lesson.player(part)
+    player.hand_over(0)
+    for earlier in part.steps[:place]:
+        player.take_step(earlier, THINK_S)
+    for text in texts:
+        player.send(EnterLine(text))
+        player.settle()
+    assert player.has_met(*(task.id for task in part.steps[place].tasks)) == is_reached
 
 
 def test_a_loophole_in_an_impossible_goal_is_found() -> None:

@@ -7,7 +7,7 @@ steps:
   - id: keyspace
     kind: do
     tasks:
-      - {id: described, kind: line, where: {shape: describe, outcome: ok}}
+      - {id: described, kind: line, where: {shape: describe, value: "3"}}
     script:
       - {task: described, command: {type: line, text: DESCRIBE KEYSPACE shop;}}
     lasts_ms: 1
@@ -31,7 +31,7 @@ steps:
     near:
       - {id: written, kind: line, where: {shape: write, outcome: ok}, after: first-read,
          example: [{command: &plum {type: line, text: UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';}}]}
-      - {id: other-node, kind: node, where: {id: [n1, n2], status: down}, together: true,
+      - {id: other-node, kind: node, where: {id: [n1, n2], status: [down, frozen]}, together: true,
          example: [{command: &stop-n2 {type: line, text: docker stop n2}}]}
     script:
       - {at_ms: 0, command: {type: line, text: CONSISTENCY ALL;}}
@@ -129,7 +129,8 @@ steps:
     tasks:
       # The one write is the prepared one.
       - {id: healed, kind: line, where: {shape: select, disks.n3: plum},
-         while: [{kind: line, where: &changes {shape: [write, repair], outcome: [ok, timeout]}, at_least: 0, at_most: 1}]}
+         while: [{kind: line, where: &changes {shape: [write, repair], key: [ada, null], outcome: [ok, timeout]},
+                  at_least: 0, at_most: 1}]}
     situation:
       - {id: writers, kind: line, where: *changes, what: list, of: node}
     near:

@@ -58,10 +58,12 @@ steps:
     kind: goal
     allowed: [{type: line}]
     tasks:
-      - {id: repaired, kind: line, where: {shape: repair, outcome: ok}, after: checked}
+      - {id: repaired, kind: line, where: {compared.n3: true}, after: checked}
     near:
-      - {id: one-row, kind: line, where: {shape: [select, write], outcome: ok}, after: checked,
+      - {id: one-row, kind: line, where: {key: {not: null}, outcome: ok}, after: checked,
          example: [{command: {type: line, text: SELECT cake FROM shop.orders WHERE name = 'ada';}}]}
+      - {id: left-out, kind: line, where: {shape: select, key: null, outcome: ok}, after: checked,
+         example: [{command: {type: line, text: CONSISTENCY ONE;}}, {at_ms: 1, command: {type: line, text: SELECT * FROM shop.orders;}}]}
       - {id: waiting, kind: line, where: {shape: sleep}, after: checked,
          example: [{command: *sleep}]}
     script:
@@ -75,11 +77,11 @@ steps:
     kind: puzzle
     allowed: [{type: line}]
     tasks:
-      # A line that brings a node back only finishes once that node has its hints.
-      - {id: behind, kind: line, where: {shape: [start, unpause]},
+      # A line only finishes once its messages and hints have arrived.
+      - {id: behind, kind: line, where: {is_finished: true},
          while: [{kind: node, where: {status: up}, at_least: 3},
                  {kind: record, where: {key: ada, value: apple}, at_most: 2},
-                 {kind: line, where: &changes {shape: [disablehandoff, alter], outcome: ok}, at_least: 0, at_most: 0}]}
+                 {kind: line, where: &changes {shape: disablehandoff, outcome: ok}, at_least: 0, at_most: 0}]}
     situation:
       - {id: settings, kind: line, where: *changes, what: list, of: shape}
       - {id: slept, kind: line, where: {shape: sleep}, while: [{kind: node, where: {status: down}}], what: max, of: slept_s}
