@@ -131,7 +131,7 @@ SCRIPT_LAYERS = (
     {"rooms"},
     {"player"},
     {"essay", "guarantees"},
-    {"challenges", "course", "incidents", "lab"},
+    {"challenges", "course", "lab"},
     {"page.js", "parts.js"},
     {"lessons"},
     {"classroom"},

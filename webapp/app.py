@@ -11,7 +11,6 @@ from webapp.course.views import feature as course
 from webapp.essay.views import feature as essay
 from webapp.guarantees.views import feature as guarantees
 from webapp.histories.views import feature as histories
-from webapp.incidents.views import feature as incidents
 from webapp.lab.views import feature as lab
 from webapp.lessons.views import feature as lessons
 from webapp.player.views import feature as player
@@ -34,7 +33,6 @@ FEATURES = (
     lab,
     challenges,
     histories,
-    incidents,
     course,
     search,
     accounts,

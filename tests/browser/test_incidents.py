@@ -1,40 +1,50 @@
-"""An incident's page: its run, its layout, and accessibility."""
+"""An incident's page: on a phone, by keyboard, and its accessibility."""
 
 import pytest
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
-from tests.support.browser.pages import DESKTOP, PHONE, Open, shown_text
+from tests.support.browser.incidents import LOST_ITEMS, solve_lost_items
+from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
+TAB_STOPS_MAX = 30
 
-@pytest.mark.parametrize(
-    "viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.release("pages"))], ids=["phone", "desktop"]
-)
-def test_a_deleted_value_returns(server: Server, open_page: Open, viewport: dict) -> None:
-    page = open_page(server.address + DELETED_ROW, viewport, ready=lambda _: None)
-    watch_a_deleted_value_return(page, is_patient=viewport is DESKTOP)
+
+def test_a_case_can_be_solved_on_a_small_phone(server: Server, open_page: Open) -> None:
+    page = open_page(server.address + LOST_ITEMS, {"width": 375, "height": 628}, ready=lambda _: None)
+    page.get_by_role("button", name="tombstone", exact=True).click()
+    expect(page.locator("#term-note strong")).to_be_in_viewport()
+    solve_lost_items(page)
+
+
+def tab_to(page: Page, selector: str) -> None:
+    for _ in range(TAB_STOPS_MAX):
+        page.keyboard.press("Tab")
+        if page.locator(f"{selector}:focus").count():
+            return
+    pytest.fail(f"Tab doesn't reach {selector}")
 
 
 @pytest.mark.release("pages")
 @pytest.mark.parametrize(("viewport", "scheme"), [(PHONE, "dark"), (DESKTOP, "light")], ids=["phone", "desktop"])
-def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(server.address + DELETED_ROW, viewport, scheme, ready=lambda _: None)
-    expect(page.locator("g.node")).to_have_count(3)
-    for name in ("Next", "Next", "Try a fix"):
-        page.get_by_role("button", name=name).press("Enter")
-        assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+def test_a_case_works_by_keyboard_and_is_accessible(
+    server: Server, open_page: Open, viewport: dict, scheme: str
+) -> None:
+    page = open_page(server.address + LOST_ITEMS, viewport, scheme, ready=lambda _: None)
+    for asks, second_run in (("Where did the apple go?", "n1 misses the apple"), ("What fixes it?", "already had")):
+        expect(page.locator("#asks")).to_have_text(asks)
+        tab_to(page, "#choices input")
+        page.keyboard.press("Space")
+        page.keyboard.press("Enter")
+        expect(page.locator("#verdict b")).to_be_visible()
+        tab_to(page, "#choices input")
+        page.keyboard.press("ArrowDown")
+        expect(page.locator("#verdict")).to_contain_text(second_run)
         check_accessible(page)
-
-
-@pytest.mark.slow
-def test_all_texts_can_be_read_without_scripts(server: Server, browser: Browser) -> None:
-    with browser.new_context(java_script_enabled=False, viewport={"width": 390, "height": 664}) as context:
-        page = context.new_page()
-        page.goto(server.address + DELETED_ROW)
-        for text in ("The repair spreads it", "A user described", "ScyllaDB can wait for a repair"):
-            expect(shown_text(page, text)).to_be_visible()
-        expect(page.get_by_role("button", name="Next")).to_be_hidden()
+        tab_to(page, "#go")
+        page.keyboard.press("Enter")
+    expect(page.locator("#score")).to_be_focused()
+    check_accessible(page)

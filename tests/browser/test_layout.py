@@ -28,10 +28,10 @@ from tests.support.server import Server
 from tools.essay.figures import figures
 from tools.programs import needs_chinese_font
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.course.incidents import INCIDENTS
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import Languages
 from webapp.i18n.translations import TRANSLATIONS
-from webapp.incidents.catalog import INCIDENTS
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import OUTLINE
 from webapp.runs.commands import RoomCommand
@@ -300,8 +300,20 @@ def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
 
 
 @each(INCIDENTS, sample="two-copies")
-def test_an_incident_and_its_fix(visitor: Visitor, name: str) -> None:
-    measure_steps(visitor, visitor.open(f"incidents/{name}"))
+def test_an_incident_and_each_of_its_choices(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"incidents/{name}")
+    for question in ("cause", "fix"):
+        choices = page.locator("#choices input")
+        choices.first.check()
+        visitor.survey.measure(page, question)
+        page.click("#go")
+        expect(page.locator("#verdict b")).to_be_visible()
+        for place, choice in enumerate(choices.all(), 1):
+            choice.check()
+            go_to_end(page)
+            visitor.measure(page, f"{question} {place}")
+        page.click("#go")
+        expect(page.locator("#verdict b >> visible=true")).to_have_count(0)
     visitor.check()
 
 

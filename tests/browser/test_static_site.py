@@ -20,7 +20,7 @@ from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import HOSTILE_PARTS, Victim
-from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
+from tests.support.browser.incidents import LOST_ITEMS, solve_lost_items
 from tests.support.browser.learner import Learner, undo
 from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support.browser.pages import (
@@ -728,10 +728,8 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
 @pytest.mark.release("static-site")
 def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
     # This one has moved.
-    page = open_page(
-        f"{host.address}incidents/old-tombstone/fix/", ready=lambda page: page.wait_for_url(f"**/{DELETED_ROW}/")
-    )
-    watch_a_deleted_value_return(page, is_patient=False)
+    page = open_page(f"{host.address}{LOST_ITEMS}/fix/", ready=lambda page: page.wait_for_url(f"**/{LOST_ITEMS}/"))
+    solve_lost_items(page)
 
 
 @pytest.mark.release("static-site")

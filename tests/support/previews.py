@@ -15,7 +15,7 @@ from tools.essay.clips import Figure
 from tools.essay.figures import figures
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, cluster_of
-from webapp.incidents.catalog import RUNS, SEED
+from webapp.course.incidents import RUNS, SEED
 from webapp.lessons.lesson import SHIPPED, Lesson, Library, begins_us
 from webapp.paths import STATIC
 from webapp.runs.replay import stream
@@ -31,7 +31,7 @@ def previews() -> dict[str, Still]:
     return {
         **{f"lessons/{lesson.slug}.png": _lesson(lesson) for lesson in Library(SHIPPED)},
         **{f"challenges/{challenge.slug}.png": _challenge(challenge) for challenge in BREAK + BUILD},
-        **{f"incidents/{name}.png": _outcome(list(stream(*log_of(run, SEED)))) for name, (run, _) in RUNS.items()},
+        **{f"incidents/{name}.png": _outcome(list(stream(*log_of(run, SEED)))) for name, run in RUNS.items()},
         **{f"essay/{name}.png": _figure(figure) for name, figure in figures().items()},
     }
 

@@ -5,8 +5,9 @@ import re
 from functools import cache
 
 from webapp.cli.translations import messages
+from webapp.course.incidents import INCIDENTS
 from webapp.i18n.translations import TRANSLATIONS, read_all
-from webapp.incidents.catalog import INCIDENTS
+from webapp.lessons.outline import OUTLINE
 
 TRANSLATIONS_BY_CODE = {translation.language.code: translation for translation in read_all(TRANSLATIONS)}
 TRANSLATED = {code: translation.language for code, translation in TRANSLATIONS_BY_CODE.items()}
@@ -29,7 +30,7 @@ def vocabulary(code: str) -> set[str]:
         for message in messages()
         if not (message.key in known and _MIXED.match(message.context))
     )
-    names = [incident.system for incident in INCIDENTS.values()]
+    names = [report.system for report in (*INCIDENTS.values(), *OUTLINE.reports.values())]
     return latin_words(" ".join([*names, *(_NOT_SHOWN.sub(" ", form) for forms in shown for form in forms)]))
 
 

@@ -14,8 +14,8 @@ from jinja2.ext import extract_from_ast, i18n
 
 from engine import SCENARIOS
 from webapp.cli.status import Status
+from webapp.course.incidents import INCIDENTS, RUNS, texts_of_case
 from webapp.i18n.translations import PLACEHOLDER, TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
-from webapp.incidents.catalog import INCIDENTS, incident_runs, steps_of
 from webapp.lab.exercises import exercises, quoted_texts
 from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
@@ -36,8 +36,8 @@ msgstr ""
 
 def scenarios() -> Iterator[SourceText]:
     for name in INCIDENTS:
-        yield from (SourceText(code, step) for code, step in steps_of(name).items())
-    for scenario, field in product([*SCENARIOS.values(), *incident_runs()], ("title", "claim", "text")):
+        yield from (SourceText(code, text) for code, text in texts_of_case(name).items())
+    for scenario, field in product([*SCENARIOS.values(), *RUNS.values()], ("title", "claim", "text")):
         if text := getattr(scenario, field):
             yield SourceText(f"scenario.{scenario.name}.{field}", text)
 

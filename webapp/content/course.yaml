@@ -8,10 +8,10 @@ chapters:
     sandbox: five-nodes
     be_the_node: true
     lessons:
-      - {slug: one-leader, incidents: [manual-failover], exercises: [one-node]}
+      - {slug: one-leader, exercises: [one-node]}
       - {slug: five-masters, exercises: [write-to-all]}
       - {slug: version-numbers}
-      - {slug: sleeping-node, challenges: [beyond_repair], incidents: [missed-write]}
+      - {slug: sleeping-node, challenges: [beyond_repair]}
       - {slug: read-by-majority, challenges: [slow_mail]}
     questions:
       newest_reply: version-numbers
@@ -26,7 +26,7 @@ chapters:
     lessons:
       - {slug: one-random-node}
       - {slug: tune-w-r-n, challenges: [front_page], exercises: [majorities, versions]}
-      - {slug: how-stale, incidents: [hanging-replica]}
+      - {slug: how-stale}
       - {slug: how-many-may-fail, challenges: [amnesia], incidents: [two-copies]}
     questions:
       slow_nodes: tune-w-r-n
@@ -40,8 +40,8 @@ chapters:
   - name: failures
     sandbox: coordinator
     lessons:
-      - {slug: fail-is-not-undone, incidents: [failed-write]}
-      - {slug: who-fans-out, incidents: [counted-twice]}
+      - {slug: fail-is-not-undone}
+      - {slug: who-fans-out, incidents: [hanging-replica]}
       - {slug: who-is-down, challenges: [coup, succession]}
     questions:
       after_fail: fail-is-not-undone
@@ -55,9 +55,9 @@ chapters:
   - name: conflicts
     sandbox: riak
     lessons:
-      - {slug: two-writers, challenges: [double_vision], incidents: [lost-items], exercises: [two-writers]}
-      - {slug: deletes, challenges: [undead], incidents: [deleted-row-returns]}
-      - {slug: values-that-merge}
+      - {slug: two-writers, challenges: [double_vision], exercises: [two-writers]}
+      - {slug: deletes, challenges: [undead]}
+      - {slug: values-that-merge, incidents: [lost-items]}
     questions:
       two_clocks: two-writers
       after_delete: deletes
@@ -115,6 +115,61 @@ chapters:
 retired_questions:
   gossip_rounds: gossip-at-scale
 
+# Reports that make no case of their own. A lesson's end links to them. Their titles are `course.report.<name>`.
+reports:
+  missed-write:
+    lesson: sleeping-node
+    system: Weaviate
+    source: https://github.com/weaviate/weaviate/issues/5143
+  failed-write:
+    lesson: fail-is-not-undone
+    system: Qdrant
+    source: https://github.com/qdrant/qdrant/issues/4626
+  manual-failover:
+    lesson: who-is-down
+    system: Redis
+    source: https://github.com/redis/redis/issues/6062
+  same-timestamp:
+    lesson: two-writers
+    system: Nessie on Cassandra
+    source: https://github.com/projectnessie/nessie/pull/6332
+  overtaken-write:
+    lesson: two-writers
+    system: gocql on Cassandra
+    source: https://github.com/apache/cassandra-gocql-driver/issues/265
+  deleted-row-returns:
+    lesson: deletes
+    system: ScyllaDB
+    source: https://github.com/scylladb/scylladb/issues/15243
+  flickering-row:
+    lesson: deletes
+    system: ScyllaDB
+    source: https://github.com/scylladb/scylladb/issues/8970
+  old-tombstone:
+    lesson: deletes
+    system: Riak
+    source: https://github.com/basho/riak_kv/pull/226
+  counted-twice:
+    lesson: values-that-merge
+    system: gocql + ScyllaDB
+    source: https://github.com/scylladb/gocql/issues/1075
+  early-transaction:
+    lesson: compare-and-set
+    system: ScyllaDB
+    source: https://github.com/scylladb/scylladb/issues/7975
+  hint-window:
+    lesson: sloppy-quorums
+    system: Cassandra
+    source: https://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_about_hh_c.html
+  far-coordinator:
+    lesson: data-centers
+    system: Astyanax on Cassandra
+    source: https://github.com/Netflix/astyanax/issues/268
+  two-zones:
+    lesson: data-centers
+    system: Cortex
+    source: https://github.com/cortexproject/cortex/issues/2351
+
 # Addresses of earlier versions, and where they lead now.
 moved:
   lessons: course
@@ -134,23 +189,6 @@ moved:
   challenges/own_post: lessons/sessions
   challenges/refresh: lessons/sessions
   challenges/understudies: lessons/sloppy-quorums
-
-  incidents/flickering-row: incidents/deleted-row-returns
-  incidents/flickering-row/fix: incidents/deleted-row-returns
-  incidents/old-tombstone: incidents/deleted-row-returns
-  incidents/old-tombstone/fix: incidents/deleted-row-returns
-  incidents/same-timestamp: incidents/lost-items
-  incidents/same-timestamp/fix: incidents/lost-items
-  incidents/overtaken-write: incidents/lost-items
-  incidents/overtaken-write/fix: incidents/lost-items
-  incidents/early-transaction: incidents/lost-items
-  incidents/early-transaction/fix: incidents/lost-items
-  incidents/hint-window: incidents/missed-write
-  incidents/hint-window/fix: incidents/missed-write
-  incidents/far-coordinator: incidents/each-quorum
-  incidents/far-coordinator/fix: incidents/each-quorum
-  incidents/two-zones: incidents/two-copies
-  incidents/two-zones/fix: incidents/two-copies
 
   scenario/smallest-quorums: lessons/tune-w-r-n
   scenario/slow-node: lessons/tune-w-r-n

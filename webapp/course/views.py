@@ -4,18 +4,21 @@ from itertools import pairwise
 from typing import Any
 
 from flask import abort, url_for
+from msgspec import structs, to_builtins
 
 from webapp.challenges.catalog import BREAK
 from webapp.course.endpoints import endpoints
+from webapp.course.incidents import INCIDENTS, RUNS, SEED, case_of, terms_in, texts_of_case
 from webapp.course.on_call import LINES_MAX, STREAK
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
-from webapp.incidents.catalog import INCIDENTS, RUNS
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Lesson, Library
-from webapp.lessons.outline import NUMBERS, OUTLINE, CourseChapter, CourseLesson, ExtraKind, lesson_before
+from webapp.lessons.outline import NUMBERS, OUTLINE, CourseChapter, CourseLesson, ExtraKind, LinkedReport, lesson_before
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_summary
+from webapp.runs.replay import pack
+from webapp.runs.scenarios import log_of
 from webapp.runs.views import scenario_summary
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
@@ -23,11 +26,19 @@ from webapp.server.site import Site, site
 
 feature = Feature("course", endpoints)
 
+# Nearly every sentence has one of these, so an incident doesn't offer their definitions.
+_EVERYDAY_TERMS = {"client", "crash", "node", "read", "write"}
+
 
 @feature.setup
 def _set_up(site: Site) -> None:
     site.public_pages += ["course", *(f"course/{chapter.name}" for chapter in OUTLINE.chapters), "course/rules"]
+    site.public_pages += [f"incidents/{name}" for name in INCIDENTS]
     site.moved |= OUTLINE.moved
+    # Earlier versions had a page for each report, and one for its fix.
+    site.moved |= {f"incidents/{name}/fix": f"incidents/{name}" for name in INCIDENTS}
+    for name, report in OUTLINE.reports.items():
+        site.moved |= dict.fromkeys((f"incidents/{name}", f"incidents/{name}/fix"), f"lessons/{report.lesson}")
     # Only pages that tell a question's story show its sentences.
     site.picked_texts["question.so_far"] = ["question."]
 
@@ -124,15 +135,14 @@ def challenge_summary(slug: str) -> str:
 
 
 def _incident_link(name: str) -> dict[str, str]:
-    run, _fixed_run = RUNS[name]
-    texts = scenario_summary(run)
+    texts = scenario_summary(RUNS[name])
     return {
         "kind": "incident",
         "name": name,
         "title": texts["title"],
         "detail": sentence("course.incident", {"system": INCIDENTS[name].system}, current_language()),
         "about": texts["claim"],
-        "url": url_for("incidents.incident", name=name),
+        "url": url_for("course.incident", name=name),
     }
 
 
@@ -194,6 +204,31 @@ def on_call() -> str:
     summary = chapter_summary(chapter)
     boot = {"on_call": {"id": summary["questions"]["id"], "needed": STREAK, "lines_max": LINES_MAX}}
     return page("course/on_call", boot, chapter=summary, following=_next_chapter(chapter))
+
+
+@feature.get("/incidents/<name>")
+def incident(name: str) -> str:
+    """Ask for an incident's cause, and then for its fix. The page has all runs, so it needs no engine."""
+    run = RUNS.get(name) or abort(404)
+    english = texts_of_case(name)
+    texts = {code: current_language().text(code, text) for code, text in english.items()}
+    # A longer term may contain a shorter one, so it's marked first.
+    terms = sorted(terms_in(english.values()) - _EVERYDAY_TERMS, key=lambda term: (-len(term), term))
+    return page(
+        "course/incident",
+        {"questions": to_builtins(case_of(name)), "texts": texts, "terms": terms},
+        slug=name,
+        incident=INCIDENTS[name],
+        run=scenario_summary(run),
+        symptom=texts[f"question.{name}.cause.situation"],
+        packed=pack(*log_of(structs.replace(run, claim="", text=""), SEED)),
+    )
+
+
+@feature.app_template_global()
+def reports_of(slug: str) -> dict[str, LinkedReport]:
+    """Return the reports that the end of a lesson links to, by name."""
+    return {name: report for name, report in OUTLINE.reports.items() if report.lesson == slug}
 
 
 @feature.app_template_global()

@@ -1,8 +1,8 @@
 """The outline of the course: its chapters, their lessons, and what belongs to each lesson."""
 
-from typing import Literal, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
-from msgspec import Struct
+from msgspec import Meta, Struct
 
 from webapp.lessons.experiment import read_yaml
 from webapp.paths import CONTENT
@@ -39,6 +39,19 @@ class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
         return not self.questions
 
 
+class ReportSource(Struct, frozen=True, forbid_unknown_fields=True):
+    """Where people reported something about a real system."""
+
+    system: str
+    source: Annotated[str, Meta(pattern="^https://")]
+
+
+class LinkedReport(ReportSource, frozen=True):
+    """A report that the end of a lesson links to. ``lesson`` is its slug."""
+
+    lesson: str
+
+
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):
     """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash.
 
@@ -47,6 +60,7 @@ class Outline(Struct, frozen=True, forbid_unknown_fields=True):
 
     chapters: tuple[CourseChapter, ...]
     retired_questions: dict[str, str]
+    reports: dict[str, LinkedReport]
     moved: dict[str, str]
 
 

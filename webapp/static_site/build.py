@@ -10,8 +10,8 @@ from pathlib import Path
 import msgspec
 
 from engine import SCENARIOS
+from webapp.course.incidents import RUNS
 from webapp.i18n.catalog import ENGLISH, Language
-from webapp.incidents.catalog import incident_runs
 from webapp.lessons.lesson import Library
 from webapp.paths import DOCS, STATIC
 from webapp.player.files import blank_player_json
@@ -102,7 +102,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
         steps = [step.id for step in lesson.experiment.steps]
         starts = {step: [lesson.opening(step, show=show) for show in (False, True)] for step in steps}
         data[lesson_file(lesson.slug)] = encode(starts)
-    scenarios = [*SCENARIOS.values(), *incident_runs(), *(lesson.scenario for lesson in lessons)]
+    scenarios = [*SCENARIOS.values(), *RUNS.values(), *(lesson.scenario for lesson in lessons)]
     translations = {}
     for language in others:
         titles = {scenario.title: language.title(scenario.name, scenario.title) for scenario in scenarios}

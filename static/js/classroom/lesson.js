@@ -10,13 +10,13 @@
  */
 
 import { Progress } from "../learner/progress.js";
+import { startTerms } from "../learner/terms.js";
 import { Card } from "../lessons/card.js";
 import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { labelOf } from "../lessons/moves.js";
 import { Sizes } from "../lessons/sizes.js";
-import { startTerms } from "../lessons/terms.js";
 import { TEMPORARY } from "../lib/class_requests.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";

@@ -1,7 +1,7 @@
 /**
  * A few questions in a row: at the end of a chapter, or in an assignment.
  *
- * @import { AssignedQuestion, QuestionCard } from "../wire.js"
+ * @import { AssignedQuestion, QuestionCard, Sentence } from "../wire.js"
  * @typedef {Pick<AssignedQuestion, "card"> & Partial<AssignedQuestion>} Question one of the course starts with its card
  *
  * @typedef {{ number: string, title: string, path: string }} ReviewLesson
@@ -17,9 +17,11 @@
  * @property {(place: number) => string} [remark] follows the verdict
  * @property {(place: number) => void} [onReview] the learner is leaving for that lesson
  * @property {(isOver: boolean) => void} onDraw
+ * @property {boolean} [showsAllRuns] after the answer, picking any choice plays its run from the beginning
+ * @property {(text: string) => unknown} [markUp] returns a situation or an explanation as it's shown
  */
 import { html, keyed, nothing } from "lit";
-import { focusText } from "../lib/announcer.js";
+import { announce, focusText } from "../lib/announcer.js";
 import { byId, onClick, oneAtATime, onSubmit, setLabel, setText } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
@@ -46,7 +48,7 @@ export function startQuestions(source) {
   const playback = new FramedPlayback(root);
   /**
    * @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean,
-   *   showsRight?: boolean }}
+   *   watched?: string }}
    */
   let current = { place: -1 };
 
@@ -92,7 +94,15 @@ export function startQuestions(source) {
   }
 
   /** Return the run to watch, and its explanation. A wrong decision has its own. @param {Question} question */
-  const shownAnswer = ({ answer, choice }) => (!current.showsRight && answer?.wrong[choice ?? ""]) || answer;
+  const shownAnswer = ({ answer, choice }) => answer?.wrong[current.watched ?? choice ?? ""] ?? answer;
+
+  /** Play the run of a choice after the answer. @param {string | undefined} value default: the learner's own */
+  function watchChoice(value) {
+    current.watched = value;
+    watch();
+    draw();
+    playback.frame.part("story").scrollTop = 0;
+  }
 
   /** Return the lesson that explains the current question, if its answer was wrong. */
   function lessonToReview() {
@@ -108,7 +118,8 @@ export function startQuestions(source) {
     const answer = shownAnswer(current.question);
     const timeline = new Timeline();
     timeline.begin(answer?.changes ?? card.changes, card.from_us);
-    playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, card.at_us);
+    const at_us = answer && source.showsAllRuns ? card.from_us : card.at_us;
+    playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, at_us);
     if (answer) playback.play({ within_ms: RUN_MS });
   }
 
@@ -160,6 +171,7 @@ export function startQuestions(source) {
     const { card, choice, answer } = question;
     const [, rightLabel] = card.choices.find(([value]) => value === answer?.right) ?? [];
     const shown = shownAnswer(question);
+    if (source.showsAllRuns && shown) return runFeedback(question, shown);
     // The right choice doesn't belong above the explanation of a wrong one.
     const wrong = shown === answer ? "question.wrong" : "question.not_quite";
     const code = choice === answer?.right ? "question.right" : wrong;
@@ -168,19 +180,26 @@ export function startQuestions(source) {
     return html`<div class="feedback">
       <p><b>${verdict}</b> ${source.remark?.(current.place) ?? noPointText(question)}</p>${shown ? reason(shown) : nothing}
       ${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}
-      ${answer?.wrong[choice ?? ""] ? otherRunButton() : nothing}
+      ${answer?.wrong[choice ?? ""] ? otherRunButton(answer.right) : nothing}
     </div>`;
   }
 
-  function otherRunButton() {
+  /** Explain the run on the stage, which may be any choice's. @param {Question} question @param {{ why: Sentence | null }} shown */
+  function runFeedback({ choice, answer }, shown) {
+    const watched = current.watched ?? choice;
+    const verdict = watched === answer?.right ? "question.right" : "question.not_quite";
+    return html`<div class="feedback">${watched === choice ? html`<p><b>${t(verdict)}</b></p>` : nothing}
+      ${keyed(watched, reason(shown, source.markUp))}<p class="soft">${t("question.watch_others")}</p></div>`;
+  }
+
+  /** @param {string} right */
+  function otherRunButton(right) {
     const toggle = () => {
-      current.showsRight = !current.showsRight;
-      watch();
-      draw();
+      watchChoice(current.watched ? undefined : right);
       focusText(byId("verdict"));
     };
     return html`<button class="button link-button" id="other-run" type="button"
-      @click=${toggle}>${t(current.showsRight ? "question.watch_own" : "question.watch_right")}</button>`;
+      @click=${toggle}>${t(current.watched ? "question.watch_own" : "question.watch_right")}</button>`;
   }
 
   /** @param {Question} question */
@@ -189,7 +208,7 @@ export function startQuestions(source) {
     const note = noPointText(question) || form.dataset.note;
     return html`${note && !choice ? html`<p class="soft question-note">${note}</p>` : nothing}
       ${notes?.length ? html`<p class="soft">${runNotesText(notes)}</p>` : nothing}
-      ${choice ? nothing : html`<p class="unseen">${clusterAt(card)}</p>`}${story(card)}
+      ${choice ? nothing : html`<p class="unseen">${clusterAt(card)}</p>`}${story(card, source.markUp)}
       ${text ? html`<p>${text}</p>` : nothing}
       ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}`;
   }
@@ -198,13 +217,17 @@ export function startQuestions(source) {
   function choices({ card, choice, answer }) {
     const item = (/** @type {QuestionCard["choices"][number]} */ [value, label]) => {
       const choose = () => {
+        if (choice) {
+          watchChoice(value);
+          return announce(byId("verdict").textContent);
+        }
         current.chosen = value;
         draw();
       };
       const judged = answer && (value === answer.right ? "right" : value === choice && "wrong");
       const mark = judged && html`<span class="unseen">${t(`question.judged.${judged}`)}</span>`;
       return html`<label class="card small choice" data-judged=${judged || nothing}><input type="radio" name="choice"
-        value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span>${mark || nothing}</label>`;
+        value=${value} ?checked=${value === choice} ?disabled=${choice && !source.showsAllRuns} @change=${choose}><span>${textOf(label)}</span>${mark || nothing}</label>`;
     };
     const isPaired = card.situation ? card.choices.length === 4 : !hasStory(card);
     return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks"

@@ -53,9 +53,12 @@ function eventList(events) {
   return html`<ol class="question-events">${items}</ol>`;
 }
 
-/** The situation, or else the quorums, the next events, and the unusual rules. @param {QuestionCard} card */
-export function story(card) {
-  if (card.situation) return html`<p class="question-situation">${textOf(card.situation)}</p>`;
+/**
+ * The situation, or else the quorums, the next events, and the unusual rules.
+ * @param {QuestionCard} card @param {(text: string) => unknown} [markUp]
+ */
+export function story(card, markUp = String) {
+  if (card.situation) return html`<p class="question-situation">${markUp(textOf(card.situation))}</p>`;
   const sizes = Object.entries(card.quorums).map(([name, value]) => `${name} = ${value}`);
   const settings = sizes.join(t("language.comma"));
   if (!hasStory(card)) return html`<p>${settings}</p>`;
@@ -77,12 +80,12 @@ export const hasStory = (card) => card.then.length > 0;
 
 /**
  * Why an answer is right. If it's that it depends, the results that can happen follow.
- * @param {{ why: Sentence | null, possible?: readonly Sentence[] }} answer
+ * @param {{ why: Sentence | null, possible?: readonly Sentence[] }} answer @param {(text: string) => unknown} [markUp]
  */
-export function reason({ why, possible = [] }) {
+export function reason({ why, possible = [] }, markUp = String) {
   if (!why) return nothing;
   const results = possible.map((label) => html`<li>${textOf(label)}</li>`);
-  return html`<p>${textOf(why)}</p>${results.length ? html`<ul class="question-possible">${results}</ul>` : nothing}`;
+  return html`<p>${markUp(textOf(why))}</p>${results.length ? html`<ul class="question-possible">${results}</ul>` : nothing}`;
 }
 
 /** Return the questions that a teacher can ask about a cluster, the most usual first. @param {Scene} scene */

@@ -329,7 +329,8 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
 
 /**
  * Return the arrangement that says the most about a value, and is still legible. It drops the version first, then the
- * shape, the title, and the end of the word. A narrow box keeps the version instead of a part of the word.
+ * shape, the title, and the end of the word. A narrow box keeps the version instead of a part of the word,
+ * and so does a change of a set instead of its whole word, if its timestamp decides.
  * A vector is shown whole or not at all, because a missing cell would mean 0.
  * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
  */
@@ -366,6 +367,7 @@ function arrange(value, title, space) {
     withShape(versionedWord, version),
     // Only a version that's a number tells values apart better than their shapes.
     /\d/.test(value.version) ? [[versionedWord, version], [[...versionedWord, ...version]]] : [],
+    value.isTimed ? withShape([], version) : [],
     withShape(word, []),
     [[word]],
     wordStart.length ? [...withShape(wordStart, version), [wordStart, version]] : [],

@@ -178,10 +178,12 @@ function spokenFacts(node, tags) {
   const hints = node.hints.map(({ target, value }) => `${t("node.hint_for", { target })} ${valuesText([value])}`);
   const hasOnlyHints = hints.length > 0 && !node.values.length;
   const values = hasOnlyHints ? [] : [valuesText(node.values)];
-  const vectors = node.values.map(({ vector = [] }) => vector.join(" "));
+  const details = node.values.map(({ vector = [], items }) =>
+    items?.[0]?.isTimed ? valuesText(items) : vector.join(" "),
+  );
   // Any other status is one of the tags.
   const status = node.state.status === "up" ? t("node.up") : "";
-  return [node.id, ...values, ...vectors, ...hints, ...tags.map(({ wordings }) => wordings[0]), status];
+  return [node.id, ...values, ...details, ...hints, ...tags.map(({ wordings }) => wordings[0]), status];
 }
 
 /** @param {Layout} layout */

@@ -4,6 +4,7 @@ import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
 import { offerReturnLink } from "../learner/milestones.js";
 import { Progress } from "../learner/progress.js";
+import { startTerms } from "../learner/terms.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
 import { CLASSES, PROGRESS, readStored } from "../lib/storage.js";
@@ -15,7 +16,6 @@ import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { Sizes } from "./sizes.js";
-import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
 const boot = readBoot();

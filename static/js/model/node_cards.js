@@ -8,10 +8,11 @@
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { isLeading, leaderOf } from "./coordinators.js";
+import { TOMBSTONE } from "./operations.js";
 import { compare, cutLinks, homeOf, isAside, replicasAt, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
-import { valuesOf } from "./values.js";
+import { timeLabel, valuesOf } from "./values.js";
 
 /** How many notes to search for a wiped disk. */
 const NOTES_MAX = 500;
@@ -160,7 +161,12 @@ function lagBehind({ timeline, scene: { at_us } }, leader, key, record) {
 function storedValues(record, cluster, toValue) {
   const values = valuesOf(record, toValue);
   if (cluster.datatype !== "set" || !record.parts) return values;
-  const items = record.parts.map((part) => toValue(part.value, part.version, true));
+  const items = record.parts.map(({ value, version }) => {
+    // A removal of all items has no item to name.
+    const item = toValue(value === "-" ? TOMBSTONE : value, version, true);
+    // If timestamps decide what's in the set, they say more than the writer.
+    return cluster.merge === "timestamps" ? { ...item, version: timeLabel(version.counter), isTimed: true } : item;
+  });
   return values.map((value) => ({ ...value, items }));
 }
 

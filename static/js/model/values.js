@@ -9,6 +9,7 @@
  * @property {Style} style
  * @property {string[]} [vector] the cells of its version vector, such as "A:1". If they fit, they replace `version`
  * @property {Value[]} [items] of a set: what it holds, or the changes that a node keeps. Their `version` is the writer
+ * @property {boolean} [isTimed] of such a change: its `version` is its timestamp, which decides what the set holds
  *
  * @typedef {number | "deleted" | "none"} Style picks a color and a shape; none: data that no client has written
  */
@@ -99,9 +100,12 @@ export function versionLabel({ counter }, cluster) {
   if (hasSiblings(cluster)) return "";
   if (counter >= REAL_TIMESTAMP_MIN) return timestampLabel(counter);
   return cluster?.versions === "clock" && uses(cluster, "versions")
-    ? t("value.time", { ms: Number((counter / 1000).toFixed(counter < 100_000 ? 2 : 1)) })
+    ? timeLabel(counter)
     : t("value.version", { counter });
 }
+
+/** Name a time on a writer's clock: "t=6". @param {number} us */
+export const timeLabel = (us) => t("value.time", { ms: Number((us / 1000).toFixed(us < 100_000 ? 2 : 1)) });
 
 /** Name the writer of a version, which tells siblings apart: "by Ada". @param {Version} version */
 export function writerLabel({ writer }) {

@@ -22,7 +22,7 @@ function search(words) {
 }
 
 test("the name of a kind lists all of them, also from the address", () => {
-  assert.deepEqual(kinds(), Array(12).fill("incident"));
+  assert.deepEqual(kinds(), Array(7).fill("incident"));
   search("Challenges");
   assert.deepEqual(kinds(), Array(14).fill("challenge"));
 });

@@ -1,28 +1,26 @@
-"""Watching an incident, with or without a server."""
+"""Solving an incident, with or without a server."""
 
 from playwright.sync_api import Page, expect
 
-# A step takes up to nine seconds.
-WATCH_MS = 60_000
-
-DELETED_ROW = "incidents/deleted-row-returns"
+LOST_ITEMS = "incidents/lost-items"
 
 
-def watch_a_deleted_value_return(page: Page, *, is_patient: bool) -> None:
-    """Go through the steps of the page ``DELETED_ROW``, up to the value's return.
+def solve_lost_items(page: Page) -> None:
+    """Name the cause on the page ``LOST_ITEMS``, choose a wrong fix, watch the right one, and go on to the report."""
+    # The timestamps decide this case.
+    for timestamp in ("t=6", "t=11", "t=12"):
+        expect(page.locator("g.node").filter(has_text=timestamp)).to_have_count(3)
+    page.get_by_label("The tombstone beat it").check()
+    page.click("#go")
+    expect(page.locator("#verdict")).to_contain_text("That’s right.")
+    page.click("#go")
 
-    Args:
-        is_patient: Wait for the end of the last step. Otherwise, jump there once it's playing.
-    """
-    expect(page.locator("g.node")).to_have_count(3)
-    for _ in range(2):
-        page.get_by_role("button", name="Next").click()
+    page.get_by_label("Wait for all three replicas").check()
+    page.click("#go")
+    expect(page.locator("#verdict")).to_contain_text("Not quite.")
+    page.get_by_label("Keep the clocks in sync").check()
     expect(page.locator("#run")).to_have_text("Pause")
-    if is_patient:
-        expect(page.locator("#caption")).to_contain_text("is back on n1 and n2", timeout=WATCH_MS)
-    else:
-        page.locator("#scrub").press("End")
-    expect(page.locator("#run")).to_have_text("Play", timeout=WATCH_MS)
-    expect(page.locator("g.node").filter(has_text="plum")).to_have_count(3)
-    expect(page.locator("#caption")).to_contain_text("plum")
-    expect(page.locator("#clock")).to_contain_text("11 days + 28")
+    page.locator("#scrub").press("End")
+    expect(page.locator("#caption .headline")).to_have_text("Ben reads apple plum")
+    page.click("#go")
+    expect(page.get_by_role("link", name="From a report on ScyllaDB")).to_be_visible()

@@ -18,10 +18,10 @@ from webapp.server.jobs.plugins import described_protocols
 def link(commands: list[tuple[float, object]], incident: str = "", **run: Any) -> str | None:
     """Return the packed log of a run. Without ``until_ms``, it's the whole of its scenario or incident."""
     if incident:
-        from tests.support.incidents import RUNS
+        from tests.support.incidents import runs_of
 
         name, is_fixed, _ = incident.partition("/fix")
-        return pack(*log_of(RUNS[name][bool(is_fixed)], 1))
+        return pack(*log_of(runs_of(name)[bool(is_fixed)], 1))
     if "until_ms" not in run:
         return pack(row_of(run["scenario"], 1), [])
     return packed(*((at_ms, msgspec.convert(command, RoomCommand)) for at_ms, command in commands), **run)

@@ -9,8 +9,8 @@ from tests.support.http_client import boot, fetch
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.course.decisions import DECISIONS
+from webapp.course.incidents import INCIDENTS
 from webapp.course.question_kinds import KINDS
-from webapp.incidents.catalog import INCIDENTS
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import NUMBERS, OUTLINE

@@ -199,7 +199,7 @@ def routes(method: str, rules: str) -> set[str]:
 PUBLIC = routes("GET", """
     / /challenges /challenges/<slug> /course /course/<name> /course/<name>/questions /course/rules /docs/
     /docs/<path:path> /doctor /embed /embed/quorum-scope.js /embed/scenario/<name> /examples /glossary /guarantees
-    /guarantees/counterexample /healthz /incidents/<name> /incidents/<name>/fix /join /lab /lab/<name> /linearizability
+    /guarantees/counterexample /healthz /incidents/<name> /join /lab /lab/<name> /linearizability
     /metrics /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password

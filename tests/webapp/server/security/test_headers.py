@@ -30,7 +30,7 @@ PAGES = (
     "privacy",
     "examples",
     "console",
-    "incidents/missed-write/fix",
+    "incidents/two-copies",
     "course/scale/questions",
     "teach",
     "join/kdm4tr",

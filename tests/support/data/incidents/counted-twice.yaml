@@ -4,13 +4,6 @@ title: One increment counts twice
 report: >-
   After a write timeout, the driver retried queries that weren’t safe to repeat. If the first attempt had been applied,
   a counter could go up twice.
-steps:
-  - until_ms: 5
-    text: Ada adds 1 to a counter, but n1’s answer is lost.
-  - until_ms: 12.5
-    text: She sends her increment again, to another node.
-  - until_ms: 20
-    text: Ben reads 2.
 text: "In the report, no answer is lost: the server sends the timeout."
 
 preset: cassandra

@@ -4,18 +4,7 @@ title: A node comes back without the new object
 report: >-
   In a cluster of three, a node was down while an object was written at QUORUM, and didn’t have it afterward. The advice
   was to read the object at ALL, so that read repair copies it.
-steps:
-  - until_ms: 5
-    text: Ada writes apple while n3 is down.
-  - until_ms: 6
-    text: n3 restarts, but that doesn’t bring it up to date.
-  - until_ms: 18
-    text: Ben reads at ONE, and finds nothing there.
 text: This run only models the rule.
-also:
-  hint-window:
-    system: Cassandra
-    source: https://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_about_hh_c.html
 
 preset: cassandra
 script:

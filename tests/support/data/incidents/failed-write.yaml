@@ -4,13 +4,6 @@ title: The write failed, and there it is
 report: >-
   Writes that failed during a node’s restart stayed on some of the replicas. The maintainers explained that Qdrant
   doesn’t undo them, and expects the client to send them again.
-steps:
-  - until_ms: 5
-    text: A write needs all three nodes, and n3 is down.
-  - until_ms: 10
-    text: Ada’s write of pear fails.
-  - until_ms: 21
-    text: Ben reads pear anyway.
 text: This run only models the rule.
 
 settings: {strategy: coordinator, w: 3, r: 1, versions: counter}

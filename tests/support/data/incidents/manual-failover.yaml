@@ -4,13 +4,6 @@ title: A planned failover turns back a counter
 report: >-
   A script counted up once a second while its author started a failover by hand. The old leader kept accepting writes
   and then lost them, so the key fell back by ten seconds without an error.
-steps:
-  - until_ms: 7
-    text: A counter is at 80. n2 becomes the leader, but a short partition keeps the news from n1.
-  - until_ms: 10
-    text: Ada raises the counter to 91. n1 still takes itself for the leader, and says OK.
-  - until_ms: 20
-    text: Then it follows n2, and the key is back at 80.
 text: This run isn’t Redis. It only shows an old leader that hasn’t heard of its replacement.
 
 settings: {strategy: leader, w: 1}

@@ -10,9 +10,9 @@ from engine.model.commands import Command, CompareAndSet, Crash, Freeze, Heal, L
 from engine.model.operations import TOMBSTONE
 from engine.model.scenario import Scenario, timed
 from engine.model.units import HOUR, MS
-from tests.support.incidents import RUNS
+from tests.support.incidents import WITHOUT_A_PAGE, runs_of
 from tests.support.scenario_transcripts import Run
-from webapp.incidents.catalog import SEED
+from webapp.course.incidents import INCIDENTS, SEED
 
 EVERYONE = ("n1", "n2", "n3")
 Step = tuple[float, Command]
@@ -20,7 +20,7 @@ Step = tuple[float, Command]
 
 @pytest.fixture
 def runs(request: pytest.FixtureRequest) -> tuple[Scenario, Scenario]:
-    return RUNS[request.node.name.removeprefix("test_").replace("_", "-")]
+    return runs_of(request.node.name.removeprefix("test_").replace("_", "-"))
 
 
 @pytest.fixture
@@ -40,7 +40,7 @@ def varied(scenario: Scenario, steps: list[Step], **fields: Any) -> Run:
 
 
 def test_every_incident_has_a_test() -> None:
-    assert [name for name in RUNS if f"test_{name.replace('-', '_')}" not in globals()] == []
+    assert [name for name in INCIDENTS | WITHOUT_A_PAGE if f"test_{name.replace('-', '_')}" not in globals()] == []
 
 
 # Deletes
@@ -99,7 +99,7 @@ def test_of_two_writes_with_one_timestamp_the_later_expiry_wins(short: str, long
     lives = ((short, HOUR), (long, 3 * HOUR))[::order]
     first, second = (Write("A", "x", value, timestamp_us=1, ttl_us=ttl_us) for value, ttl_us in lives)
     later: list[Step] = [(10, SkipTime(2 * HOUR)), (11, Read("B", "x")), (20, SkipTime(2 * HOUR)), (21, Read("B", "x"))]
-    run = varied(RUNS["same-timestamp"][0], [(0, first), (5, second), *later])
+    run = varied(runs_of("same-timestamp")[0], [(0, first), (5, second), *later])
     assert run.values(3, 4) == [long, None]
 
 
@@ -152,14 +152,14 @@ def test_a_hanging_replica_affects_two_of_three_reads_whose_coordinator_has_no_c
         run = varied(scenario, [(0, Freeze(replicas[0])), *reads], nodes=4, settings=settings)
         return Counter((run.op(number).outcome, run.took_ms(number)) for number in range(1, 151))
 
-    without, speculating = map(durations, RUNS["hanging-replica"])
+    without, speculating = map(durations, runs_of("hanging-replica"))
     assert set(without) == {("ok", 4), ("fail", 10)} and without["fail", 10] == pytest.approx(100, abs=15)
     assert set(speculating) == {("ok", 4), ("ok", 7)} and speculating["ok", 7] == pytest.approx(100, abs=15)
 
 
 def test_two_copies(run: Run, fixed: Run) -> None:
-    assert run.op(2).code == "unavailable" and fixed.values(2) == ["pear"]
-    writes: list[Step] = [(1 + 5 * turn, Write("A", f"k{turn}", "pear", via="n1")) for turn in range(20)]
+    assert run.op(2).code == run.op(3).code == "quorum_impossible" and fixed.values(2, 3) == ["pear", "pear"]
+    writes: list[Step] = [(1 + 5 * turn, Write("A", f"k{turn}", "pear")) for turn in range(20)]
     many = varied(run.scenario, [(0, Crash("n2")), *writes])
     outcomes = {
         ("n2" in many.sim.replicas_of(operation.key), operation.outcome) for operation in many.operations.values()

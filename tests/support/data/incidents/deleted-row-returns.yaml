@@ -4,20 +4,6 @@ title: A deleted row comes back
 report: >-
   A user described how one of three replicas misses a delete at QUORUM, and the others purge the tombstone after ten
   days. The next repair copies the row back to all three.
-steps:
-  - until_ms: 10
-    text: Ada deletes plum while n3 is down.
-  - until_ms: 12
-    text: We skip 11 days, so n1 and n2 purge their tombstones.
-  - until_ms: 28
-    text: Now nothing says that n3’s plum was deleted. The repair spreads it, and Ben reads it.
-also:
-  flickering-row:
-    system: ScyllaDB
-    source: https://github.com/scylladb/scylladb/issues/8970
-  old-tombstone:
-    system: Riak
-    source: https://github.com/basho/riak_kv/pull/226
 
 preset: cassandra
 script:

@@ -29,7 +29,9 @@ export function startTerms(root) {
     close();
     if (isOpen) return;
     open = term;
-    place(term, note(term.dataset.term ?? ""));
+    const box = note(term.dataset.term ?? "");
+    place(term, box);
+    box.scrollIntoView({ block: "nearest" });
     term.setAttribute("aria-expanded", "true");
     term.setAttribute("aria-controls", ID);
   });
@@ -46,6 +48,22 @@ export function startTerms(root) {
     },
     { capture: true },
   );
+}
+
+/**
+ * Return a plain text in which the first use of each term is a button.
+ * @param {string} text @param {string[]} ids of the terms @returns {unknown}
+ */
+export function withTerms(text, [id, ...others]) {
+  if (!id) return text;
+  const word = t(`term.${id}.word`).replace(/[^\p{L} -]/gu, ".");
+  const use = new RegExp(`(?<![a-z])${word}s?(?![a-z])`, "i").exec(text);
+  if (!use) return withTerms(text, others);
+  const button = html`<button class="term" type="button" data-term=${id} aria-expanded="false">${use[0]}</button>`;
+  const before = text.slice(0, use.index);
+  const after = text.slice(use.index + use[0].length);
+  const unused = others.filter((other) => withTerms(before, [other]) === before);
+  return [withTerms(before, others), button, withTerms(after, unused)];
 }
 
 /** @param {string} id the term's ID */

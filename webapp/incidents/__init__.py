@@ -1,1 +1,0 @@
-"""Real incidents: what people reported about their databases, each as a run and its fix."""
