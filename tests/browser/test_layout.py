@@ -18,7 +18,7 @@ from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
 from tests.support.browser.learner import IN_SIGHT, PASS, Learner, ready
-from tests.support.browser.on_call import IDLE
+from tests.support.browser.on_call import IDLE, INTRODUCTION
 from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.browser.sandbox import run_for
@@ -255,11 +255,12 @@ def test_the_tickets(visitor: Visitor, name: str) -> None:
         page.wait_for_selector(IDLE)
 
     page.wait_for_selector(IDLE)
-    for step in ("writetime", "alter"):
+    for step, explanations in INTRODUCTION.items():
         visitor.survey.measure(page, step)
-        press("#new-line")
-        page.wait_for_selector("#ticket .feedback")
-        visitor.survey.measure(page, f"after {step}")
+        for explanation in explanations:
+            press("#new-line")
+            page.wait_for_selector(".console-entry[aria-busy=true]", state="detached")
+            visitor.survey.measure(page, f"{step}: {explanation}")
         press("#go")
     visitor.survey.measure(page, "rules")
     for number in (1, 2):
@@ -267,6 +268,8 @@ def test_the_tickets(visitor: Visitor, name: str) -> None:
         page.fill(".console textarea", "nodetool status shop")
         press(".console-run")
         visitor.survey.measure(page, f"ticket {number}")
+        press("#hint")
+        visitor.survey.measure(page, f"hint {number}")
         press("#go")
         go_to_end(page)
         visitor.measure(page, f"verdict {number}")

@@ -34,6 +34,8 @@ def test_a_student_gets_the_tickets_of_their_assignment(server: Server, open_pag
         page.click("#go")
     text = page.locator("#ticket")
     expect(text).to_contain_text("Tickets left in your assignment: 9.")
+    page.click("#hint")
+    expect(text).to_contain_text("Who’s up?")
     page.click("#go")
     expect(page.locator("#go")).to_have_text("Next ticket")
     page.click("#undo")

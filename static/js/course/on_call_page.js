@@ -1,5 +1,5 @@
 /**
- * You're on call, the check of the chapter on Cassandra. After a short introduction, the learner only has the console.
+ * You're on call, the check of the chapter on Cassandra. After a worked example, the learner only has the console.
  * The stage returns with each ticket's verdict.
  *
  * @import { Draft, Ticket } from "./shifts.js"
@@ -19,19 +19,29 @@ import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../player/framed_playback.js";
 import { assignedShift, beginShift, introduction, ownShift, saveDraft, savedDraft } from "./shifts.js";
 
-const STEPS = ["writetime", "alter", "rules", "tickets"];
+const STEPS = ["writetime", "example", "rules", "tickets"];
 /** @param {number} copies */
 const alter = (copies) =>
   `ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ${copies}};`;
-/** The lines that have run when a step begins. @type {Record<string, string[] | undefined>} */
+/** The lines that have run, unseen, when a step begins. @type {Record<string, string[] | undefined>} */
 const PREPARED = {
-  alter: [alter(2), "CONSISTENCY QUORUM;", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';"],
+  example: [alter(2), "CONSISTENCY QUORUM;", "UPDATE shop.orders SET cake = 'plum' WHERE name = 'ada';"],
 };
-/** The line that a step introduces. @type {Record<string, string | undefined>} */
-const NEW_LINES = {
-  writetime: "SELECT cake, WRITETIME(cake) FROM shop.orders WHERE name = 'ada';",
-  alter: alter(3),
+/** The lines that a step leads through, by the text that follows each. @type {Record<string, Record<string, string>>} */
+const GUIDED = {
+  writetime: { after: "SELECT cake, WRITETIME(cake) FROM shop.orders WHERE name = 'ada';" },
+  example: {
+    up: "nodetool status shop",
+    copies: "DESCRIBE KEYSPACE shop;",
+    level: "CONSISTENCY;",
+    altered: alter(3),
+    repaired: "nodetool repair --full shop",
+  },
 };
+/** The questions that find a ticket's cause. */
+const METHOD = ["up", "copies", "level", "agree", "written"];
+/** Tickets take turns with these wordings. If they depended on the cause, they would give it away. */
+const CALLERS = ["first", "second", "third"];
 /** The longest times for watching a line, and a drill. */
 const LINE_MS = 2500;
 const DRILL_MS = 12_000;
@@ -58,6 +68,7 @@ let ticket;
 let lines = [];
 /** Whether the learner has missed this ticket, and knows its cause. */
 let isRetry = false;
+let showsHint = false;
 let problem = "";
 /** Whether the last reply waits for the stage. */
 let isPlaying = false;
@@ -112,7 +123,7 @@ function isPassed() {
 /** @param {Ticket} shown */
 function watch({ view }) {
   const { run, verdict } = view;
-  isPlaying = Boolean(run && !verdict && run.from_us < run.until_us);
+  isPlaying = Boolean(run && !verdict && lines.length > 0 && run.from_us < run.until_us);
   if (!run) return playback.stop();
   playback.app.key = view.lines.findLast(({ key }) => key)?.key ?? "ada";
   playback.show({ timeline: Timeline.of(run.changes) }, { from_us: 0, to_us: run.until_us }, run.from_us);
@@ -139,6 +150,7 @@ async function open(name) {
   ticket = undefined;
   lines = [];
   isRetry = false;
+  showsHint = false;
   progress.change(id, ({ reached }) => ({ step, reached: Math.max(reached, STEPS.indexOf(step)) }));
   await replay({ lines });
 }
@@ -160,7 +172,8 @@ function turnPage(move) {
 /** Return the label of the main button, and what it does. @returns {[string, () => unknown]} */
 function mainButton() {
   if (!ticket) return [t("question.again"), () => open(step)];
-  if (step !== "tickets") return [t("lesson.next"), () => open(STEPS[STEPS.indexOf(step) + 1] ?? step)];
+  const nextStep = () => open(STEPS[STEPS.indexOf(step) + 1] ?? step);
+  if (step !== "tickets") return [t(guidance().line ? "lesson.skip" : "lesson.next"), nextStep];
   if (!ticket.view.verdict) return [t("ticket.drill"), () => replay({ lines, runs_drill: true })];
   return [t(isPassed() ? "lesson.next" : "ticket.next"), nextTicket];
 }
@@ -185,16 +198,22 @@ function draw() {
   const view = ticket?.view;
   const isTicket = step === "tickets";
   const takesInput = Boolean(isTicket && view && !view.verdict);
-  const entries = view?.lines ?? [];
+  const entries = view?.lines.slice(PREPARED[step]?.length) ?? [];
   const shown = entries.map((line) =>
     isPlaying && line === entries.at(-1) ? { ...line, is_finished: false, reply: "", note: null } : line,
   );
-  root.toggleAttribute("data-blind", !view?.run || step === "rules");
+  const isDiagnosing = step === "example" && !lines.includes(GUIDED.example.altered);
+  root.toggleAttribute("data-blind", !view?.run || step === "rules" || isDiagnosing);
   terminal.show({ lines: shown, session: { prompt: view?.prompt ?? "" }, takesInput });
 
   const go = (/** @type {number} */ place) => turnPage(() => open(STEPS[place] ?? step));
   playback.frame.showSteps({ place: STEPS.indexOf(step), count: STEPS.length, go });
+  const hasLine = Boolean(guidance().line);
+  if (!hasLine && document.activeElement?.id === "new-line") byId("go").focus();
   show(isTicket ? ticketText() : introductionText(), byId("ticket"));
+  byId("hint").hidden = !takesInput;
+  byId("hint").setAttribute("aria-pressed", String(showsHint));
+  byId("go").classList.toggle("primary", !hasLine);
   byId("undo").setAttribute("aria-disabled", String(!canUndo() && !isMissed()));
   setLabel(byId("undo"), t(isMissed() ? "question.again" : "frame.undo"));
   setLabel(byId("go"), mainButton()[0]);
@@ -213,32 +232,45 @@ function trouble() {
   return html`<div ${announced}>${problem ? html`<p class="problem">${problem}</p>` : nothing}</div>`;
 }
 
+/** Return how many of a step's lines have their reply, the text about the last of them, and the next line. */
+function guidance() {
+  const guided = Object.entries(GUIDED[step] ?? {});
+  const done = isPlaying ? lines.length - 1 : lines.length;
+  return { done, feedback: guided[done - 1]?.[0], line: guided[done]?.[1] };
+}
+
 function introductionText() {
-  const line = NEW_LINES[step];
-  const hasRun = lines.length > 0 && !isPlaying;
-  const run = () => line && inTurn(() => replay({ lines: [line] }));
+  const { done, feedback, line } = guidance();
+  // A second press must not run the line again.
+  const run = () => line && inTurn(() => lines.length === done && replay({ lines: [...lines, line] }));
   return html`<h2>${t(`ticket.${step}.title`)}</h2>
     <div class="frame-story">
       ${trouble()}
-      ${hasRun ? nothing : html`<p>${t(`ticket.${step}.text`)}</p>`}
-      <div ${announced}>${hasRun ? html`<p class="feedback">${t(`ticket.${step}.after`)}</p>` : nothing}</div>
-      ${line ? nothing : html`<p>${t("ticket.rules.level")}</p><p>${t("ticket.rules.drill")} ${t("ticket.passing")}</p>`}
+      ${feedback ? nothing : html`<p>${t(`ticket.${step}.text`)}</p>`}
+      <div ${announced}>${feedback ? html`<p class="feedback">${t(`ticket.${step}.${feedback}`)}</p>` : nothing}</div>
+      ${step === "rules" ? html`<p>${t("ticket.rules.level")}</p><p>${t("ticket.rules.drill")} ${t("ticket.passing")}</p>` : nothing}
     </div>
-    ${line ? html`<button class="button small wraps" id="new-line" type="button" translate="no" data-is-line @click=${run}>${line}</button>` : nothing}`;
+    ${line ? html`<button class="button small primary wraps" id="new-line" type="button" translate="no" data-is-line @click=${run}>${line}</button>` : nothing}`;
 }
 
 function ticketText() {
   if (!ticket) return html`<div class="frame-story">${trouble()}</div>`;
   const { symptom, verdict, cause } = ticket.view;
+  const caller = CALLERS[(ticket.number - 1) % CALLERS.length];
   const standing = isRetry ? t("ticket.retry") : t("ticket.streak", { streak: ticket.streak, needed });
   return html`<h2>${t("ticket.number", { number: ticket.number })}</h2>
     <div class="frame-story">
       ${trouble()}
-      <p>${t(verdict ? `ticket.cause.${cause}` : `ticket.symptom.${symptom}`)}</p>
+      <p>${t(verdict ? `ticket.cause.${cause}` : `ticket.symptom.${symptom}.${caller}`)}</p>
+      <div ${announced}>${showsHint && !verdict ? method() : nothing}</div>
       ${assigned && !verdict && !isRetry ? assignmentNote(ticket) : nothing}
     </div>
     <p class="card small accent goal ${verdict === "closed" ? "met" : ""}"><em>${standing}</em>
       ${t(verdict ? `ticket.verdict.${verdict}` : "ticket.goal")}</p>`;
+}
+
+function method() {
+  return html`<ol class="hint">${METHOD.map((question) => html`<li>${t(`ticket.method.${question}`)}</li>`)}</ol>`;
 }
 
 /** Say whether a student's ticket counts, and let them switch. @param {Ticket} shown */
@@ -256,6 +288,11 @@ function assignmentNote({ left = 0 }) {
 onClick("undo", () => {
   if (isMissed()) turnPage(() => isMissed() && replay({ lines: [], isRetry: true }));
   else inTurn(() => canUndo() && replay({ lines: lines.slice(0, -1) }));
+});
+onClick("hint", () => {
+  showsHint = !showsHint;
+  draw();
+  root.querySelector(".hint")?.scrollIntoView({ block: "nearest" });
 });
 onClick("go", (event) => {
   // A second press must not skip a verdict, or run the next ticket's drill.

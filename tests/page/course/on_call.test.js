@@ -111,11 +111,42 @@ test("a tab that was left behind doesn't bring its ticket back", async () => {
   assert.deepEqual([other.text("#ticket h2"), other.all(".console-entry").length], ["Ticket 2", 0]);
 });
 
-test("the introduction adds a replica that has the old order", async () => {
+test("the worked example hides its cause, and each reply shows what the text says", async () => {
   const page = await openPage(PATH, { isReady });
   await press(page, "#go");
-  await press(page, "#new-line");
-  await page.shows(".console-log", "When increasing replication factor");
-  await page.shows("#stage .node[data-node=n1]", "plum");
+  assert.equal(page.all(".console-entry").length, 0);
+  for (const [name, reply] of [
+    ["up", /(UN .*){3}/],
+    ["copies", "'datacenter1': '2'"],
+    ["level", "level is QUORUM"],
+    ["altered", "When increasing replication factor"],
+  ]) {
+    // A double click runs one line.
+    page.one("#new-line").click();
+    await press(page, "#new-line");
+    await page.shows("#ticket .feedback", WORDS[`ticket.example.${name}`]);
+    await page.shows(".console-entry:last-child", reply);
+  }
+  assert.equal(page.all(".console-entry").length, 4);
   await page.shows("#stage .node[data-node=n2]", "apple");
+  await press(page, "#new-line");
+  await page.shows("#stage .node[data-node=n2]", "plum");
+});
+
+test("each ticket has the method behind its hint, and another complaint than the two before it", async () => {
+  const page = await openTickets();
+  const complaints = [];
+  for (let number = 1; number <= 6; number++) {
+    complaints.push(page.text("#ticket .frame-story"));
+    assert.equal(page.all("#ticket .hint").length, 0);
+    await press(page, "#hint");
+    assert.match(page.text("#ticket .hint"), /^Who’s up\?.*WRITETIME/);
+    await press(page, "#go");
+    assert.deepEqual(page.all("#hint, #ticket .hint"), []);
+    await press(page, "#go");
+  }
+  for (const [i, complaint] of complaints.entries()) {
+    assert.match(complaint, /^“/);
+    assert.ok(!complaints.slice(i + 1, i + 3).includes(complaint), complaint);
+  }
 });

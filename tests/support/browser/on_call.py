@@ -10,6 +10,12 @@ from webapp.course.on_call import STREAK, draw_ticket
 
 IDLE = "#main[aria-busy=false]"
 
+# What the page says after each line of a step.
+INTRODUCTION = {
+    "writetime": ["16 digits"],
+    "example": ["All three", "Only two", "the cause", "run a repair", "Three copies"],
+}
+
 # Its first tickets need the longest lines.
 SEED = 23
 
@@ -45,9 +51,10 @@ class OnCall(ABC):
         page = self.page
         visit(page, address)
         self.wait()
-        for explanation in ("16 digits", "run a repair"):
-            self.press("#new-line")
-            expect(page.locator("#ticket .feedback")).to_contain_text(explanation, timeout=_WITHIN_MS)
+        for explanations in INTRODUCTION.values():
+            for explanation in explanations:
+                self.press("#new-line")
+                expect(page.locator("#ticket .feedback")).to_contain_text(explanation, timeout=_WITHIN_MS)
             self.press("#go")
         self.press("#go")
 
@@ -58,6 +65,8 @@ class OnCall(ABC):
             expect(page.locator(".console-log")).to_contain_text(ticket.clues[-1])
             expect(page.locator("#stage")).to_be_hidden()
             if number == 1:
+                self.press("#hint")
+                expect(page.locator("#ticket .hint li").last).to_be_in_viewport()
                 check_accessible(page)
             self.press("#go")
             expect(page.locator(".goal")).to_have_text(f"{number} of 3 in a row. Ticket closed.")
