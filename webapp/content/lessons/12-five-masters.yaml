@@ -74,7 +74,7 @@ steps:
 
   - id: reason
     kind: predict
-    choices: [heir, saved, any]
+    choices: [any, heir, saved]
     right: any
 
   - id: why

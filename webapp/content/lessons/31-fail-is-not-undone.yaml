@@ -48,7 +48,7 @@ steps:
 
   - id: guess
     kind: predict
-    choices: [old, error, new]
+    choices: [new, old, error]
     right: new
     proof: surfaces
     hides_threshold: true

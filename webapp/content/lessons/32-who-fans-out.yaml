@@ -46,7 +46,7 @@ steps:
   - id: guess
     kind: predict
     cluster: first
-    choices: [ok, unknown, fail]
+    choices: [unknown, ok, fail]
     right: unknown
     proof: unheard
     lasts_ms: 6.5

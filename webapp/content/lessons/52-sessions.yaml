@@ -109,7 +109,7 @@ steps:
 
   - id: reason
     kind: predict
-    choices: [quiet, spread, knows]
+    choices: [knows, quiet, spread]
     right: knows
 
   - id: price

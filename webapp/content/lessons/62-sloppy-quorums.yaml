@@ -22,7 +22,7 @@ steps:
 
   - id: guess
     kind: predict
-    choices: [ok, fail, locked]
+    choices: [fail, ok, locked]
     right: fail
     proof: failed
     lasts_ms: 6.5

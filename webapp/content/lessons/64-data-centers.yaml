@@ -41,7 +41,7 @@ steps:
 
   - id: guess
     kind: predict
-    choices: [plum, apple, error]
+    choices: [apple, plum, error]
     right: apple
     proof: stale
     lasts_ms: 4.6
