@@ -142,25 +142,25 @@ def test_a_wrong_answer_in_an_assignment_leads_to_its_lesson_and_a_new_question(
     known = new_class(server)
     known.do("assign", chapter="failures", due_ms=2**41, extras=[])
     page = knock(open_page, known, "Ada")
-    link_to(page, "question-after_fail").click()
+    link_to(page, "question-copies").click()
     reviews = {}
-    for number in range(1, 6):
+    for number in range(1, 5):
         answer(page)
         expect(page.locator("#verdict b")).to_be_visible()
         if page.is_visible("#review"):
             reviews[number] = page.evaluate("document.querySelector('#review').href")
         page.click("#go")
         expect(page.locator("#verdict b")).to_have_count(0)
-    expect(page.locator(".result")).to_have_count(5)
+    expect(page.locator(".result")).to_have_count(4)
     if not reviews:
-        pytest.skip("The first choice was right five times")
+        pytest.skip("The first choice was right four times")
 
     page.goto(f"{server.address}course/failures")
     expect(page.locator("#due")).to_contain_text("to do")
     expect(page.locator("[data-questions]")).not_to_have_attribute("data-state", "done")
     page.goto(reviews[min(reviews)])
     page.click("#to-questions")
-    expect(page.locator(".frame-count")).to_have_text(f"{min(reviews)} of 5")
+    expect(page.locator(".frame-count")).to_have_text(f"{min(reviews)} of 4")
     expect(page.locator("#choices input").first).to_be_enabled()
 
 

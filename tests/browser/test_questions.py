@@ -52,7 +52,7 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     check_accessible(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
     page.press("#go", "Enter")
-    expect(page.locator(".frame-count")).to_have_text("2 of 4")
+    expect(page.locator(".frame-count")).to_have_text("2 of 5")
     expect(page.locator("#question")).to_be_focused()
 
 

@@ -148,19 +148,19 @@ def test_the_tickets_need_no_server(
 @pytest.mark.release("static-site")
 def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
-    answers = {"seed": "0", "1": "right", "2": "right", "3": "right"}
+    answers = {"seed": "3", "2": "right", "4": "right", "after-unknown": "right"}
     known = {"step": "questions", "reached": 3, "room": None, "answers": answers, "done": [], "finished": False}
-    progress = json.dumps({"version": 1, "lessons": {"questions-replication": known}})
+    progress = json.dumps({"version": 1, "lessons": {"questions-failures": known}})
     page.evaluate("progress => localStorage.setItem('quorumscope.progress', progress)", progress)
-    page.goto(f"{host.address}course/replication/")
+    page.goto(f"{host.address}course/failures/")
     page.click("#test-out")
-    page.check("#choices [value=outvoted]")
+    page.check("#choices [value=write]")
     page.click("#go")
     page.click("#review")
-    expect(page).to_have_url(re.compile("/lessons/version-numbers/"))
+    expect(page).to_have_url(re.compile("/lessons/who-fans-out/"))
     page.click("#to-questions")
-    for seed in (1, 2, 3):
-        page.check(f"#choices [value={draw('replication_cause', seed).answer.right}]:enabled")
+    for seed in (4, 5, 6):
+        page.check(f"#choices [value={draw('next_move', seed).answer.right}]:enabled")
         page.click("#go")
         expect(page.locator("#verdict b")).to_have_text("That’s right.")
         page.click("#go")

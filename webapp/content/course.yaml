@@ -2,6 +2,7 @@
 #
 # A lesson's challenges, incidents, and lab exercises are optional. `questions` has kinds from
 # webapp/course/question_kinds.py, each with the lesson that a wrong answer leads to, unless the choice names another.
+# Each lesson has at least one, which needs the lesson's rule.
 # Only a live class has the `sandbox` and `be_the_node`.
 chapters:
   - name: replication
@@ -14,10 +15,11 @@ chapters:
       - {slug: sleeping-node, challenges: [beyond_repair]}
       - {slug: read-by-majority, challenges: [slow_mail]}
     questions:
+      failover_cause: one-leader
+      enough_acks: five-masters
       newest_reply: version-numbers
       after_restart: sleeping-node
       after_ok: read-by-majority
-      replication_cause: read-by-majority
     reading:
       "Dynamo: Amazon’s Highly Available Key-value Store": DeCandia et al., 2007
 
@@ -29,10 +31,10 @@ chapters:
       - {slug: how-stale}
       - {slug: how-many-may-fail, challenges: [amnesia], incidents: [two-copies]}
     questions:
-      slow_nodes: tune-w-r-n
+      one_node: one-random-node
+      choose_quorums: tune-w-r-n
       stale_reads: how-stale
       crashes: how-many-may-fail
-      choose_quorums: tune-w-r-n
     reading:
       "Weighted Voting for Replicated Data": Gifford, 1979
       "Probabilistically Bounded Staleness for Practical Partial Quorums": Bailis et al., 2012
@@ -44,11 +46,10 @@ chapters:
       - {slug: who-fans-out, incidents: [hanging-replica]}
       - {slug: who-is-down, challenges: [coup, succession]}
     questions:
-      after_fail: fail-is-not-undone
       copies: fail-is-not-undone
-      coordinator_crashes: who-fans-out
+      after_unknown: who-fans-out
       frozen_leader: who-is-down
-      after_error: fail-is-not-undone
+      next_move: fail-is-not-undone
     reading:
       "Unreliable Failure Detectors for Reliable Distributed Systems": Chandra and Toueg, 1996
 
@@ -59,7 +60,7 @@ chapters:
       - {slug: deletes, challenges: [undead]}
       - {slug: values-that-merge, incidents: [lost-items]}
     questions:
-      two_clocks: two-writers
+      clock_skew: two-writers
       after_delete: deletes
       shared_cart: values-that-merge
       conflict_cause: two-writers
@@ -79,7 +80,7 @@ chapters:
     questions:
       second_read: new-old-inversion
       with_session: sessions
-      last_seat: compare-and-set
+      two_claims: compare-and-set
       choose_guarantee: compare-and-set
     reading:
       "Linearizability: A Correctness Condition for Concurrent Objects": Herlihy and Wing, 1990
@@ -96,8 +97,8 @@ chapters:
       - {slug: leader-or-leaderless}
     questions:
       across_partition: sloppy-quorums
-      across_datacenters: data-centers
       choose_levels: data-centers
+      leader_or_not: leader-or-leaderless
     reading:
       "Consistent Hashing and Random Trees": Karger et al., 1997
       "Epidemic Algorithms for Replicated Database Maintenance": Demers et al., 1987
@@ -113,6 +114,14 @@ chapters:
 
 # Kinds that have left their check. Assignments and teachers' chapters that have them still work.
 retired_questions:
+  replication_cause: read-by-majority
+  slow_nodes: tune-w-r-n
+  after_fail: fail-is-not-undone
+  coordinator_crashes: who-fans-out
+  after_error: fail-is-not-undone
+  two_clocks: two-writers
+  last_seat: compare-and-set
+  across_datacenters: data-centers
   gossip_rounds: gossip-at-scale
 
 # Reports that make no case of their own. A lesson's end links to them. Their titles are `course.report.<name>`.

@@ -5,6 +5,7 @@ the symptom. tests/webapp/course/test_decisions.py checks that each run does wha
 """
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from typing import Literal
 
 from msgspec import Struct
@@ -14,10 +15,11 @@ from engine.model import commands
 from engine.model.changes import Fact
 from engine.model.commands import Command, Configure, Crash, Restart
 from engine.model.datatypes import items_of
+from engine.model.operations import writes
 from engine.model.scenario import timed
 from engine.model.sentence import Sentence
 from engine.model.units import DAY, MS, SECOND, Us
-from webapp.course.drafts import DATACENTERS, FAR_US, QuestionDraft, cut_off, read, write
+from webapp.course.drafts import DATACENTERS, FAR_US, QuestionDraft, cut_off, names, read, write
 from webapp.lessons.question import KEY, MARGIN_US, FinishedRun, QuestionCard, RightAnswer, WrongChoice, read_result
 from webapp.runs.scenarios import RoomStart
 
@@ -146,6 +148,37 @@ def write_then_read(run: FinishedRun) -> Literal["write_fails", "read_fails", "s
 # 1. Replication
 
 
+def failover_cause(draft: QuestionDraft) -> Decision:
+    """Ask for the w and the followers that explain what Ada saw, and what Ben reads after a failover."""
+    ending = draft.variant("stale", "works", "write_fails")
+    nodes = draft.nodes_with_old(3)
+    heir, other = draft.sample(nodes[1:], 2)
+    paused = pause(draft, nodes, Configure(strategy="leader", timeout_us=6 * MS), 8)
+    followers = {"heir": [heir], "other": [other], "both": nodes[1:]}
+
+    def option(w: int, absent: str) -> Option:
+        down = followers[absent]
+        run = continued(
+            paused,
+            [Configure(w=w), *map(Crash, down)],
+            write("A", draft.new, "n1"),
+            # A follower that came back any earlier would catch up.
+            [Crash("n1"), *map(Restart, down)],
+            commands.Promote(heir),
+            read("B"),
+            every_ms=10,
+        )
+        return Option(f"w{w}-{absent}", run, result=write_then_read(run), facts={"w": w, "down": names(down)})
+
+    options = [
+        option(*draft.choice(((1, "both"), (2, "heir")))),
+        option(draft.randint(1, 2), "other"),
+        option(2, "both"),
+    ]
+    facts = {"ending": ending, "heir": heir, "other": other}
+    return decide(draft, "failover", options, lambda option: option.result == ending, **facts)
+
+
 def replication_cause(draft: QuestionDraft) -> Decision:
     return draft.variant(_stale_read, _caught_up, _failed_read)(draft)
 
@@ -234,10 +267,23 @@ def choose_quorums(draft: QuestionDraft) -> Decision:
 # 3. Failures
 
 
+def next_move(draft: QuestionDraft) -> Decision:
+    """Ask for the least that Ada has to do after an error. That depends on what she knows, and on what she wants."""
+    keeps_old = draft.random() < 0.5
+    return draft.variant(
+        partial(_settle, error="unknown", keeps_old=keeps_old),
+        _already_stored,
+        partial(_settle, error="fail", keeps_old=keeps_old),
+        _find_out,
+    )(draft)
+
+
 def after_error(draft: QuestionDraft) -> Decision:
-    """Ask how Ada can be sure of the order, after a write that only one node stored."""
-    error, keeps_old = draft.variant(("unknown", False), ("fail", True), ("fail", False), ("unknown", True))
-    wanted, unwanted = (draft.old, draft.new) if keeps_old else (draft.new, draft.old)
+    return _settle(draft, *draft.variant(("unknown", False), ("fail", True), ("fail", False), ("unknown", True)))
+
+
+def _after_partial_write(draft: QuestionDraft, error: str, r: int) -> tuple[RoomStart, list[str]]:
+    """Return a cluster in which Ada's write has ended with an error, and its nodes. Only the first has stored it."""
     nodes = draft.nodes(3)
     holder, second, third = draft.sample(nodes, 3)
     draft.at(0, write("A", draft.old, holder))
@@ -247,7 +293,14 @@ def after_error(draft: QuestionDraft) -> Decision:
         draft.at(9, Crash(holder))
         draft.at(30, Restart(holder))
     draft.at(30, Restart(second), Restart(third))
-    paused = pause(draft, nodes, Configure(strategy="coordinator", w=2, r=2, timeout_us=8 * MS), 31)
+    paused = pause(draft, nodes, Configure(strategy="coordinator", w=2, r=r, timeout_us=8 * MS), 31)
+    return paused, [holder, second, third]
+
+
+def _settle(draft: QuestionDraft, error: str, keeps_old: bool) -> Decision:
+    """Ask how Ada can be sure of the order, if a read can miss the node that has her write."""
+    wanted, unwanted = (draft.old, draft.new) if keeps_old else (draft.new, draft.old)
+    paused, (holder, second, third) = _after_partial_write(draft, error, r=2)
 
     def finding(value: str, client: str) -> list[Command]:
         """Return the steps of a read whose majority has this value, unless Ada has written again."""
@@ -263,6 +316,34 @@ def after_error(draft: QuestionDraft) -> Decision:
     ]
     facts = {"error": error.upper(), "wanted": wanted, "unwanted": unwanted, "node": holder}
     return decide(draft, "error", options, reads(wanted), **facts)
+
+
+def _already_stored(draft: QuestionDraft) -> Decision:
+    """Ask the same if a read can't miss it. Every choice works, so the one with the fewest operations is right."""
+    paused, (holder, second, _third) = _after_partial_write(draft, "fail", r=3)
+    ben_reads = commands.Read("B", KEY, second)
+    options = [
+        Option("nothing", continued(paused, ben_reads), result="enough"),
+        Option("read", continued(paused, commands.Read("A", KEY, second), ben_reads), result="needless"),
+        Option("write", continued(paused, write("A", draft.new, second), ben_reads), result="needless"),
+    ]
+    least = min(filter(reads(draft.new), options), key=lambda option: len(option.run.operations))
+    return decide(draft, "error", options, lambda option: option is least, case="stored", wanted=draft.new, node=holder)
+
+
+def _find_out(draft: QuestionDraft) -> Decision:
+    """Ask how Ada can learn that a write without an answer has arrived."""
+    paused, (holder, second, _third) = _after_partial_write(draft, "unknown", r=3)
+    options = [
+        Option("nothing", continued(paused, commands.SkipTime(60 * SECOND)), "who-fans-out", "silence"),
+        Option("read", continued(paused, commands.Read("A", KEY, second)), result="found"),
+        Option("write", continued(paused, write("A", draft.new, second)), "who-fans-out", "hidden"),
+    ]
+
+    def finds_it(option: Option) -> bool:
+        return not writes(option.run.last.type) and read_result(option.run.last) == draft.new
+
+    return decide(draft, "error", options, finds_it, case="arrived", wanted=draft.new, node=holder)
 
 
 # 4. Conflicts
@@ -422,5 +503,14 @@ def choose_levels(draft: QuestionDraft) -> Decision:
 
 DECISIONS: dict[str, Callable[[QuestionDraft], Decision]] = {
     make.__name__: make
-    for make in (replication_cause, choose_quorums, after_error, conflict_cause, choose_guarantee, choose_levels)
+    for make in (
+        failover_cause,
+        replication_cause,
+        choose_quorums,
+        next_move,
+        after_error,
+        conflict_cause,
+        choose_guarantee,
+        choose_levels,
+    )
 }

@@ -3,6 +3,9 @@
 It returns None if the question wouldn't be fair, and is then called again. The answer must follow from what the
 question states: it can't depend on the run's seed, or on which of two messages that take equally long arrives first.
 tests/webapp/course/test_questions.py checks that.
+
+A student's answer is only stored with its seed, so a seed keeps its right choice. To change a kind's answers, add a new
+kind, and move the old one to ``retired_questions`` in course.yaml.
 """
 
 from collections.abc import Callable
@@ -69,6 +72,25 @@ def kind(make: Predict) -> Predict:
 
 
 @kind
+def enough_acks(draft: QuestionDraft) -> Prediction:
+    """Ask how many of three writes are OK, if other nodes are down for each."""
+    nodes = draft.nodes(5, 6, 7)
+    w = draft.randint(2, len(nodes) - 2)
+    spare = len(nodes) - w
+    ok_count = draft.randint(0, 3)
+    down_counts = draft.sample([spare] * ok_count + [spare + 1] * (3 - ok_count), 3)
+    outages = [draft.some(nodes, count) for count in down_counts]
+    for number, (down, value) in enumerate(zip(outages, draft.sample(FRUIT, 3), strict=True)):
+        draft.at(6 * number + 1, *map(commands.Crash, down))
+        draft.at(6 * number + 2, write("A", value))
+        draft.at(6 * number + 6, *map(commands.Restart, down))
+    question = ask(draft.run(nodes, Configure(w=w, r=w), asked_ms=0, ends_ms=20), "accepted", choices=range(4))
+    facts = dict(zip(("first", "second", "third"), map(names, outages), strict=True))
+    ups = names(str(len(nodes) - count) for count in down_counts)
+    return Prediction(question, why("acks", w=w, ups=ups), Sentence("question.event.three_writes", facts))
+
+
+@kind
 def newest_reply(draft: QuestionDraft) -> Prediction:
     """Ask what a read returns if few nodes have the latest version, and exactly these nodes reply."""
     nodes = draft.nodes_with_old(3, 5)
@@ -98,7 +120,6 @@ def after_restart(draft: QuestionDraft) -> Prediction:
     settings = Configure(w=len(nodes) // 2 + 1, r=len(nodes))
     if event == "pull":
         draft.at(14, commands.Gossip(node))
-        settings = replace(settings, gossip_mode="pull")
     elif event != "nothing":
         draft.at(14, read("B"))
         settings = replace(settings, read_repair="async" if event == "repair" else "off")
@@ -127,6 +148,22 @@ def after_ok(draft: QuestionDraft) -> Prediction:
 
 
 # 2. Quorums
+
+
+@kind
+def one_node(draft: QuestionDraft) -> Prediction:
+    """Ask how many nodes can give a stale answer right after an OK, if a read asks only one."""
+    nodes = draft.nodes_with_old(4, 5, 6, 7)
+    n = len(nodes)
+    w = draft.randint(2, n)
+    late = draft.some(nodes, n - w)
+    draft.at(5, *(commands.Link("A", node, reorder=1.0) for node in late))
+    draft.at(6, write("A", draft.new))
+    draft.at(9, *(commands.Read("B", KEY, read_from=node) for node in nodes))
+    run = draft.run(nodes, Configure(w=w, r=1), asked_ms=4, ends_ms=16)
+    question = draft.numbers(ask(run, "stale", draft.old), {0, w, n - w}, range(n + 1))
+    summary = Sentence("question.event.each_node", {"value": draft.new})
+    return Prediction(question, why("one_node", count=int(question.right), w=w, value=draft.new), summary)
 
 
 @kind
@@ -250,6 +287,28 @@ def coordinator_crashes(draft: QuestionDraft) -> Prediction:
 
 
 @kind
+def after_unknown(draft: QuestionDraft) -> Prediction:
+    """Ask how many nodes have a write in the end, after its coordinator has gone silent in one of four ways."""
+    nodes = draft.nodes(3, 4, 5)
+    w = len(nodes) // 2 + 1
+    via = draft.choice(nodes)
+    fate = draft.choices(("passed_on", "thawed", "cut_off", "dropped"), weights=(2, 2, 3, 3))[0]
+    draft.at(0, write("A", draft.old, via))
+    if fate in ("thawed", "dropped"):
+        draft.at(8, commands.Freeze(via))
+        draft.at(30, commands.Thaw(via) if fate == "thawed" else commands.Crash(via))
+    else:
+        draft.at(11, commands.Crash(via))
+    if fate == "cut_off":
+        draft.at(8, *(commands.Link(via, node, cut=True) for node in nodes if node != via))
+    draft.at(9, write("A", draft.new, via))
+    run = draft.run(nodes, Configure(strategy="coordinator", w=w, r=w, timeout_us=8 * MS), asked_ms=7, ends_ms=36)
+    question = ask(run, "copies", draft.new, (0, 1, w, len(nodes)))
+    facts = {"fate": fate, "node": via, "value": draft.new}
+    return Prediction(question, why("unknown", **facts), Sentence("question.event.unknown", facts))
+
+
+@kind
 def frozen_leader(draft: QuestionDraft) -> Prediction:
     """Ask about a write that waits at a frozen leader. The followers may have replaced it by then."""
     nodes = draft.nodes(3, 5)
@@ -284,6 +343,14 @@ def two_clocks(draft: QuestionDraft) -> Prediction:
     }
     question = ask(run, "stored", "n1", [*values, set_text(values)])
     return Prediction(question, why("clocks", a=draft.old, b=draft.new, a_ms=times["A"], b_ms=times["B"]))
+
+
+@kind
+def clock_skew(draft: QuestionDraft) -> Prediction | None:
+    """Ask like ``two_clocks``, but let the earlier write win about as often as the later one."""
+    prediction = two_clocks(draft)
+    later_wins = prediction.question.right == prediction.question.run.last.value
+    return None if later_wins and draft.random() < 0.6 else prediction
 
 
 @kind
@@ -385,6 +452,26 @@ def last_seat(draft: QuestionDraft) -> Prediction:
     return Prediction(question, why("seat.both" if question.right == "AB" else "seat.first", value=draft.old))
 
 
+@kind
+def two_claims(draft: QuestionDraft) -> Prediction | None:
+    """Ask how many of two compare-and-sets are applied. They usually race, with quorums alone or with Paxos."""
+    case = draft.choices(("both", "paxos", "first"), weights=(10, 7, 3))[0]
+    nodes = draft.nodes(3, 5)
+    first, second = draft.sample("AB", 2)
+    first_node, second_node = draft.sample(nodes, 2)
+    draft.at(2, commands.CompareAndSet(first, KEY, draft.old, via=first_node))
+    # Two ballots from the same moment often interrupt each other.
+    second_ms = {"both": 2, "paxos": 3, "first": 14}[case]
+    draft.at(second_ms, commands.CompareAndSet(second, KEY, draft.new, via=second_node))
+    settings = Configure(strategy="cassandra" if case == "paxos" else "coordinator", versions="clock")
+    subject = "paxos" if case == "paxos" else ""
+    question = ask(draft.run(nodes, settings, asked_ms=1, ends_ms=100), "sold", subject, range(3))
+    # An interrupted claim can still be applied, but its client's card wouldn't show that.
+    if any(claim.outcome != "ok" for claim in question.run.operations):
+        return None
+    return Prediction(question, why(f"seat.{case}", value=draft.old))
+
+
 # 6. Scale
 
 
@@ -454,3 +541,25 @@ def across_datacenters(draft: QuestionDraft) -> Prediction:
     return Prediction(
         question, why(f"far.{code}", value=draft.new, place=isolated.name, level=f"{settings.write_level}")
     )
+
+
+@kind
+def leader_or_not(draft: QuestionDraft) -> Prediction:
+    """Ask what a read finds after a crash and two writes that race, with a leader or without one."""
+    nodes = draft.nodes(3)
+    has_leader = draft.random() < 0.6
+    first, second = draft.sample("AB", 2)
+    draft.at(2, commands.Crash(draft.choice(("n1", "n1", "n2", "n3"))))
+    # A client that looked for the leader first could be overtaken.
+    via = "n1" if has_leader else None
+    draft.at(4, write(first, draft.old, via))
+    draft.at(5, write(second, draft.new, via))
+    draft.at(15, read("A"))
+    if has_leader:
+        settings = Configure(strategy="leader", w=2, failover_us=0)
+    else:
+        settings = Configure(strategy="client", versions="vector", w=2, r=2)
+    values = sorted([draft.old, draft.new])
+    question = ask(draft.run(nodes, settings, asked_ms=1, ends_ms=30), "read", "", [*values, set_text(values), "fail"])
+    code = draft.age(question) if has_leader else "both"
+    return Prediction(question, why(f"design.{code}", value=draft.new))

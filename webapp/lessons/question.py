@@ -35,7 +35,9 @@ from webapp.runs.scenarios import RoomStart
 # The key that questions are about.
 KEY = "x"
 
-Asks: TypeAlias = Literal["read", "outcome", "took", "stored", "copies", "stale", "applied", "tolerated"]
+Asks: TypeAlias = Literal[
+    "read", "outcome", "took", "stored", "copies", "stale", "applied", "tolerated", "accepted", "sold"
+]
 
 NextOperation: TypeAlias = commands.Read | commands.Write | commands.Increment | commands.AddItem
 
@@ -137,6 +139,8 @@ RESULTS: dict[Asks, Callable[[FinishedRun, str], str | int]] = {
     "stale": lambda run, value: sum(reads(operation.type) and operation.value == value for operation in run.operations),
     "applied": lambda run, _: "".join(sorted(operation.client for operation in run.operations if operation.applied)),
     "tolerated": lambda run, _: _crashes_tolerated(run),
+    "sold": lambda run, _: sum(operation.applied is True for operation in run.operations),
+    "accepted": lambda run, _: sum(operation.outcome == "ok" for operation in run.operations),
 }
 """What a question can ask about a run, and about its subject: a node, a value, or nothing."""
 
@@ -281,7 +285,7 @@ def _decided_us(question: Question) -> Us:
     run = question.run
     script = run.start.scenario.script
     last_change_us = max(change.at_us for change in run.changes if change.kind in ("record", "operation"))
-    is_about_nodes = question.asks in ("stored", "copies", "applied")
+    is_about_nodes = question.asks in ("stored", "copies", "applied", "sold")
     if is_about_nodes:
         # Repairs and late copies arrive after the last response.
         return max(last_change_us, script[-1].at_us)

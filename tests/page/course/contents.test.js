@@ -1,6 +1,7 @@
 /** The course's page, the learner's progress, and a chapter's questions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { storedName } from "../../../static/js/learner/numbered_questions.js";
 import { LESSON_COUNT } from "../../support/page/course.js";
 import { openPage, until } from "../../support/page/page.js";
 
@@ -145,22 +146,27 @@ async function answer(page, kind, seed, isRight) {
   await page.shows("#verdict", isRight ? "That’s right." : "Not quite.");
 }
 
-const KINDS = ["newest_reply", "after_restart", "after_ok", "replication_cause"];
+const KINDS = ["failover_cause", "enough_acks", "newest_reply", "after_restart", "after_ok"];
+const ID = "questions-replication";
 const FIRST_QUESTIONS = "course/replication/questions";
 const MARK = "#ending [data-questions]";
 
 /** @param {object} answers @param {object} [more] */
-const withAnswers = (answers, more) => ({
-  "quorumscope.progress": file({ "questions-replication": { ...FIVE, step: "questions", answers, ...more } }),
+const withAnswers = (answers, more, id = ID) => ({
+  "quorumscope.progress": file({ [id]: { ...FIVE, step: "questions", answers, ...more } }),
 });
 
 /** @param {Page} page */
-const answersOf = (page) =>
-  JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-replication"].answers;
+const answersOf = (page) => JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons[ID].answers;
+
+const NEW_KINDS_RIGHT = { "failover-cause": "right", "enough-acks": "right" };
+/** Chapter 3's check, at its decision. With this seed, Ada has seen FAIL. */
+const AT_DECISION = { seed: "2", 2: "right", 4: "right", "after-unknown": "right" };
 
 test("a second tab can't take a miss back", async () => {
-  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0" }), isReady: isAsked });
-  const missed = { seed: "0", 1: "wrong", "choice-1": "1", "needs-1": "3" };
+  const begun = { seed: "0", ...NEW_KINDS_RIGHT };
+  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers(begun), isReady: isAsked });
+  const missed = { ...begun, 1: "wrong", "choice-1": "1", "needs-1": "3" };
   page.localStorage.setItem("quorumscope.progress", withAnswers(missed)["quorumscope.progress"]);
   page.one("#choices [value=apple]").click();
   page.one("#go").click();
@@ -171,15 +177,15 @@ test("a second tab can't take a miss back", async () => {
 test("the check mark takes a right answer of each kind, or three after a miss, and then the course goes on", async () => {
   const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0", tries: "0" }), isReady: isAsked });
   for (const [place, kind] of KINDS.entries()) {
-    await page.reads(".frame-count", `${place + 1} of 4`);
+    await page.reads(".frame-count", `${place + 1} of 5`);
     await answer(page, kind, 0, place === 0);
     assert.equal(page.all("#review").length, place === 0 ? 0 : 1);
     // A reload continues with the next question.
     if (place === 0) await page.goto(FIRST_QUESTIONS, isAsked);
     else page.one("#go").click();
   }
-  await page.reads("#score", "You got 1 of 4 right.");
-  assert.deepEqual(page.texts("#missed a").slice(0, 2), ["Review 1.4", "Review 1.5"]);
+  await page.reads("#score", "You got 1 of 5 right.");
+  assert.deepEqual(page.texts("#missed a"), ["Review 1.2", "Review 1.3", "Review 1.4", "Review 1.5"]);
   assert.ok(!page.all("#passed, .solved-note").length);
   assert.notEqual(page.one(MARK).dataset.state, "done");
 
@@ -188,57 +194,57 @@ test("the check mark takes a right answer of each kind, or three after a miss, a
     page.all("#missed button")[0].click();
     for (const remark of ["2 more like this", "One more like this", "That’s right."]) {
       await until(() => page.all("#choices input:not([disabled])").length);
-      await answer(page, kind, Number(answersOf(page)[`retries-${KINDS.indexOf(kind) + 1}`]), true);
+      await answer(page, kind, Number(answersOf(page)[`retries-${storedName(ID, kind)}`]), true);
       await page.shows("#verdict", remark);
-      if (kind === "after_ok") await page.goto(FIRST_QUESTIONS, isAsked);
+      if (kind === "after_restart") await page.goto(FIRST_QUESTIONS, isAsked);
       else page.one("#go").click();
     }
   }
-  await page.shows("#score.solved-note", "This chapter is done. It took you 13 tries for 4 questions.");
+  await page.shows("#score.solved-note", "This chapter is done. It took you 17 tries for 5 questions.");
   assert.equal(page.one(MARK).dataset.state, "done");
 
   // New questions don't take the check mark away.
   page.one("#again").click();
-  await page.reads(".frame-count", "1 of 4");
+  await page.reads(".frame-count", "1 of 5");
   await page.goto("course", (page) => page.all("[data-state=next]").length);
   await page.shows("#go-title", "2.1");
   await page.goto("course/replication", (page) => page.all("[data-state=done]").length);
   assert.equal(page.all("[data-state=next]").length, 0);
 });
 
-test("a wrong cause plays its own run, and leads to its lesson, which leads back to a new question", async () => {
-  const saved = withAnswers({ seed: "0", 1: "right", 2: "right", 3: "right" });
-  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
-  await page.shows("#asks", "Why did Ben read");
+test("a wrong decision plays its own run, and leads to its lesson, which leads back to a new question", async () => {
+  const saved = withAnswers({ ...AT_DECISION, seed: "3" }, {}, "questions-failures");
+  const page = await openPage(QUESTIONS, { saved, isReady: isAsked });
+  await page.shows(".question-situation", "if that write arrived");
   // By ear, what has happened comes before the state that it led to.
-  await page.shows("#question p.unseen", /^Ada writes x = \w+: OK\..* n\d ha(s|ve) /);
-  page.one("#choices [value=outvoted]").click();
+  await page.shows("#question p.unseen", /^Ada writes x = \w+: UNKNOWN\..* n\d ha(s|ve) /);
+  page.one("#choices [value=write]").click();
   page.one("#go").click();
-  await page.shows("#verdict", "A read doesn’t count votes");
+  await page.shows("#verdict", "it hides whether");
   const runEnd = () => JSON.stringify(page.one(".frame").quorumscope.timeline.versions("operation", "op3").at(-1));
   const ownRunEnd = runEnd();
   await page.press("#other-run");
-  await page.shows("#verdict", "Any third reply");
+  await page.shows("#verdict", "hears from all three nodes");
   assert.notEqual(runEnd(), ownRunEnd);
 
   const review = page.one("#review");
-  assert.match(review.href, /lessons\/version-numbers\?review#/);
+  assert.match(review.href, /lessons\/who-fans-out\?review#/);
   review.addEventListener("click", (/** @type {Event} */ event) => event.preventDefault());
   review.click();
-  await page.goto("lessons/version-numbers?review");
+  await page.goto("lessons/who-fans-out?review");
   assert.equal(page.text("#to-questions"), "Questions");
   for (const exit of ["#to-questions", "#lesson-on", ".next-step"])
-    assert.ok(page.document.querySelector(exit).href.endsWith(FIRST_QUESTIONS));
+    assert.ok(page.document.querySelector(exit).href.endsWith(QUESTIONS));
   assert.match(page.document.querySelector(".next-step").textContent, /Back to the questions/);
 
-  await page.goto(FIRST_QUESTIONS, isAsked);
+  await page.goto(QUESTIONS, isAsked);
   await page.reads(".frame-count", "4 of 4");
-  await page.shows("#asks", "catch up?");
+  await page.shows(".question-situation", "Now she wants Ben to read");
 });
 
 test("a new question has other numbers than the one that it replaces, also after a reload", async () => {
   // The seeds 3 to 7 all ask about stale reads with w = 1 and r = 1.
-  const answers = { seed: "3", 1: "right", 2: "wrong", 3: "right", 4: "right" };
+  const answers = { seed: "3", "one-node": "right", 2: "wrong", 3: "right", 4: "right" };
   const saved = { "quorumscope.progress": file({ "questions-quorums": { ...FIVE, step: "questions", answers } }) };
   const page = await openPage("course/quorums/questions", { saved, isReady: isAsked });
   const retries = () =>
@@ -246,7 +252,7 @@ test("a new question has other numbers than the one that it replaces, also after
       "retries-2"
     ];
   await page.press("#missed button");
-  await page.reads(".frame-count", "2 of 4");
+  await page.reads(".frame-count", "3 of 4");
   await until(() => page.all("#choices input:not([disabled])").length);
   const story = page.text(".frame-story");
   assert.equal(retries(), "5");
@@ -258,17 +264,18 @@ test("a new question has other numbers than the one that it replaces, also after
 test("a check mark of version 2.0 stays, although it took only one right answer", async () => {
   const saved = withAnswers({ seed: "5", 1: "right", 2: "wrong", 3: "wrong" }, { reached: 3, finished: true });
   const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
-  await page.press("#back");
-  await page.shows("#verdict", "Not quite.");
+  await answer(page, "failover_cause", 5, false);
   page.one("#go").click();
-  await answer(page, "replication_cause", 5, false);
+  await answer(page, "enough_acks", 5, false);
   page.one("#go").click();
-  await page.reads("#score", "You got 1 of 4 right.");
+  await page.reads("#score", "You got 1 of 5 right.");
+  assert.deepEqual(page.texts("#missed a"), ["Review 1.1", "Review 1.2", "Review 1.4", "Review 1.5"]);
   assert.equal(page.one(MARK).dataset.state, "done");
 });
 
 test("the slider has the whole run until the question, and only gets the rest with the answer", async () => {
-  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  const saved = withAnswers(AT_DECISION, {}, "questions-failures");
+  const page = await openPage(QUESTIONS, { saved, isReady: isAsked });
   const slider = page.one(".track input");
   await page.shows("g[data-client=A]", "FAIL");
   const asked_us = Number(slider.max);
@@ -303,7 +310,7 @@ test("Back shows an earlier question with its answer, which can't be changed", a
   await page.reads("#verdict", verdict);
   assert.ok(!isAsked(page));
   page.one("#go").click();
-  await page.reads(".frame-count", "2 of 5");
+  await page.reads(".frame-count", "2 of 4");
 });
 
 test("without an answer from the server, you can try again", async () => {

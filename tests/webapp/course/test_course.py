@@ -40,6 +40,15 @@ def test_everything_has_exactly_one_place() -> None:
     assert max(len(entry.challenges + entry.incidents + entry.exercises[:1]) for entry in ENTRIES) == 3
 
 
+def test_each_lesson_has_a_question_in_its_chapters_check() -> None:
+    known_gap = ["consistent-hashing", "gossip-at-scale"]
+    chapters = [chapter for chapter in OUTLINE.chapters if not chapter.is_on_call]
+    untested = [
+        entry.slug for chapter in chapters for entry in chapter.lessons if entry.slug not in chapter.questions.values()
+    ]
+    assert untested == known_gap
+
+
 @pytest.mark.slow
 def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
     visited = links(server, "/course", "//a[@id='go']")

@@ -1,7 +1,7 @@
 """Each choice of a decision or a cause has a run that does what its explanation says, and only one is right."""
 
 import re
-from collections import Counter
+from collections import ChainMap, Counter
 from collections.abc import Callable, Iterator
 from functools import cache
 from typing import Any
@@ -58,6 +58,9 @@ class Seen:
 
 # What each explanation claims, by its topic and its name.
 CLAIMS: dict[str, Callable[[Seen], bool]] = {
+    "failover.stale": lambda s: s.ends("ok", s.old) and s.stored[s.heir] == s.old and s.stored["n1"] == s.new,
+    "failover.works": lambda s: s.ends("ok", s.new) and s.stored[s.heir] == s.new,
+    "failover.write_fails": lambda s: s.ends("fail", s.old) and s.w == 2 and s.stored[s.heir] == s.old,
     "stale_read.outvoted": lambda s: s.ends("ok", s.new) and Counter(s.replies) == {s.old: 2, s.new: 1},
     "stale_read.two_replies": lambda s: s.ends("ok", s.old) and s.replies == [s.old, s.old],
     "stale_read.no_gossip": lambda s: s.ends("ok", s.new) and [*s.stored.values()].count(s.old) == 2,
@@ -75,6 +78,11 @@ CLAIMS: dict[str, Callable[[Seen], bool]] = {
     "error.nothing": lambda s: s.ends(s.error.lower(), s.unwanted) and s.only_node_has_new(),
     "error.read": lambda s: s.ends(s.error.lower(), s.wanted, s.unwanted) and s.only_node_has_new(),
     "error.write": lambda s: s.ends(s.error.lower(), "ok", s.wanted),
+    "error.enough": lambda s: s.ends("fail", s.new) and s.only_node_has_new(),
+    "error.needless": lambda s: s.results[-3] == "fail" and s.ends(s.new) and s.stored[s.node] == s.new,
+    "error.silence": lambda s: s.ends("unknown") and s.only_node_has_new(),
+    "error.found": lambda s: s.ends("unknown", s.new) and s.only_node_has_new(),
+    "error.hidden": lambda s: s.ends("unknown", "ok") and s.all_store(s.new),
     "lost_write.ada_ahead": lambda s: s.ends("ok", "ok") and s.all_store(s.old),
     "lost_write.ben_ahead": lambda s: s.all_store(s.new),
     "lost_write.purged": lambda s: s.all_store(s.new),
@@ -110,7 +118,11 @@ def variant_of(question: Decision) -> tuple[object, ...]:
     """Return what makes a question new. Other fruit or another node don't."""
     facts = question.facts
     keeps_old = facts.get("wanted") == facts["old"]
-    return question.topic, keeps_old, *(facts.get(name) for name in ("n", "fast", "error", "accepted"))
+    return (
+        question.topic,
+        keeps_old,
+        *(facts.get(name) for name in ("n", "fast", "error", "accepted", "ending", "case")),
+    )
 
 
 def claim_of(code: str) -> Callable[[Seen], bool]:
@@ -120,7 +132,8 @@ def claim_of(code: str) -> Callable[[Seen], bool]:
 @with_seeds(VARIANTS, fuzz=12)
 @each_kind
 def test_each_choice_does_what_its_explanation_says(kind: str, seeds: range) -> None:
-    (chapter,) = (chapter for chapter in OUTLINE.chapters if kind in chapter.questions)
+    lesson = ChainMap(OUTLINE.retired_questions, *(chapter.questions for chapter in OUTLINE.chapters))[kind]
+    (chapter,) = (chapter for chapter in OUTLINE.chapters if lesson in (one.slug for one in chapter.lessons))
     for question in decisions(kind, seeds):
         card, answer = question.card, question.answer
         assert {*answer.wrong, answer.right} == {*dict(card.choices)} and len(answer.wrong) == len(card.choices) - 1

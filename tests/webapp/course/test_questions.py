@@ -67,6 +67,8 @@ def observed(question: Question, changes: list[Change]) -> str:
     match question.asks:
         case "read" if last.outcome != "ok":
             return "The read fails"
+        case "read" if len(last.siblings) > 1:
+            return "Both " + ", ".join(sorted(sibling.value for sibling in last.siblings))
         case "read":
             items = re.findall(r"\w+", str(last.value))
             is_set = str(last.value).startswith("{")
@@ -83,6 +85,11 @@ def observed(question: Question, changes: list[Change]) -> str:
             return counted(
                 [operation.value for operation in operations if operation.type == "read"].count(subject), "read"
             )
+        case "sold":
+            ever_stored = {change.fields.value for change in changes if isinstance(change.fields, RecordState)}
+            return ["Neither", "Exactly one", "Both"][len(ever_stored)]
+        case "accepted":
+            return counted([operation.outcome for operation in operations].count("ok"), "write")
         case "applied":
             winners = {operation.client for operation in operations if operation.applied is True}
             return "Both" if len(winners) == 2 else "Only Ada’s" if winners == {"A"} else "Only Ben’s"
