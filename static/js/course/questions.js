@@ -187,9 +187,10 @@ export function startQuestions(source) {
   /** Explain the run on the stage, which may be any choice's. @param {Question} question @param {{ why: Sentence | null }} shown */
   function runFeedback({ choice, answer }, shown) {
     const watched = current.watched ?? choice;
-    const verdict = watched === answer?.right ? "question.right" : "question.not_quite";
-    return html`<div class="feedback">${watched === choice ? html`<p><b>${t(verdict)}</b></p>` : nothing}
-      ${keyed(watched, reason(shown, source.markUp))}<p class="soft">${t("question.watch_others")}</p></div>`;
+    const code = choice === answer?.right ? "question.right" : "question.missed";
+    const verdict = html`<p><b>${t(code)}</b> ${t("question.watch_others")}</p>`;
+    return html`<div class="feedback">${watched === choice ? verdict : nothing}
+      ${keyed(watched, reason(shown, source.markUp))}</div>`;
   }
 
   /** @param {string} right */

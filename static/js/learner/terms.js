@@ -57,7 +57,7 @@ export function startTerms(root) {
 export function withTerms(text, [id, ...others]) {
   if (!id) return text;
   const word = t(`term.${id}.word`).replace(/[^\p{L} -]/gu, ".");
-  const use = new RegExp(`(?<![a-z])${word}s?(?![a-z])`, "i").exec(text);
+  const use = new RegExp(`(?<![a-z_])${word}s?(?![a-z])`, "i").exec(text);
   if (!use) return withTerms(text, others);
   const button = html`<button class="term" type="button" data-term=${id} aria-expanded="false">${use[0]}</button>`;
   const before = text.slice(0, use.index);

@@ -43,12 +43,12 @@ export class StepPlayer {
     root.addEventListener("keydown", (event) => this.press(event));
   }
 
-  /** Switch to other steps, and play one. @param {Step[]} steps @param {number} [place] from 0 */
-  start(steps, place = 0) {
+  /** Switch to other steps, and play the first. @param {Step[]} steps */
+  start(steps) {
     this.steps = steps;
     this.place = -1;
     this.frame.open("text");
-    this.go(place);
+    this.go(0);
   }
 
   /** Play a later step, or show how an earlier one ended. Do nothing if there's no such step. @param {number} place */

@@ -37,6 +37,29 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
+test("Back rewinds the cluster with the text, and a double click doesn't end the last step", async () => {
+  const room = await openPage(await runAt(0, [], { scenario }));
+  await room.press(`${FRESH} button`, "Show me");
+  await room.shows(NEXT, "Next");
+  const { playhead } = room.one("#counterexample .frame").quorumscope;
+  const firstStep = { text: room.text(STORY), until_us: playhead.range.to_us };
+  await room.press(NEXT);
+  assert.ok(playhead.range.to_us > firstStep.until_us);
+  await room.press("#counterexample .step-back");
+  assert.deepEqual({ text: room.text(STORY), until_us: playhead.now() }, firstStep);
+  assert.equal(playhead.isMoving, false);
+
+  await toEndOfRun(room);
+  await room.press(NEXT, "Fix it");
+  await toEndOfRun(room);
+  const clickNext = (/** @type {number} */ detail) =>
+    room.one(NEXT).dispatchEvent(new room.window.MouseEvent("click", { detail }));
+  clickNext(2);
+  assert.equal(room.document.getElementById("counterexample").open, true);
+  clickNext(1);
+  assert.equal(room.document.getElementById("counterexample").open, false);
+});
+
 test("a ✓ waits until enough nodes have a write from before the settings changed", async () => {
   const commands = [
     [0, { type: "crash", node: "n2" }],

@@ -70,7 +70,7 @@ def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
 
 def test_a_chapter_does_not_count_what_it_lacks(server: Server) -> None:
     facts = html.fromstring(fetch(server, "/course").text).xpath("//*[@class='chapter-facts']/text()")
-    assert "challenges" in facts[0]
+    assert facts[0].endswith("challenges") and facts[1].endswith("1 incident")
     assert re.fullmatch(r"\d+\smin", facts[-1])
 
 
