@@ -159,7 +159,8 @@ def one_node(draft: QuestionDraft) -> Prediction:
     late = draft.some(nodes, n - w)
     draft.at(5, *(commands.Link("A", node, reorder=1.0) for node in late))
     draft.at(6, write("A", draft.new))
-    draft.at(9, *(commands.Read("B", KEY, read_from=node) for node in nodes))
+    # The OK arrives at 8 ms, and the replay ends before the late copies arrive at 11 ms.
+    draft.at(8.5, *(commands.Read("B", KEY, read_from=node) for node in nodes))
     run = draft.run(nodes, Configure(w=w, r=1), asked_ms=4, ends_ms=16)
     question = draft.numbers(ask(run, "stale", draft.old), {0, w, n - w}, range(n + 1))
     summary = Sentence("question.event.each_node", {"value": draft.new})

@@ -292,7 +292,7 @@ def _ids_that_differ(step: LessonStep, section: Element) -> YamlProblems:
 def _task_problems(step: LessonStep) -> YamlProblems:
     """Check that a step has tasks and a script exactly if its kind needs them, and that each command has a task."""
     if step.kind in _KINDS_WITH_TASKS:
-        if not step.tasks or not step.script:
+        if not step.tasks or not (step.script or step.only_runs):
             yield "", f"a step of the kind {step.kind} needs tasks, and a script that does them"
     else:
         if step.tasks or step.near or step.script or step.stops:

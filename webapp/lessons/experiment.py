@@ -335,6 +335,11 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         return [goal for entry in self.excerpt for goal in ((entry,) if isinstance(entry, str) else entry)]
 
     @property
+    def only_runs(self) -> bool:
+        """Whether it has no moves, and lets time run on to its own stop, as for one round of a protocol."""
+        return self.kind == "do" and self.stops and bool(self.tasks) and not self.script
+
+    @property
     def is_goal(self) -> bool:
         """Whether the learner finds their own way."""
         return self.kind in ("goal", "puzzle")
@@ -424,6 +429,8 @@ class Experiment(_Part, frozen=True, kw_only=True):
             return None
         if claimed := self.closest_try(place):
             return claimed.tasks[-1].id
+        if self.steps[place].only_runs:
+            return self.steps[place].tasks[-1].id
         previous = self.steps[place - 1]
         return previous.proof if previous.lasts_ms else None
 

@@ -274,6 +274,8 @@ class Player:
 
     def do_task(self, step: LessonStep, task: str, think_s: float) -> None:
         """Make the script's moves for a task, and wait until it's met."""
+        if step.only_runs:
+            self._is_stopped = False
         for move in step.moves(task):
             self._make_move(move, think_s, task)
         self._wait_until(lambda: self.has_met(task))

@@ -241,7 +241,7 @@ export class Card {
     this.next.hidden = isLast || offersClaim;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
-    const leadsToResult = steps[place + 1]?.awaits && !course.isLocked(place);
+    const leadsToResult = step.kind === "predict" && steps[place + 1]?.awaits && !course.isLocked(place);
     const wasPassed = place < course.reached && !this.isWaiting;
     if (isOpen && !wasPassed) setLabel(this.next, t("lesson.skip"));
     else setLabel(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));

@@ -417,7 +417,7 @@ test("a solution ends when the learner reloads or leaves the step (long)", async
 });
 
 test("the question about a rejected ballot shows the rejection, except on a path that a message is using", async () => {
-  const page = await openAt("loser", 6, "compare-and-set");
+  const page = await openAt("loser", 9, "compare-and-set");
   await until(() => page.one("#main > .world").dataset.view === "spacetime");
   page.one("#main > .world").querySelector("[value=stage]").click();
   await page.shows("#caption .headline", "n2’s ballot #1 is rejected");

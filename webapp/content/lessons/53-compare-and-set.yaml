@@ -53,12 +53,38 @@ steps:
   - id: again
     kind: do
     tasks:
-      - {id: both-again, kind: operation, where: {type: cas, outcome: pending}, after: free, at_least: 2, until: taken}
-      - {id: rejected, kind: note, where: {code: paxos, facts.step: back_off}, after: both-again}
+      # If Ben's higher ballot came first, Ada's would already be rejected in this round.
+      - {id: both-again, kind: operation, where: {type: cas, client: B, outcome: pending}, after: ada-again, until: taken}
+      - {id: promised, kind: message, where: {type: promise}, after: both-again}
+    proofs:
+      - {id: ada-again, kind: operation, where: {type: cas, client: A}, after: free}
     script:
       - {at_ms: 0, task: both-again, command: {type: cas, client: A, key: x, value: Mia}}
       - {at_ms: 0, task: both-again, command: {type: cas, client: B, key: x, value: Lou}}
-    lasts_ms: 7.4
+    lasts_ms: 2.4
+    stops: true
+
+  - id: check
+    kind: do
+    tasks:
+      - {id: checked, kind: message, where: {type: paxos_value}, after: promised, at_least: 2}
+    lasts_ms: 2
+    stops: true
+
+  - id: propose
+    kind: predict
+    choices: [last, first, both]
+    right: last
+    proof: outbid
+    lasts_ms: 2
+
+  - id: commit
+    kind: do
+    tasks:
+      - {id: rejected, kind: note, where: {code: paxos, facts.step: back_off}, after: checked}
+    proofs:
+      - {id: outbid, kind: message, where: {type: reject}, after: checked}
+    lasts_ms: 1
     stops: true
 
   - id: loser
@@ -145,6 +171,10 @@ steps:
     lasts_ms: 31
 
 stated:
+  "1": general
+  "2": general
+  "3": general
+  "4": general
   two: [clients, sold]
   three: nodes
   four: general
