@@ -64,7 +64,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(teacher.get_by_role("button", name="Due Mar 4")).to_be_visible()
 
     page = knock(open_page, known, "Ada")
-    expect(page.locator("[data-chapter]")).to_contain_text("Due Mar 4, 2099, 12:30 PM · 0 of 10 points")
+    expect(page.locator("[data-chapter]")).to_contain_text("Due Mar 4, 2099, 12:30 PM · 0 of 11 points")
     work_on(page, LESSON, "#!puzzle")
     expect(page.locator("[data-switch=n2]")).to_be_visible()
     page.click(".frame-opener")
@@ -78,14 +78,14 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(page.get_by_role("button", name="Compare with the best")).to_have_count(0)
     come_back(page, ATTACK, "Solved")
     link_to(page, QUESTION).click()
-    for number in range(4):
+    for number in range(5):
         answer(page)
         expect(page.locator("#verdict b")).to_be_visible()
         if number == 0:
             check_pages(subtests, "question", page, scheme="dark")
         page.click("#go")
         expect(page.locator("#verdict b")).to_have_count(0)
-    expect(page.locator(".result")).to_have_count(6)
+    expect(page.locator(".result")).to_have_count(7)
     page.get_by_label("Student ID").press_sequentially("S-1815\n")
     expect(page.get_by_role("heading", name="Ada S-1815")).to_be_visible()
     expect(page.get_by_label("Student ID")).to_have_count(0)
@@ -94,7 +94,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     with page.expect_download() as saved:
         press(page, "Download receipts")
     results = known.ask("GET", "results")["students"][0]["results"]["replication"]
-    assert len(results) == 6
+    assert len(results) == 7
     for key, result in results.items():
         expect(item(page, key)).to_contain_text(result["receipt"])
         assert result["receipt"] in saved.value.path().read_text(encoding="utf-8")
@@ -116,7 +116,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     own_link = page.input_value("#own-link")
 
     page.goto(f"{server.address}course")
-    expect(page.locator("#due")).to_contain_text("9 to do")
+    expect(page.locator("#due")).to_contain_text("10 to do")
     expect(page.locator("[data-lesson=sleeping-node]")).to_contain_text("Due Sep 7")
     check_pages(subtests, "course", page)
     page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
@@ -131,7 +131,7 @@ def test_work_from_the_course_counts_even_from_before_joining(
     laptop.goto(server.address)
     expect(laptop.get_by_role("link", name="Your assignments")).to_be_visible()
     laptop.goto(f"{server.address}course")
-    expect(laptop.locator("#due")).to_contain_text("7 to do")
+    expect(laptop.locator("#due")).to_contain_text("8 to do")
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
 
 
