@@ -77,7 +77,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     solve_slow_mail(page)
     expect(page.get_by_role("button", name="Compare with the best")).to_have_count(0)
     come_back(page, ATTACK, "Solved")
-    link_to(page, QUESTION).click()
+    link_to(page, "question-failover_cause").click()
     for number in range(5):
         answer(page)
         expect(page.locator("#verdict b")).to_be_visible()
