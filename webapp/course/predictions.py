@@ -14,6 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.model import commands
+from engine.model.changes import Fact
 from engine.model.commands import Configure
 from engine.model.datatypes import set_text
 from engine.model.operations import TOMBSTONE
@@ -85,7 +86,7 @@ def enough_acks(draft: QuestionDraft) -> Prediction:
         draft.at(6 * number + 2, write("A", value))
         draft.at(6 * number + 6, *map(commands.Restart, down))
     question = ask(draft.run(nodes, Configure(w=w, r=w), asked_ms=0, ends_ms=20), "accepted", choices=range(4))
-    facts = dict(zip(("first", "second", "third"), map(names, outages), strict=True))
+    facts: dict[str, Fact] = dict(zip(("first", "second", "third"), map(names, outages), strict=True))
     ups = names(str(len(nodes) - count) for count in down_counts)
     return Prediction(question, why("acks", w=w, ups=ups), Sentence("question.event.three_writes", facts))
 
@@ -305,7 +306,7 @@ def after_unknown(draft: QuestionDraft) -> Prediction:
     draft.at(9, write("A", draft.new, via))
     run = draft.run(nodes, Configure(strategy="coordinator", w=w, r=w, timeout_us=8 * MS), asked_ms=7, ends_ms=36)
     question = ask(run, "copies", draft.new, (0, 1, w, len(nodes)))
-    facts = {"fate": fate, "node": via, "value": draft.new}
+    facts: dict[str, Fact] = {"fate": fate, "node": via, "value": draft.new}
     return Prediction(question, why("unknown", **facts), Sentence("question.event.unknown", facts))
 
 
@@ -350,7 +351,7 @@ def two_clocks(draft: QuestionDraft) -> Prediction:
 def clock_skew(draft: QuestionDraft) -> Prediction | None:
     """Ask like ``two_clocks``, but let the earlier write win about as often as the later one."""
     prediction = two_clocks(draft)
-    later_wins = prediction.question.right == prediction.question.run.last.value
+    later_wins = prediction and prediction.question.right == prediction.question.run.last.value
     return None if later_wins and draft.random() < 0.6 else prediction
 
 
