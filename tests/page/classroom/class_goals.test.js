@@ -273,3 +273,18 @@ test("the puzzle of a lesson from 2.0.0 gets hints, and none names a move to mak
   await page.app.actions.send(crash("n3"));
   await hintUntil("Try going back to before this move: Crash n3.");
 });
+
+test("the teacher takes Paxos round by round, and time stops in each", async () => {
+  const week = await newClass({ chapter: "consistency", place: 2, step: "check" });
+  const teacher = await week.teacher();
+  await hurry(teacher);
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await projector.shows("#projector-step h2", "Round 2, Read");
+  await projector.shows("#caption .headline", "Read:");
+  await pressLarge(teacher, "Ask for a prediction");
+  await pressLarge(teacher, "Run it");
+  await projector.shows("#projector-step h2", "Round 4, Commit");
+  await projector.shows("#caption .headline", "is rejected");
+  await until(() => !teacher.app.playhead.pace.running);
+  assert.equal(teacher.app.run.timeline.at("goal", "taken", Infinity)?.done_us, null);
+});
