@@ -123,7 +123,7 @@ SCRIPT_LAYERS = (
     {"lib"},
     {"learner", "local", "model", "search"},
     {"connection.js", "draw", "static_site"},
-    {"actions.js", "draw/spacetime", "histories"},
+    {"actions.js", "draw/spacetime", "histories", "worksheets"},
     {"app.js", "draw/export"},
     {"console", "rooms/settings"},
     {"rooms/analysis"},

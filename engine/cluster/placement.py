@@ -50,6 +50,11 @@ class HashRing:
             order = self._orders[key] = self._after(token_of(key))
         return order
 
+    def owners_after(self, key: str) -> list[str]:
+        """Return the owner of each virtual node, clockwise from a key."""
+        start = bisect_left(self.tokens, token_of(key))
+        return [*self._owners[start:], *self._owners[:start]]
+
     def _after(self, token: int) -> tuple[str, ...]:
         """Return all nodes, clockwise from a token."""
         start = bisect_left(self.tokens, token)

@@ -40,7 +40,7 @@
  *
  * @typedef {object} LessonStep
  * @property {string} id
- * @property {"claim" | "predict" | "do" | "goal" | "number" | "change" | "why" | "puzzle"} kind
+ * @property {"claim" | "predict" | "do" | "goal" | "number" | "change" | "example" | "by_hand" | "why" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
  * @property {boolean} takes_any_line whether any line of the console is allowed, not only those of its moves
@@ -65,7 +65,8 @@
  * @property {string | null} select a goal: the page selects what reached it
  * @property {ExcerptGoals} excerpt
  * @property {string[]} bystanders the clients that have no part in its story
- * @property {boolean} compares_vectors whether the lane compares version vectors
+ * @property {{ name: string, taps: string } | null} worksheet what takes the stage's place, and its first taps
+ * @property {boolean} is_puzzle whether solving it finishes the lesson
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  *

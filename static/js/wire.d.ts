@@ -278,6 +278,14 @@ export interface AssignedTicket {
 }
 
 /**
+ * A student's question that's worked by hand.
+ */
+export interface AssignedWorksheet {
+  readonly worksheet: WorksheetView;
+  readonly why_no_point: "after_answer" | "late" | null;
+}
+
+/**
  * A student's assignments in the class with this `title`.
  *
  * Attributes:
@@ -989,6 +997,15 @@ export interface CopyRequest {
 }
 
 /**
+ */
+export interface CostsPicture {
+  readonly type: "costs";
+  readonly keys: number;
+  readonly with_list: ExchangeCost;
+  readonly with_tree: ExchangeCost;
+}
+
+/**
  * Count the hand-ins with these `receipts` in a chapter's assignment although they are late, or undo that.
  *
  * Refusals: `chapters_full`, `not_assigned`.
@@ -1188,6 +1205,20 @@ export interface DoubtState {
 }
 
 /**
+ * A bar with its `point`, if it has one. For a read, `fits` says whether one copy has its value there.
+ */
+export interface DrawnBar {
+  readonly client: string;
+  readonly writes: boolean;
+  readonly value: string;
+  readonly start: number;
+  readonly end: number;
+  readonly point: number | null;
+  readonly fits: boolean | null;
+  readonly is_in_proof: boolean;
+}
+
+/**
  * Drop a message.
  *
  * Refusals: `unknown_message`.
@@ -1347,6 +1378,15 @@ export interface ErrorAnswer {
 }
 
 /**
+ * What it takes to find one changed key. `bytes` counts the messages without the record itself.
+ */
+export interface ExchangeCost {
+  readonly comparisons: number;
+  readonly bytes: number;
+  readonly trips: number;
+}
+
+/**
  * An exercise of the lab. A teacher's own `file` is Python code, which only runs in the students' browsers.
  */
 export interface ExerciseItem {
@@ -1356,6 +1396,28 @@ export interface ExerciseItem {
   readonly name?: string;
   readonly title?: string;
   readonly notes?: string;
+}
+
+/**
+ * The way to one leaf: the branch that differs on each level. `is_counted`: show the comparisons of each.
+ */
+export interface FanPicture {
+  readonly type: "fan";
+  readonly branches: number;
+  readonly path: number[];
+  readonly is_counted: boolean;
+}
+
+/**
+ * The answer to a tap. A wrong one says what would break, and may be `about` another target than the tapped one.
+ *
+ * `kept` is what the tap adds to those that are done. A check ends with the first wrong tap.
+ */
+export interface Feedback {
+  readonly verdict: "neutral" | "right" | "wrong";
+  readonly sentence: Sentence | null;
+  readonly kept: Tap | null;
+  readonly about: string | null;
 }
 
 /**
@@ -1482,6 +1544,16 @@ export interface GossipCommand {
 }
 
 /**
+ * A node, and the one that it `calls`, unless that's hidden. `has_news`: the news has traveled on that call.
+ */
+export interface GossipNode {
+  readonly id: string;
+  readonly state: "knows" | "lacks" | "learns";
+  readonly calls: string | null;
+  readonly has_news: boolean;
+}
+
+/**
  * Why a platform doesn't have a student's points in the `column` with this URL, and its HTTP `status`.
  */
 export interface GradeDifference {
@@ -1512,6 +1584,16 @@ export interface GradebookReport {
 }
 
 /**
+ * The three modes with this many `nodes`. No size takes more than `rounds_max`.
+ */
+export interface GrowthPicture {
+  readonly type: "growth";
+  readonly nodes: number;
+  readonly rounds_max: number;
+  readonly spreads: Spread[];
+}
+
+/**
  * The guarantees card of a cluster's settings. `winner` is an extra row about compare-and-set.
  */
 export interface GuaranteeTable {
@@ -1525,12 +1607,15 @@ export interface GuaranteeTable {
 /**
  * Say that your copy has reached the goal in a lesson's `step`. Or say that it `is_impossible`.
  *
+ * For a worksheet, send the `taps` that solve it. If it's a question, `step` is that question's name.
+ *
  * Refusals: `not_now`, `not_solved`.
  */
 export interface HandInGoal {
   readonly type: "hand_in_goal";
   readonly step: string;
   readonly is_impossible?: boolean;
+  readonly taps?: string;
 }
 
 /**
@@ -1606,6 +1691,18 @@ export interface HistoryPart {
   readonly changes: Change[];
   readonly comparison: Change[] | null;
   readonly snapshot_us: number;
+}
+
+/**
+ * The bars from 0 to `end`, and what one copy would have. `spans` is empty while that's hidden.
+ */
+export interface HistoryPicture {
+  readonly type: "history";
+  readonly end: number;
+  readonly first_value: string;
+  readonly bars: DrawnBar[];
+  readonly spans: ValueSpan[];
+  readonly is_proving: boolean;
 }
 
 /**
@@ -1734,6 +1831,7 @@ export interface ItemSummary {
  * The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
  *
  * `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
+ * If a question `is_by_hand`, it's the worksheet with its `name`, and `started` is its seed.
  */
 export interface ItemView {
   readonly started: number;
@@ -1743,6 +1841,7 @@ export interface ItemView {
   readonly name: string;
   readonly has_picture: boolean;
   readonly is_detour: boolean;
+  readonly is_by_hand: boolean;
 }
 
 /**
@@ -2955,6 +3054,25 @@ export interface RightAnswer {
 }
 
 /**
+ * The `places` clockwise from the key, which lies `degrees` from the top. A place's target is its position.
+ */
+export interface RingPicture {
+  readonly type: "ring";
+  readonly degrees: number;
+  readonly places: RingPlace[];
+  readonly copies: number;
+}
+
+/**
+ * A virtual node. The walk has `skipped` it if a later one has got a copy.
+ */
+export interface RingPlace {
+  readonly node: string;
+  readonly rack: string | null;
+  readonly state: "chosen" | "open" | "skipped";
+}
+
+/**
  * The way clockwise from a key to its `replicas`, and on to the first two `fallbacks`.
  *
  * `nodes` has all nodes in the order of that way, each with the degree of its first token after the key. `others`
@@ -3000,6 +3118,13 @@ export interface RosterRow {
   readonly client: string | null;
   readonly voted: boolean;
   readonly score: number | null;
+}
+
+/**
+ */
+export interface RoundPicture {
+  readonly type: "round";
+  readonly nodes: GossipNode[];
 }
 
 /**
@@ -3216,7 +3341,7 @@ export interface ShareRequest {
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
  * - `shows_code`: Whether the join code fills the projector.
- * - `figure`: How a lesson's figure is arranged.
+ * - `figure`: How a lesson's figure is arranged, or the name of a worksheet and its taps.
  *
  * Refusals: only the common ones.
  */
@@ -3340,6 +3465,14 @@ export interface SlowCommand {
   readonly type: "slow";
   readonly node: string;
   readonly factor: number;
+}
+
+/**
+ * How many nodes know after each round.
+ */
+export interface Spread {
+  readonly mode: "pull" | "push" | "push_pull";
+  readonly counts: number[];
 }
 
 /**
@@ -3469,6 +3602,23 @@ export interface StudentResults {
 export interface SupersededState {
   readonly kind: "superseded";
   readonly writes: readonly string[];
+}
+
+/**
+ * A tap on a target. On a bar, it's `at` a position.
+ */
+export interface Tap {
+  readonly target: string;
+  readonly at: number | null;
+}
+
+/**
+ * A target that's a button with a label, and not a part of the picture.
+ */
+export interface TapOption {
+  readonly target: string;
+  readonly label: Sentence;
+  readonly is_chosen: boolean;
 }
 
 /**
@@ -3622,6 +3772,32 @@ export interface TransferState {
 }
 
 /**
+ * The hashes of a fork: `own`, and `theirs` once it's sent. `parent` is a target, and a leaf has a `key`.
+ *
+ * It's `marked` if it's known to differ, and `skipped` if it's known to match.
+ */
+export interface TreeFork {
+  readonly target: string;
+  readonly parent: string | null;
+  readonly level: number;
+  readonly place: number;
+  readonly key: string | null;
+  readonly own: number;
+  readonly theirs: number | null;
+  readonly state: "marked" | "open" | "skipped";
+}
+
+/**
+ * Two trees, level by level. `trips` counts the round trips so far, or is 0 if no one compares them.
+ */
+export interface TreesPicture {
+  readonly type: "trees";
+  readonly forks: TreeFork[];
+  readonly compared: number;
+  readonly trips: number;
+}
+
+/**
  * The share of the trials that are done, from 0 to 1.
  */
 export interface TrialProgress {
@@ -3656,6 +3832,14 @@ export interface UsableLesson {
 }
 
 /**
+ */
+export interface ValueSpan {
+  readonly start: number;
+  readonly end: number;
+  readonly value: string;
+}
+
+/**
  * A value, and a vector that covers its write and everything its writer had seen.
  */
 export interface ValueVector {
@@ -3675,6 +3859,16 @@ export interface Vector {
 }
 
 /**
+ * A value with one number for each writer, or null where that's still open. The `marked` writers decide.
+ */
+export interface VectorRow {
+  readonly role: "arriving" | "dropped" | "kept" | "seen" | "stored" | "unseen" | "written";
+  readonly value: string;
+  readonly numbers: (number | null)[];
+  readonly marked: string[];
+}
+
+/**
  * The version vectors of a record or an operation, and how they compare.
  *
  * `kept` has its value or its siblings, none of which includes another. `merged` includes them all.
@@ -3684,6 +3878,16 @@ export interface Vectors {
   readonly kept: readonly ValueVector[];
   readonly merged: Vector;
   readonly replaced: readonly ValueVector[];
+}
+
+/**
+ * Vectors, one below the other. `writer` is the one who builds a new one, if any.
+ */
+export interface VectorsPicture {
+  readonly type: "vectors";
+  readonly writers: string[];
+  readonly rows: VectorRow[];
+  readonly writer: string | null;
 }
 
 /**
@@ -3816,6 +4020,36 @@ export interface WorkloadState {
 }
 
 /**
+ * A worksheet after some taps.
+ *
+ * Attributes:
+ *     taps: The taps that lead here, without those that changed nothing. Add the next one to these.
+ *     place: Which of the `count` problems this is, from 0.
+ *     state: With `next`, only this problem is solved. Only a check can have `failed`.
+ *     targets: The parts of the picture that can be tapped.
+ *     options: The answers to choose from, below the picture. Unless it `takes_options`, they're only shown.
+ *     claims: What the learner can say about the whole problem.
+ *     feedback: The answer to the last tap, which was on the target `tapped`.
+ *     next_tap: One that leads toward a solution. A check has none.
+ */
+export interface WorksheetView {
+  readonly taps: string;
+  readonly place: number;
+  readonly count: number;
+  readonly state: "failed" | "next" | "open" | "solved";
+  readonly lead: Sentence;
+  readonly asks: Sentence;
+  readonly picture: VectorsPicture | HistoryPicture | RingPicture | RoundPicture | GrowthPicture | TreesPicture | FanPicture | CostsPicture;
+  readonly targets: string[];
+  readonly options: TapOption[];
+  readonly takes_options: boolean;
+  readonly claims: TapOption[];
+  readonly feedback: Feedback | null;
+  readonly tapped: string | null;
+  readonly next_tap: string | null;
+}
+
+/**
  * Write a value. The write is OK after w acknowledgments.
  *
  * `via` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
@@ -3899,6 +4133,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET classes/${string}/assignments/${string}/${string}` ? AssignedQuestion :
   Request extends `POST classes/${string}/assignments/${string}/${string}` ? HandInReceipt :
   Request extends `POST classes/${string}/tickets/${string}/${string}` ? AssignedTicket :
+  Request extends `POST classes/${string}/worksheets/${string}/${string}` ? AssignedWorksheet :
   Request extends `DELETE classes/${string}/members/${string}` ? Deleted :
   Request extends `GET classes/${string}/chapters/${string}` ? ClassChapter :
   Request extends `GET classes/${string}/lectures/${string}` ? LectureSummary :
@@ -3937,6 +4172,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET python` ? LabRuntime :
   Request extends `GET question` ? QuestionCard :
   Request extends `GET staleness` ? TrialProgress | MapCells | StalenessCurve | MeasuredReads | (StalenessEnd & { readonly done: true }) :
+  Request extends `GET worksheet` ? WorksheetView :
   Request extends `POST classes` ? CreatedClass :
   Request extends `POST embed-history` ? HistoryPart | (EmbedEnd & { readonly done: true }) :
   Request extends `POST history` ? HistoryPart | (HistoryEnd & { readonly done: true }) :

@@ -46,7 +46,7 @@ THOROUGH = {"en": (*WINDOWS, *SCROLLING_WINDOWS), "es": ("360x640",), "zh-Hans":
 NEEDS = {"zh-Hans": [needs_chinese_font]}
 
 # In some steps of a lesson, a figure takes the cluster's place.
-CLUSTER = ".stage .node, .spacetime svg, .ring svg, .world > figure li"
+CLUSTER = ".stage .node, .spacetime svg, .ring svg, .world > figure li, .worksheet-picture"
 
 # Jobs only get idle CPU time.
 JOB_WITHIN_MS = 90_000
@@ -159,14 +159,14 @@ def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: st
             learner.start_over()
         if step.kind == "predict":
             learner.choose(learner.wrong())
-        elif step.kind == "puzzle":
+        elif learner.is_at_end:
             page.click("#lesson-hint")
             visitor.survey.measure(page, f"{step.id} hint")
         from_us = page.evaluate("quorumscope.playhead.present()")
-        if step.tasks:
+        if learner.has_work:
             learner.do()
         visitor.measure(page, step.id, from_us=from_us)
-        if step.kind != "puzzle":
+        if not learner.is_at_end:
             learner.next_step()
     visitor.check()
 

@@ -53,15 +53,15 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
             expect(learner.next).to_be_disabled()
             learner.choose(step.right)
             photograph(learner, f"question-{screen}")
-        elif step.tasks:
+        elif learner.has_work:
             learner.do()
         learner.check_numbers()
         if step is result:
             photograph(learner, f"result-{screen}")
-        if step is result or step.kind == "puzzle":
+        if step is result or learner.is_at_end:
             settled(page)
             check_accessible(page)
-        if step.kind != "puzzle":
+        if not learner.is_at_end:
             assert learner.room == room, "there is another room, though everything was done"
             learner.next_step()
     learner.check_in_sight("#lesson-on")
@@ -87,17 +87,17 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
             learner.start_over()
         if step.kind == "predict":
             learner.choose(learner.wrong())
-        elif step.kind == "puzzle":
+        elif learner.is_at_end:
             learner.device.press(learner.page.locator("#lesson-hint"))
-            learner.check_in_sight(".step[data-kind=puzzle] .hint")
+            learner.check_in_sight(".step:not([hidden]) .hint")
             expect(learner.page.locator("#lesson-show")).not_to_be_focused()
             settled(learner.page)
             check_accessible(learner.page)
             learner.show_me()
-        elif step.tasks:
+        elif learner.has_work:
             learner.do()
         learner.check_numbers()
-        if step.kind != "puzzle":
+        if not learner.is_at_end:
             learner.next_step()
     assert (learner.known["finished"], learner.known["watched"]) == (False, True)
     assert learner.known["answers"] == learner.answers

@@ -8,10 +8,12 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+import msgspec
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
+from engine.worksheets.worksheet import GENERATORS, generate, solution, work
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.console_lessons import each_way, finish
@@ -45,11 +47,13 @@ from tests.support.browser.snapshots import (
     snapshot_marks,
 )
 from tests.support.browser.webkit import WebKit
+from tests.support.browser.worksheets import solve
 from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
 from tests.support.stability import MOODLE_SITE
 from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
+from webapp.content.worksheets import WORKSHEETS
 from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
 from webapp.runs.replay import replay
@@ -165,6 +169,16 @@ def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: Sta
         expect(page.locator("#verdict b")).to_have_text("That’s right.")
         page.click("#go")
     expect(page.locator("#score")).to_contain_text("This chapter is done.")
+
+
+def test_worksheets_need_no_server(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}lessons/new-old-inversion/#!puzzle", ready=loaded)
+    solve(page, Mouse(page), WORKSHEETS["history-by-hand"])
+    expect(page.locator("#lesson-solved")).to_have_text("You solved it")
+    for kind in GENERATORS:
+        taps = solution(generate(kind, 5))
+        (view,) = fetch_lines(page, f"worksheet?name={kind}&seed=5&taps={taps}")
+        assert view == json.loads(msgspec.json.encode(work(generate(kind, 5), taps)))
 
 
 def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(folder: Path) -> None:

@@ -69,12 +69,14 @@ def test_a_goal_is_near_its_controls(
         expect(learner.section).to_be_visible()
         if step.kind == "predict":
             learner.choose(step.right)
+        elif step.worksheet and learner.has_work:
+            learner.do()
         elif step.tasks:
             painted(learner.page)
             check_goal_is_near_its_controls(learner.page)
             learner.do()
             assert learner.page.evaluate("document.activeElement !== document.body"), f"{step.id} loses the focus"
-        if step.kind != "puzzle":
+        if not learner.is_at_end:
             learner.next_step()
 
 

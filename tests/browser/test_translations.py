@@ -98,11 +98,11 @@ def test_a_lesson(
     for place, step in enumerate(learner.steps):
         if step.kind == "predict":
             learner.choose(step.right)
-        elif step.tasks:
+        elif learner.has_work:
             learner.do()
         painted(learner.page)
         check_screen(learner.page, code, f"{slug}-{place}")
-        if step.kind != "puzzle":
+        if not learner.is_at_end:
             learner.next_step()
 
 

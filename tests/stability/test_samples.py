@@ -24,7 +24,7 @@ from tools import reference
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.classroom.model.chapters import BUILT_IN
 from webapp.cli import main
-from webapp.course.question_kinds import KINDS
+from webapp.course.question_kinds import ALL_KINDS
 from webapp.lab.exercises import exercises, read_exercise
 from webapp.lessons.lesson import built_in
 from webapp.runs.replay import replay, unpack
@@ -105,7 +105,7 @@ def test_built_in_things_keep_their_names(sample: Path) -> None:
     names = {f"lesson {content.slug}" for content in built_in()} | {
         f"challenge {content.slug}" for content in (*BREAK, *BUILD)
     }
-    names |= {f"exercise {name}" for name in exercises()} | {f"question {name}" for name in KINDS}
+    names |= {f"exercise {name}" for name in exercises()} | {f"question {name}" for name in ALL_KINDS}
     names |= {f"chapter {name}" for name in BUILT_IN}
     assert set(lines(sample)) <= names
 

@@ -61,6 +61,7 @@ FOR_STUDENTS = {
     "GET /classes/<class_id>/assignments", "GET /classes/<class_id>/assignments/<chapter>/<key>",
     "POST /classes/<class_id>/assignments/<chapter>/<key>", "POST /classes/<class_id>/solutions/<key>",
     "POST /classes/<class_id>/tickets/<chapter>/<key>", "GET /classes/<class_id>/lectures/<lecture>/answers",
+    "POST /classes/<class_id>/worksheets/<chapter>/<key>",
     "set_student_id", "request_place", "hand_in_goal", "vote", "raise_hand", "answer_message",
 }  # fmt: skip
 
@@ -207,6 +208,8 @@ class FullClass:
     def body(self, route: str, token: str) -> object:
         if "/tickets/" in route:
             return {"lines": ["CONSISTENCY;"]}
+        if "/worksheets/" in route:
+            return {"taps": ""}
         bodies = {
             "classes": {"title": "Next term", "copy_of": token},
             "mine": {"tokens": [token] * 100},

@@ -6,6 +6,7 @@ from msgspec import Struct
 
 from engine.checks.history import Note
 from engine.model.sentence import Sentence
+from engine.worksheets.worksheet import WorksheetView
 from webapp.assignments.results import ItemResult, Lateness
 from webapp.classroom.answers import ListedLecture
 from webapp.classroom.lecture.projections import VoteCounts
@@ -79,6 +80,13 @@ class AssignedQuestion(Struct, frozen=True):
     choice: str | None
     answer: RightAnswer | None
     notes: list[Note]
+    why_no_point: Lateness | None
+
+
+class AssignedWorksheet(Struct, frozen=True):
+    """A student's question that's worked by hand."""
+
+    worksheet: WorksheetView
     why_no_point: Lateness | None
 
 

@@ -16,6 +16,7 @@ from typing import Annotated, TypeAlias, cast
 from msgspec import Meta, Struct, json, structs
 
 from engine.model.outcomes import Refused
+from engine.worksheets.worksheet import TapsText, WorksheetView, work
 from webapp.assignments.answers import AssignedTicket
 from webapp.classroom.jobs import CHALLENGES, JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
 from webapp.classroom.model import chapters, events
@@ -27,7 +28,9 @@ from webapp.classroom.own_chapters.own_lessons import class_of
 from webapp.classroom.people.access import Access
 from webapp.classroom.people.admission import CODE_LETTERS
 from webapp.classroom.registry import Classes
+from webapp.content.worksheets import problems_of
 from webapp.course.on_call import STREAK, Lines, TicketView, WorkTicket
+from webapp.lessons.lesson import Lesson
 from webapp.lessons.puzzle import puzzle_of
 from webapp.lessons.solutions import as_proof
 from webapp.server.jobs import Answer, Job
@@ -60,6 +63,12 @@ class LogProof(_Proof, frozen=True, tag="log"):
     log: Annotated[str, Meta(max_length=LOG_MAX)]
 
 
+class TapsProof(_Proof, frozen=True, tag="taps"):
+    """The taps in a lesson's puzzle that's a worksheet."""
+
+    taps: TapsText
+
+
 class SolutionProof(_Proof, frozen=True, tag="solution"):
     solution: Solution
 
@@ -77,7 +86,7 @@ class CodeProof(_Proof, frozen=True, tag="code"):
     passes: bool
 
 
-Proof: TypeAlias = LogProof | SolutionProof | ChoiceProof | CodeProof
+Proof: TypeAlias = LogProof | TapsProof | SolutionProof | ChoiceProof | CodeProof
 
 
 class TicketWork(Struct, frozen=True, forbid_unknown_fields=True):
@@ -86,6 +95,12 @@ class TicketWork(Struct, frozen=True, forbid_unknown_fields=True):
     number: Annotated[int, Meta(ge=1)] | None = None
     lines: Lines = ()
     runs_drill: bool = False
+
+
+class WorksheetWork(Struct, frozen=True, forbid_unknown_fields=True):
+    """A student's taps in a question that's a worksheet."""
+
+    taps: TapsText = ""
 
 
 @dataclass
@@ -121,21 +136,42 @@ class HandIns:
         """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes.
 
         Raises:
-            Refused: not_assigned, or wrong_proof if the item isn't a question.
+            Refused: not_assigned, or wrong_proof if the item isn't a question with choices.
         """
         item = self.item(access, chapter, key)
-        if not isinstance(item, chapters.QuestionItem):
+        if not isinstance(item, chapters.QuestionItem) or item.is_by_hand:
             raise Refused("wrong_proof", "type")
 
-        if earlier := self.earlier(access, chapter, key):
-            # After a merge, the answer may be from the student's other name.
-            seed = earlier[0].seed
-        else:
-            seed = self._seed(access, chapter, key, length=4)
+        seed = self._question_seed(access, chapter, key)
         if item.operation is None:
             return self.run(PoseQuestion(item, seed)), seed
         # A question about a sandbox is the same for everyone, and can take seconds to work out.
         return self._posed(PoseQuestion(item)), seed
+
+    def _question_seed(self, access: Access, chapter: str, key: str) -> int:
+        if earlier := self.earlier(access, chapter, key):
+            # After a merge, the answer may be from the student's other name.
+            return earlier[0].seed
+        return self._seed(access, chapter, key, length=4)
+
+    def worksheet(self, access: Access, chapter: str, key: str, taps: str) -> WorksheetView:
+        """Judge a student's taps in a question. The tap that decides it is a hand-in, and later ones are ignored.
+
+        Raises:
+            Refused: not_assigned, wrong_proof if the item isn't a worksheet, or invalid for a tap that isn't offered.
+        """
+        at_ms = self.classes.wall_ms()
+        item = self.item(access, chapter, key)
+        if not isinstance(item, chapters.QuestionItem) or not item.is_by_hand:
+            raise Refused("wrong_proof", "type")
+        seed = self._question_seed(access, chapter, key)
+        problems = problems_of(item.name, seed)
+        if earlier := self.earlier(access, chapter, key):
+            return work(problems, earlier[0].answer, is_check=True)
+        view = work(problems, taps, is_check=True)
+        if view.state in ("solved", "failed"):
+            self._store(access, chapter, item, at_ms, "solved" if view.state == "solved" else "wrong", view.taps, seed)
+        return view
 
     def _posed(self, job: PoseQuestion) -> Answer:
         digest = hashlib.sha256(job.encode()).digest()
@@ -323,16 +359,24 @@ class HandIns:
             return chapters.ChallengeItem(name=name)
         if kind == "lesson" and class_of(name) is None:
             with suppress(Refused):
-                return chapters.LessonItem(name=name, has_puzzle=self.classes.lesson(name).experiment.has_puzzle)
+                return chapters.LessonItem(name=name, has_puzzle=self.classes.lesson(name).experiment.is_graded)
         raise Refused("not_assigned", "item")
 
     def _judge(self, item: Item, proof: Proof) -> Answer:
         """Replay a solution in a job. Return whether it has ``won``, and its ``score``."""
         match item, proof:
-            case chapters.LessonItem(has_puzzle=True), LogProof(log):
-                return self.run(JudgePuzzle(puzzle_of(self.classes.lesson(item.name)), log))
+            case chapters.LessonItem(has_puzzle=True), LogProof() | TapsProof():
+                return self._judge_puzzle(self.classes.lesson(item.name), proof)
             case chapters.ChallengeItem(), SolutionProof(solution):
                 return self.run(JudgeChallenge(item, solution))
+        raise Refused("wrong_proof", "type")
+
+    def _judge_puzzle(self, lesson: Lesson, proof: LogProof | TapsProof) -> Answer:
+        experiment = lesson.experiment
+        if isinstance(proof, LogProof) and (experiment.has_puzzle or experiment.former_puzzle):
+            return self.run(JudgePuzzle(puzzle_of(lesson), proof.log))
+        if isinstance(proof, TapsProof) and (name := experiment.steps[-1].worksheet):
+            return {"won": work(problems_of(name), proof.taps).state == "solved", "score": 0, "solution": []}
         raise Refused("wrong_proof", "type")
 
 

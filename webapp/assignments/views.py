@@ -9,7 +9,7 @@ from msgspec import Struct
 from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
 from webapp.assignments import answers, lectures, results
-from webapp.assignments.hand_ins import HandIns, Proof, TicketWork
+from webapp.assignments.hand_ins import HandIns, Proof, TicketWork, WorksheetWork
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.model.state import ReadState
@@ -173,6 +173,20 @@ def hand_in(class_id: str, chapter: str, key: str) -> JsonResponse[answers.HandI
     member = state.people.members[access.actor]
     item_results = results.results(state, member, chapter, state.coursework.assigned(chapter), classes.wall_ms())
     return JsonResponse(answers.HandInReceipt(stored.receipt if stored else None, item_results.get(key)))
+
+
+@feature.post("/classes/<class_id>/worksheets/<chapter>/<key>")
+@costs(Cost.LONG)
+def own_worksheet(class_id: str, chapter: str, key: str) -> JsonResponse[answers.AssignedWorksheet]:
+    """Judge a student's taps in a question that's worked by hand. The tap that decides it is a hand-in."""
+    access = allowed(class_id, "hand_in")
+    hand_ins = site()[HandIns]
+    classes = site()[Classes]
+    view = hand_ins.worksheet(access, chapter, key, body(WorksheetWork).taps)
+    state = classes.state(class_id)
+    item = hand_ins.item(access, chapter, key)
+    lateness = results.why_no_point(state, state.people.members[access.actor], chapter, item, classes.wall_ms())
+    return JsonResponse(answers.AssignedWorksheet(view, lateness))
 
 
 @feature.post("/classes/<class_id>/tickets/<chapter>/<key>")

@@ -51,7 +51,7 @@ from webapp.classroom.people.personal_data import (
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.course.question_kinds import KINDS
+from webapp.course.question_kinds import ALL_KINDS
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
 from webapp.lab.exercises import exercises
@@ -340,7 +340,7 @@ def item_title(item: Item) -> str:
             return custom["title"] or language.words["item.challenge"]
         case chapters.ChallengeItem(name=name) if name in CHALLENGES:
             return language.words[f"challenge.{name}.title"]
-        case chapters.QuestionItem(name=name) if name in KINDS:
+        case chapters.QuestionItem(name=name) if name in ALL_KINDS:
             return language.words[f"question.kind.{name}"]
         case chapters.TicketsItem():
             return language.words["ticket.title"]

@@ -17,7 +17,7 @@ from webapp.classroom.model.state import ClassState, fold
 from webapp.classroom.own_chapters.checking import checked_item
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.people.personal_data import read_log
-from webapp.course.question_kinds import KINDS
+from webapp.course.question_kinds import ALL_KINDS
 from webapp.i18n.catalog import counted
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Library, built_in
@@ -121,7 +121,7 @@ def _is_gone(item: Item, lessons: Collection[str]) -> bool:
         case chapters.ChallengeItem(custom=None):
             return item.name not in CHALLENGES
         case chapters.QuestionItem(operation=None):
-            return item.name not in KINDS
+            return item.name not in ALL_KINDS
         case chapters.ExerciseItem(file=None):
             return item.name not in exercises()
     return False

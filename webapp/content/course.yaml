@@ -61,6 +61,7 @@ chapters:
       - {slug: values-that-merge, incidents: [lost-items]}
     questions:
       clock_skew: two-writers
+      vectors: two-writers
       after_delete: deletes
       shared_cart: values-that-merge
       conflict_cause: two-writers
@@ -79,6 +80,7 @@ chapters:
       - {slug: compare-and-set, challenges: [unfinished_business], incidents: [unsettled-transaction], exercises: [paxos]}
     questions:
       second_read: new-old-inversion
+      linearizable: new-old-inversion
       with_session: sessions
       two_claims: compare-and-set
       choose_guarantee: compare-and-set
@@ -96,7 +98,10 @@ chapters:
       - {slug: data-centers, challenges: [two_shores], incidents: [each-quorum]}
       - {slug: leader-or-leaderless}
     questions:
+      ring_walk: consistent-hashing
       across_partition: sloppy-quorums
+      push_or_pull: gossip-at-scale
+      merkle_trees: gossip-at-scale
       choose_levels: data-centers
       leader_or_not: leader-or-leaderless
     reading:

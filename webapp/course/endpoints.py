@@ -5,6 +5,8 @@ from typing import Annotated
 from msgspec import Meta
 
 from engine.model.outcomes import Refused
+from engine.worksheets.worksheet import TapsText, WorksheetView, work
+from webapp.content.worksheets import problems_of
 from webapp.course.decisions import Decision
 from webapp.course.on_call import WorkTicket
 from webapp.course.predictions import Prediction
@@ -43,6 +45,25 @@ def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
 def answer(call: ApiCall, query: QuestionArguments) -> RightAnswer:
     """Return a question's answer, and the run that shows it."""
     return _requested_question(call, query).answer
+
+
+class WorksheetArguments(Arguments, frozen=True):
+    """URL parameters for a worksheet: one of a lesson, or a kind of question and its ``seed``.
+
+    ``taps`` are those of the last answer, a dot, and a new one. With ``is_check``, a wrong one ends it.
+    """
+
+    name: Annotated[str, Meta(max_length=40)]
+    seed: Annotated[int, Meta(ge=0, lt=2**32)] = 0
+    taps: TapsText = ""
+    is_check: bool = False
+
+
+@endpoints.route("GET", "/worksheet", WorksheetArguments)
+@costs(Cost.LONG)
+def worksheet(_call: ApiCall, query: WorksheetArguments) -> WorksheetView:
+    """Judge the taps in a worksheet, and return what it shows after the last one."""
+    return work(problems_of(query.name, query.seed), query.taps, is_check=query.is_check)
 
 
 @endpoints.route("POST", "/ticket")

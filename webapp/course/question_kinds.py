@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 
+from engine.worksheets.worksheet import GENERATORS
 from webapp.course.decisions import DECISIONS, Decision
 from webapp.course.drafts import QuestionDraft
 from webapp.course.predictions import PREDICTIONS, Prediction
@@ -9,6 +10,10 @@ from webapp.course.predictions import PREDICTIONS, Prediction
 DRAFTS_MAX = 200
 
 KINDS: dict[str, Callable[[QuestionDraft], Prediction | Decision | None]] = {**PREDICTIONS, **DECISIONS}
+"""The kinds that have choices."""
+
+ALL_KINDS = (*KINDS, *GENERATORS)
+"""With those that are worked by hand."""
 
 
 def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None) -> Prediction | Decision:

@@ -6,6 +6,7 @@ from typing import Any
 from flask import abort, url_for
 from msgspec import structs, to_builtins
 
+from engine.worksheets.worksheet import GENERATORS
 from webapp.challenges.catalog import BREAK
 from webapp.course.endpoints import endpoints
 from webapp.course.incidents import INCIDENTS, RUNS, SEED, case_of, terms_in, texts_of_case
@@ -41,6 +42,8 @@ def _set_up(site: Site) -> None:
         site.moved |= dict.fromkeys((f"incidents/{name}", f"incidents/{name}/fix"), f"lessons/{report.lesson}")
     # Only pages that tell a question's story show its sentences.
     site.picked_texts["question.so_far"] = ["question."]
+    # The engine picks most of a worksheet's sentences.
+    site.picked_texts["worksheet.part"] = ["worksheet."]
 
 
 def chapters() -> list[dict[str, Any]]:
@@ -96,7 +99,7 @@ def reviews() -> dict[str, Any]:
         path = f"lessons/{slug}?review#{lesson.experiment.steps[0].id}"
         lessons[slug] = {"number": number, "title": lesson_summary(lesson)["title"], "path": path}
     usual = {kind: slug for chapter in OUTLINE.chapters for kind, slug in chapter.questions.items()}
-    return {"lessons": lessons, "usual": usual | OUTLINE.retired_questions}
+    return {"lessons": lessons, "usual": usual | OUTLINE.retired_questions, "by_hand": list(GENERATORS)}
 
 
 def linked(lesson: Lesson) -> dict[str, Any]:

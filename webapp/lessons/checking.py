@@ -21,6 +21,7 @@ from engine.model.goals import Goal
 from engine.model.goals import problems as pattern_problems
 from engine.model.outcomes import Refused
 from engine.model.units import Us
+from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, FORMER_CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
@@ -317,6 +318,12 @@ def _kind_problems(step: LessonStep, *, asks_for_reason: bool) -> YamlProblems:
         yield "", "only a puzzle can have actions, and its own scenario and speed"
     if step.kind != "goal" and step.impossible:
         yield "", "only a step of the kind goal can be impossible"
+
+    if step.kind in ("example", "by_hand") or step.worksheet:
+        if step.kind not in ("example", "by_hand", "why"):
+            yield ".worksheet", "only steps of the kinds example, by_hand, and why can have a worksheet"
+        elif step.worksheet not in WORKSHEETS:
+            yield ".worksheet", f"worksheet must be one of {_list(WORKSHEETS)}"
 
     if step.kind == "predict":
         yield from _prediction_problems(step, needs_proof=not asks_for_reason)

@@ -184,7 +184,7 @@ def _parts(node: Node | None) -> dict[str, tuple[Node, Node]]:
 
 Id: TypeAlias = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9-]{0,39}\Z")]
 Ms: TypeAlias = Annotated[float, Meta(ge=0, le=600_000)]
-Kind: TypeAlias = Literal["claim", "predict", "do", "goal", "number", "change", "why", "puzzle"]
+Kind: TypeAlias = Literal["claim", "predict", "do", "goal", "number", "change", "example", "by_hand", "why", "puzzle"]
 Expected: TypeAlias = float | str | Annotated[tuple[float | str | None, ...], Meta(min_length=1, max_length=50)] | None
 Picture: TypeAlias = Literal["stage", "spacetime", "ring"]
 
@@ -278,6 +278,8 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     In a step of the kind ``goal``, the learner finds their own way to meet the tasks, and the script is one solution.
     A puzzle is a goal with limited moves, and its own cluster: ``scenario``, or the lesson's from the start.
     Other steps with tasks are *guided*: the page points at each move.
+    An ``example`` goes through a worksheet, and in a step ``by_hand``, the learner does. As the last step, that takes
+    the puzzle's place.
 
     Attributes:
         right: The correct choice.
@@ -294,7 +296,8 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
         cluster: With a comparison: the only cluster to show. Without it, both are shown.
-        compares_vectors: Whether the stage compares the version vectors of the values. A prediction hides the result.
+        worksheet: The name of what takes the stage's place. A step of the kind ``why`` shows it solved.
+        compares_vectors: Has no effect anymore. Lessons that have it still load.
         select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
         excerpt: Goals. The space-time diagram shows only what met them, and everything between those of a pair.
         hides_threshold: For a prediction: whether the earlier steps must hide how many answers an operation needs, too.
@@ -322,6 +325,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
     view: Picture | None = None
     cluster: Literal["first", "comparison"] | None = None
+    worksheet: str | UnsetType = UNSET
     compares_vectors: bool = False
     select: Id | None = None
     excerpt: Annotated[
@@ -400,6 +404,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
         stated: Maps each number in the text to the measures or settings that it comes from.
         hides_quorums: Whether the picture leaves out the quorums' areas, because no lesson has explained them yet.
         hides_impossible: Whether its goals lack the answer “It can’t be done”, which no lesson has introduced yet.
+        former_puzzle: The one that a worksheet has replaced. A browser may have saved its solution, which still counts.
     """
 
     scenario: LessonCluster = LessonCluster()
@@ -409,6 +414,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
     stated: dict[str, str | tuple[str, ...]] = {}
     hides_quorums: bool = False
     hides_impossible: bool = False
+    former_puzzle: LessonStep | UnsetType = UNSET
 
     def place(self, step: str) -> int:
         """Return the position of a step. Raises Refused("unknown_step")."""
@@ -460,6 +466,11 @@ class Experiment(_Part, frozen=True, kw_only=True):
     @property
     def has_puzzle(self) -> bool:
         return self.steps[-1].kind == "puzzle"
+
+    @property
+    def is_graded(self) -> bool:
+        """Whether its last step earns a point."""
+        return self.steps[-1].kind in ("puzzle", "by_hand")
 
     @property
     def story(self) -> "Experiment":

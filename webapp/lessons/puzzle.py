@@ -1,8 +1,10 @@
 """Judge an attempt at a lesson's puzzle from its log alone. Pure."""
 
 from collections.abc import Iterator, Mapping
+from copy import copy
 
 from msgspec import Struct, ValidationError
+from msgspec.structs import replace
 
 from engine import Scenario
 from engine.model.changes import ClusterState, GoalState
@@ -154,7 +156,10 @@ def without_current(command: Command, settings: Mapping[str, object]) -> Command
 
 
 def puzzle_of(lesson: Lesson) -> Puzzle:
-    """Return the rules of a lesson's puzzle, which is its last step."""
+    """Return the rules of a lesson's puzzle, which is its last step, or else of its former one."""
+    if former := lesson.experiment.former_puzzle:
+        lesson = copy(lesson)
+        lesson.experiment = replace(lesson.experiment, steps=(former,))
     step = lesson.experiment.steps[-1]
     start = lesson.opening(step.id, show=False)
     solution = lesson.opening(step.id, show=True)

@@ -31,7 +31,7 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
         _render_figure(figure, lesson)
 
     _set_step_attributes(section, step)
-    if step.kind == "puzzle":
+    if lesson.experiment.is_graded and step is lesson.experiment.steps[-1]:
         _render_puzzle(section, lesson, step, language)
     _render_goals(section, step, language)
     for element in section.xpath(".//*[@data-if or @data-unless]"):
@@ -69,10 +69,12 @@ def _set_step_attributes(section: Element, step: LessonStep) -> None:
 
 
 def _render_puzzle(section: Element, lesson: Lesson, puzzle: LessonStep, language: Language) -> None:
-    """Mark a puzzle's goals, and repeat the lesson's takeaway for when it's solved."""
+    """Mark a puzzle's goals, and add its takeaway for when it's solved: its own ``<h3>``, or else the lesson's."""
     section.set("data-goals", " ".join(goal.id for goal in puzzle.tasks))
     explanation = next((step for step in lesson.experiment.steps if step.kind == "why"), None)
-    if explanation:
+    if puzzle.worksheet and (rule := section.find("h3")) is not None:
+        rule.set("class", "takeaway")
+    elif explanation:
         section.insert(1, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
 
 
@@ -273,7 +275,8 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
         if labels := [choices[name] for name in paragraph.get("data-feedback").split() if name in choices]:
             paragraph.set("data-if-chosen", language.words["lesson.if_chosen"].replace("{choice}", " / ".join(labels)))
     # Such a step is only about using its figure.
-    if section.find(".//figure[@data-figure='majorities']") is not None:
+    is_only_practice = step.kind == "by_hand" and section.find(".//h3") is None
+    if is_only_practice or section.find(".//figure[@data-figure='majorities']") is not None:
         section.set("data-needs-scripts", "")
 
 

@@ -10,9 +10,11 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from engine.model.commands import Command, Gossip, Workload, Write
 from engine.model.outcomes import Refused
+from engine.worksheets.worksheet import solution
+from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
-from webapp.lessons.experiment import BrokenLesson, Experiment
+from webapp.lessons.experiment import BrokenLesson, Experiment, LessonStep
 from webapp.lessons.lesson import Lesson, Library, begins_us, built_in
 from webapp.lessons.maps import saved_hints
 from webapp.lessons.outline import ANSWERS, NUMBERS
@@ -143,7 +145,8 @@ def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str
     writes = [command for command in commands if isinstance(command, Write)]
     return {name: getattr(step, name) for name in fields} | {
         "tasks": tasks,
-        "compares_vectors": step.compares_vectors,
+        "worksheet": _worksheet(step),
+        "is_puzzle": experiment.is_graded and place == len(experiment.steps) - 1,
         "excerpt": step.excerpt,
         "is_goal": step.is_goal,
         "takes_any_line": step.takes_any_line,
@@ -161,6 +164,13 @@ def _step(experiment: Experiment, place: int, bystanders: list[str]) -> dict[str
         "writes": [{"client": write.client, "value": write.value} for write in writes],
         "bystanders": [] if is_puzzle else bystanders,
     }
+
+
+def _worksheet(step: LessonStep) -> dict[str, str] | None:
+    """Return the name of a step's worksheet, and the taps that it starts with."""
+    if not step.worksheet:
+        return None
+    return {"name": step.worksheet, "taps": solution(WORKSHEETS[step.worksheet]) if step.kind == "why" else ""}
 
 
 def _commands(experiment: Experiment) -> list[Command]:

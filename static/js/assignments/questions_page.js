@@ -4,7 +4,7 @@
  * @import { AssignedChapter } from "../wire.js"
  */
 
-import { lessonOfChoice, startQuestions } from "../course/questions.js";
+import { lessonOfChoice, startQuestions, verdictOf } from "../course/questions.js";
 import { handIn, loadStudent, studentRequests } from "../learner/hand_in.js";
 import { reasonOf } from "../lib/class_requests.js";
 import { toast } from "../lib/dom.js";
@@ -23,7 +23,7 @@ const unanswered = new Set(keys.filter((key) => !assignment?.results[key]));
 let linkedPlace = keys.indexOf(location.hash.slice(1));
 
 /** @param {number} place */
-async function load(place) {
+async function loadChoices(place) {
   const question = await requests.ask(`assignments/${chapter}/${keys[place]}`);
   if ("error" in question) return reasonOf(question);
   linkedPlace = -1;
@@ -31,10 +31,30 @@ async function load(place) {
   return question;
 }
 
+/** Have the server judge the taps in a worksheet. It hands in the one that decides. @param {number} place @param {string} taps */
+async function work(place, taps) {
+  const question = await requests.ask(`worksheets/${chapter}/${keys[place]}`, "POST", { taps });
+  if ("error" in question) return question;
+  linkedPlace = -1;
+  const isRight = verdictOf(question.worksheet);
+  if (isRight !== undefined) unanswered.delete(keys[place] ?? "");
+  return { ...question, isRight };
+}
+
+/** @param {number} place */
+async function loadWorksheet(place) {
+  const question = await work(place, "");
+  return "error" in question ? reasonOf(question) : question;
+}
+
+/** @param {number} place */
+const kindAt = (place) => keys[place]?.replace("question-", "") ?? "";
+
 startQuestions({
   count: keys.length,
   upcoming: () => (linkedPlace >= 0 ? linkedPlace : keys.findIndex((key) => unanswered.has(key))),
-  load,
+  load: (place) => (reviews.by_hand.includes(kindAt(place)) ? loadWorksheet(place) : loadChoices(place)),
+  work,
   async check(place, _, choice) {
     const delayed = () => toast(t("hand_in.delayed"));
     const { error } = await handIn(
@@ -44,11 +64,8 @@ startQuestions({
       delayed,
     );
     if (error) toast(error.sentence);
-    return load(place);
+    return loadChoices(place);
   },
-  lessonFor(place, question) {
-    const kind = keys[place]?.replace("question-", "") ?? "";
-    return reviews.lessons[lessonOfChoice(question) ?? reviews.usual[kind]];
-  },
+  lessonFor: (place, question) => reviews.lessons[lessonOfChoice(question) ?? reviews.usual[kindAt(place)]],
   onDraw: (isOver) => isOver && location.replace(urlOf(`class/${id}`)),
 });

@@ -13,6 +13,7 @@ import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { groups } from "./be_the_node.js";
 import { codeSheet } from "./door.js";
+import { questionWorksheet } from "./live_worksheet.js";
 import { bars, isVoting } from "./poll.js";
 
 /** Return true until the teacher has begun the chapter. @param {ClassView} view */
@@ -20,7 +21,7 @@ export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapte
 
 /** Return true if the current item has no cluster to show. @param {ClassView} view */
 export function hasNoCluster({ item, poll, run }) {
-  if (item?.kind === "question") return !item.name && poll?.card === null;
+  if (item?.kind === "question") return item.is_by_hand || (!item.name && poll?.card === null);
   if (item?.kind === "be_the_node") return run === null;
   return hasOwnPage(item);
 }
@@ -46,6 +47,8 @@ export function cover(classroom, showsCode, onReplay = null) {
   if (view.ended) return endScreen(view.ended);
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
+  const worksheet = !view.poll && questionWorksheet(classroom);
+  if (worksheet) return worksheet.figure;
   if (view.item?.kind === "question" || (view.poll && isVoting(view.poll))) return questionCover(classroom);
   if (view.activity) return groups(view.activity, onReplay);
   return html`<div class="cover-text"><h2>${item?.title}</h2><p>${ownPageText(view.item)}</p></div>`;

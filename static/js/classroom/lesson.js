@@ -21,6 +21,7 @@ import { TEMPORARY } from "../lib/class_requests.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { labelTasks, solvedCount } from "./cover.js";
+import { handIn as handInWorksheet, nextMoveIn } from "./live_worksheet.js";
 import { controlsFor } from "./student_room.js";
 
 /** Delay before a solution that the class hasn't counted is sent again. */
@@ -125,6 +126,7 @@ export class LiveLesson {
     this.handedIn = "";
     app.introduced = new Set();
     classroom.on(["class", "own_view"], () => this.follow());
+    classroom.on(["class", "own_view", "teacher_view"], () => this.followExample());
   }
 
   /** Go to the class's step, and start the lesson's parts the first time. */
@@ -142,6 +144,18 @@ export class LiveLesson {
       this.card?.arrive(false);
     } else course.notify();
     if (!this.card) this.startParts(ownView.role === "student");
+  }
+
+  /** The step's worksheet, if it has one. */
+  get worksheet() {
+    return this.card?.coach.worksheets.current;
+  }
+
+  /** In an example, students see the teacher's taps. */
+  followExample() {
+    const { classroom, course } = this;
+    if (course.isWatching && course.step.kind === "example")
+      this.worksheet?.follow(classroom.teacherView?.view.figure ?? "");
   }
 
   /** @param {boolean} isStudent */
@@ -172,6 +186,7 @@ export class LiveLesson {
   /** Let the server judge a student who has reached the goal, or has found that it can't be done. */
   async handIn() {
     const { app, card, classroom, course } = this;
+    if (this.worksheet) return handInWorksheet(classroom, this.worksheet);
     const { member, mode, room, has_solved } = classroom.ownView ?? {};
     const isInOwnCopy = member && mode === "solo" && room === app.run.room;
     if (!card || !isInOwnCopy || has_solved || course.step.kind !== "goal") return;
@@ -214,6 +229,8 @@ export class LiveLesson {
     const { coach } = card;
     const onward = this.toStep(course.place + 1);
     if (this.classroom.classView?.mode !== "watch") return course.step.is_goal ? this.afterTrying(coach) : [onward];
+    const move = nextMoveIn(this.worksheet);
+    if (move) return [move, onward];
     if (card.isWaiting) return [this.waiting(this.app.playhead.isPaused)];
     if (course.step.is_goal) return this.atGoal(coach);
     if (coach.button.hidden) return [onward];
@@ -295,6 +312,7 @@ export class LiveLesson {
     if (!card || !step) return undefined;
     const go = () => card.go(place);
     if (step.kind === "puzzle") return { label: t("live.to_puzzle"), go };
+    if (step.kind === "by_hand") return { label: t("live.to_worksheet"), go };
     if (claimedBefore(course.steps, place + 1)) return { label: t("live.to_reason"), go };
     if (step.kind === "predict") return { label: t("live.to_question"), go };
     return { label: t("live.next_step"), go };

@@ -4,6 +4,7 @@
  * @import { App, LessonStep, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, PollView } from "../wire.js"
+ * @import { Worksheet } from "../worksheets/worksheet.js"
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
@@ -11,12 +12,14 @@ import { claimedBefore } from "../lessons/course.js";
 import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { largeFigures, showFigures } from "../lessons/figures.js";
+import { worksheetOf } from "../lessons/worksheets.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { t } from "../lib/words.js";
 import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { codeLine } from "./door.js";
+import { questionWorksheet } from "./live_worksheet.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
 import { showWhyEmpty } from "./projector.js";
 
@@ -40,6 +43,8 @@ export class ProjectorText {
     this.figure = undefined;
     /** The step that the picture is set up for. @type {LessonStep | undefined} */
     this.lessonStep = undefined;
+    /** That step's worksheet, which takes the stage's place, too. @type {Worksheet | undefined} */
+    this.worksheet = undefined;
     new ResizeObserver(() => this.fit()).observe(this.side);
     classroom.on(["class", "item", "teacher_view"], () => this.show());
     document.addEventListener("network", () => this.show());
@@ -104,8 +109,11 @@ export class ProjectorText {
   /** @param {ClassView} view */
   results(view) {
     const { activity, run, mode, scores } = view;
-    const isCounting = this.stepOf(view)?.is_goal && (mode === "solo" || scores.length > 0);
-    if (view.step) return isCounting ? solvedLine(view, this.stepOf(view)) : null;
+    const step = this.stepOf(view);
+    const isCounting = step?.kind === "by_hand" || (step?.is_goal && (mode === "solo" || scores.length > 0));
+    if (view.step) return isCounting ? solvedLine(view, step) : null;
+    const worksheet = questionWorksheet(this.classroom);
+    if (worksheet) return [worksheet.text, solvedLine(view)];
     if (run === null) return challengeBrief(this.classroom);
     return activity
       ? html`<h2>${replayTitle(run)}</h2><p>${t("activity.replay")}</p>`
@@ -121,15 +129,16 @@ export class ProjectorText {
     const steps = app.boot.lesson?.steps ?? [];
     const place = steps.findIndex(({ id }) => id === classView?.step);
     const lessonStep = /** @type {LessonStep | undefined} */ (steps[place]);
-    if (lessonStep !== this.lessonStep) limitPicture(app, lessonStep, section);
-    this.lessonStep = lessonStep;
+    if (lessonStep !== this.lessonStep) this.enter(lessonStep, section);
+    const worksheet = this.worksheet ?? questionWorksheet(this.classroom);
+    worksheet?.follow(this.classroom.teacherView?.view.figure ?? "");
 
     const hasOtherQuestion = classView?.poll?.step === null;
     // A step must not tell a result before the run does.
     const awaitedGoal = timeline.at("goal", lessonStep?.awaits ?? "", Infinity);
     const awaitsResult = awaitedGoal?.done_us === null;
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
-    this.showFigure(section && !awaitsResult ? largeFigures(section)[0] : undefined);
+    this.showFigure(section && !awaitsResult ? (this.worksheet?.figure ?? largeFigures(section)[0]) : undefined);
     this.closest.hidden = !(awaitsResult && claimedBefore(steps, place));
 
     showNumbers(step, app.run);
@@ -139,10 +148,19 @@ export class ProjectorText {
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
   }
 
+  /** @param {LessonStep | undefined} step @param {Element | null} section its text */
+  enter(step, section) {
+    limitPicture(this.app, step, section);
+    this.lessonStep = step;
+    this.worksheet = step?.worksheet ? worksheetOf(step, () => this.show()) : undefined;
+    void this.worksheet?.open(step?.worksheet?.taps);
+  }
+
   /** Copy a figure to the stage's place, and arrange it like the teacher's. @param {HTMLElement | undefined} figure */
   showFigure(figure) {
     const box = byId("projector-figure");
-    if (figure !== this.figure) box.replaceChildren(figure?.cloneNode(true) ?? "");
+    const isOwn = figure === this.worksheet?.figure;
+    if (figure !== this.figure) box.replaceChildren((isOwn ? figure : figure?.cloneNode(true)) ?? "");
     this.figure = figure;
     byId("frame-figure").hidden = !figure;
     box.firstElementChild?.setAttribute("data-follows", this.classroom.teacherView?.view.figure ?? "");
@@ -156,7 +174,7 @@ export class ProjectorText {
   showSection(section) {
     const { app, step } = this;
     const goals = section?.getAttribute("data-goals")?.split(" ");
-    const isSolved = goals?.every((goal) => isMet(app.run.timeline, goal)) ?? false;
+    const isSolved = this.worksheet?.isSolved ?? goals?.every((goal) => isMet(app.run.timeline, goal)) ?? false;
     const isSolutionOutdated = step.querySelector(".won")?.hasAttribute("hidden") === isSolved;
     if (section === this.section && !isSolutionOutdated) return;
 
@@ -166,7 +184,9 @@ export class ProjectorText {
     for (const figure of largeFigures(step)) figure.remove();
     // The controls are on the students' pages.
     for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
-    step.querySelector(".won")?.toggleAttribute("hidden", !isSolved);
+    for (const text of step.querySelectorAll(".won")) text.toggleAttribute("hidden", !isSolved);
+    if (this.worksheet)
+      step.querySelector(".frame-story")?.insertBefore(this.worksheet.text, step.querySelector(".won"));
     labelTasks(step);
     this.fit();
   }

@@ -20,6 +20,7 @@ import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { isInOtherLesson } from "./classroom.js";
 import { hasNoCluster, isBeforeStart } from "./cover.js";
+import { nextMoveIn, questionWorksheet } from "./live_worksheet.js";
 import { isVoting } from "./poll.js";
 import { KEYS, onProjectorKey } from "./presenter_keys.js";
 import { QuestionForm } from "./question_form.js";
@@ -142,6 +143,8 @@ export class Remote {
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
     const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.backToItem(place - 1));
     if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
+    const move = nextMoveIn(lesson?.worksheet ?? questionWorksheet(classroom));
+    if (move) return { back, next: move, other: lesson?.other ?? onward };
     return { back, next: this.inItem(view) ?? onward, other: lesson?.other };
   }
 

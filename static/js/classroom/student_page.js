@@ -27,7 +27,7 @@ if (opened) {
     async handIn(proof) {
       const view = classroom.classView;
       // Otherwise, it's the teacher's solution.
-      if (view?.mode !== "solo" || !view.item) return;
+      if (!view?.item || (view.mode !== "solo" && proof.type !== "taps")) return;
       const { error } = await handIn(`${view.id}//${view.item.key}`, proof, requests.token);
       if (error) toast(error.sentence);
     },

@@ -32,6 +32,7 @@ import {
   wayTitle,
 } from "./cover.js";
 import { button } from "./forms.js";
+import { questionWorksheet } from "./live_worksheet.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { Following } from "./shared_view.js";
 import { StudentEnding } from "./student_ending.js";
@@ -133,11 +134,11 @@ export class StudentScreen {
   /** Say what the student can do with the cluster. @param {ClassView} view @param {OwnView} own */
   status({ step, solution }, { mode, room, client, has_solved }) {
     if (room === null) return t("student.wait");
-    if (step && this.figureSteps.has(step)) return t("student.figure");
     if (client !== null) return t("student.client", { client: clientName(client) });
     const lessonStep = this.app.boot.lesson?.steps.find(({ id }) => id === step);
     const kind = lessonStep?.kind;
-    if (mode === "solo" && has_solved) return t("student.solved");
+    if ((mode === "solo" || kind === "by_hand") && has_solved) return t("student.solved");
+    if (kind === "by_hand" || (step && this.figureSteps.has(step))) return t("student.figure");
     if (lessonStep && solution && !this.following.isExploring) return wayTitle(lessonStep);
     if (mode === "solo" && kind === "puzzle") return t("student.puzzle");
     if (mode === "solo") return t(kind === "goal" ? "student.goal" : "student.copy");
@@ -164,6 +165,11 @@ export class StudentScreen {
     }
     if (view.poll)
       return { picture: hasNoCluster(view) ? questionCover(classroom) : null, text: this.poll(view.poll, own) };
+    const worksheet = questionWorksheet(classroom);
+    if (worksheet) {
+      const title = t(own.has_solved ? "student.solved" : "student.figure");
+      return { picture: worksheet.figure, text: frameText(title, worksheet.text) };
+    }
     if (!hasNoCluster(view)) return { text: this.aboutCluster(view, own) };
     if (view.activity) return nodeScreen(view.activity, own.node, (command) => classroom.do(command));
     return { picture: coverText(item?.title ?? ""), text: html`<p>${ownPageText(view.item)}</p>` };
@@ -196,7 +202,7 @@ export class StudentScreen {
       const label = t(item?.kind === "tickets" ? "student.open_tickets" : "student.open_lab");
       return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${label}</a>`;
     }
-    return nothing;
+    return questionWorksheet(this.classroom)?.buttons ?? nothing;
   }
 
   /** A lesson's prediction has one more choice. @param {PollView} poll @param {OwnView} own */

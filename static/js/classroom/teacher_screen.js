@@ -20,6 +20,7 @@ import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount, wayTitle } 
 import { copyLinkButton, doorChoice, waitingButton, waitingList } from "./door.js";
 import { button, Dialog, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
+import { questionWorksheet } from "./live_worksheet.js";
 import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
 import { ViewSharing } from "./shared_view.js";
 
@@ -158,7 +159,11 @@ export class TeacherScreen {
     setText(byId("class-title"), view.title);
     setText(byId("live-chapter"), this.chapter ? chapterName(this.chapter) : "");
     this.showDoor(view);
-    show([this.students(view), view.poll ? this.poll(view.poll, view) : this.results(view)], byId("live-panel"));
+    const worksheet = questionWorksheet(this.classroom);
+    const results = worksheet
+      ? html`<section class="card form">${worksheet.text}${worksheet.buttons}</section>`
+      : this.results(view);
+    show([this.students(view), view.poll ? this.poll(view.poll, view) : results], byId("live-panel"));
     const notes = this.notes(view);
     byId("live-notes").hidden = !notes;
     setText(byId("live-notes-text"), notes);
@@ -237,7 +242,9 @@ export class TeacherScreen {
     const { here, scores, mode, item } = view;
     // A prediction can stay open while students try the goal that answers it.
     const poll = mode === "watch" ? view.poll : null;
-    const isSolving = scores.length > 0 || (mode === "solo" && (item?.kind === "challenge" || this.step?.is_goal));
+    const isByHand = item?.is_by_hand || this.step?.kind === "by_hand";
+    const isSolving =
+      scores.length > 0 || isByHand || (mode === "solo" && (item?.kind === "challenge" || this.step?.is_goal));
     const seated = rows.filter((student) => student.here || student.voted || student.score !== null);
     const seatState = (/** @type {RosterRow} */ { voted, score }) => {
       if (poll) return voted && "in";

@@ -1,19 +1,25 @@
 /**
  * A few questions in a row: at the end of a chapter, or in an assignment.
  *
- * @import { AssignedQuestion, QuestionCard, Sentence } from "../wire.js"
+ * @import { AssignedQuestion, QuestionCard, Sentence, WorksheetView } from "../wire.js"
  * @typedef {Pick<AssignedQuestion, "card"> & Partial<AssignedQuestion>} Question one of the course starts with its card
  *
+ * @typedef {object} HandQuestion one that's worked by hand
+ * @property {WorksheetView} worksheet
+ * @property {boolean} [isRight] missing: it's still open
+ * @property {AssignedQuestion["why_no_point"]} [why_no_point]
+ *
  * @typedef {{ number: string, title: string, path: string }} ReviewLesson
- * @typedef {{ lessons: Record<string, ReviewLesson>, usual: Record<string, string> }} Reviews see `reviews` in
- *   webapp/course/views.py
+ * @typedef {{ lessons: Record<string, ReviewLesson>, usual: Record<string, string>, by_hand: string[] }} Reviews see
+ *   `reviews` in webapp/course/views.py
  *
  * @typedef {object} QuestionSource where questions come from. A request that fails returns a sentence
  * @property {number} count
  * @property {() => number} upcoming returns the place of the next question; -1: there's none
- * @property {(place: number) => Promise<Question | string>} load
+ * @property {(place: number) => Promise<Question | HandQuestion | string>} load
+ * @property {(place: number, taps: string) => Promise<HandQuestion | { error: object | null }>} [work] judges taps
  * @property {(place: number, question: Question, choice: string) => Promise<Question | string>} check
- * @property {(place: number, question: Question) => ReviewLesson | undefined} lessonFor explains a wrong answer
+ * @property {(place: number, question?: Question) => ReviewLesson | undefined} lessonFor explains a wrong answer
  * @property {(place: number) => string} [remark] follows the verdict
  * @property {(place: number) => void} [onReview] the learner is leaving for that lesson
  * @property {(isOver: boolean) => void} onDraw
@@ -33,6 +39,7 @@ import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../player/framed_playback.js";
 import { runNotesText } from "../rooms/run_notes.js";
+import { Worksheet } from "../worksheets/worksheet.js";
 import { orderedChoices } from "./choice_order.js";
 import { finePrint, hasStory, reason, story, textOf } from "./story.js";
 
@@ -48,27 +55,51 @@ export function startQuestions(source) {
   const playback = new FramedPlayback(root);
   /**
    * @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean,
-   *   watched?: string }}
+   *   watched?: string, byHand?: HandQuestion, worksheet?: Worksheet }}
    */
   let current = { place: -1 };
 
   const open = oneAtATime(async (/** @type {number} */ place) => {
     const isFirst = current.place < 0 && !root.hidden;
+    current.worksheet?.figure.remove();
+    current.worksheet?.buttons.remove();
     current = { place };
     draw();
-    if (place >= 0) receive(await source.load(place));
+    const response = place >= 0 && (await source.load(place));
+    if (typeof response === "object" && "worksheet" in response) await openWorksheet(response);
+    else if (response) receive(response);
     if (isFirst) return;
-    if (current.question) focusText(form);
+    if (current.question || current.byHand) focusText(form);
     else document.getElementById(place >= 0 ? "retry" : "score")?.focus({ preventScroll: true });
   });
 
   /** Check the choice, load the question again after a failure, or go on to the next one. */
   const advance = oneAtATime(async () => {
-    const { place, question, chosen } = current;
-    if (!question) await open(place);
-    else if (question.choice) await open(Math.min(place + 1, source.upcoming()));
-    else if (chosen) await check(place, question, chosen);
+    const { place, question, chosen, byHand } = current;
+    if (isAnswered()) await open(Math.min(place + 1, source.upcoming()));
+    else if (!question && !byHand) await open(place);
+    else if (question && chosen) await check(place, question, chosen);
   });
+
+  const isAnswered = () => Boolean(current.question?.choice) || current.byHand?.isRight !== undefined;
+
+  /** Let a worksheet take the cluster's place. @param {HandQuestion} byHand */
+  async function openWorksheet(byHand) {
+    const shown = current;
+    const judge = async (/** @type {string} */ taps) => {
+      const response = (await source.work?.(shown.place, taps)) ?? { error: null };
+      if ("error" in response) return response;
+      shown.byHand = response;
+      return response.worksheet;
+    };
+    // After a reload, only the result of an answered question may be known.
+    const lacksTaps = byHand.isRight !== undefined && byHand.worksheet.state === "open";
+    const worksheet = new Worksheet("question", judge, lacksTaps ? "picture" : "by_hand", draw);
+    Object.assign(shown, { byHand, worksheet });
+    byId("stages").after(worksheet.figure);
+    forward.before(worksheet.buttons);
+    await worksheet.open(byHand.worksheet.taps, byHand.worksheet);
+  }
 
   /** @param {number} place @param {Question} question @param {string} chosen */
   async function check(place, question, chosen) {
@@ -106,8 +137,8 @@ export function startQuestions(source) {
 
   /** Return the lesson that explains the current question, if its answer was wrong. */
   function lessonToReview() {
-    const { place, question } = current;
-    const isWrong = question?.answer && question.choice !== question.answer.right;
+    const { place, question, byHand } = current;
+    const isWrong = byHand?.isRight === false || (question?.answer && question.choice !== question.answer.right);
     return isWrong ? source.lessonFor(place, question) : undefined;
   }
 
@@ -146,13 +177,15 @@ export function startQuestions(source) {
     forward.classList.toggle("primary", !lesson);
     byId("fine-print").hidden = !question || !hasStory(question.card) || Boolean(lesson);
     byId("fine-print").setAttribute("aria-pressed", String(Boolean(current.showsFinePrint)));
-    forward.disabled = !question?.choice && !chosen;
+    forward.hidden = Boolean(current.byHand) && !isAnswered();
+    forward.disabled = !isAnswered() && !chosen;
     const onward = upcoming < 0 ? "question.finish" : "lesson.next";
-    setLabel(forward, t(question?.choice ? onward : "question.answer"));
+    setLabel(forward, t(isAnswered() ? onward : "question.answer"));
   }
 
   function text() {
-    const { question, problem, showsFinePrint } = current;
+    const { question, problem, showsFinePrint, byHand, worksheet } = current;
+    if (byHand && worksheet) return worksheetText(byHand, worksheet);
     const trouble = html`<p class="problem">${problem}</p>
       <button class="button" id="retry" type="button" @click=${advance}>${t("question.again")}</button>`;
     const placeholder = problem ? nothing : html`<p class="soft">${t("question.loading")}</p>`;
@@ -164,6 +197,17 @@ export function startQuestions(source) {
         ${question ? situation(question) : placeholder}
       </div>
       ${question ? keyed(question.card, choices(question)) : nothing}`;
+  }
+
+  /** @param {HandQuestion} byHand @param {Worksheet} worksheet */
+  function worksheetText(byHand, worksheet) {
+    const { isRight } = byHand;
+    const lesson = lessonToReview();
+    const verdict = html`<div class="feedback" ${announced}><p><b>${t(isRight ? "question.right" : "question.missed_tap")}</b>
+      ${source.remark?.(current.place) ?? noPointText(byHand)}</p>${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}</div>`;
+    const note = html`<p class="soft question-note">${t("question.one_tap")} ${noPointText(byHand)}</p>`;
+    return html`<h2 id="asks" tabindex="-1">${t("question.by_hand")}</h2>
+      <div class="frame-story">${worksheet.text}${isRight === undefined ? note : verdict}</div>`;
   }
 
   /** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
@@ -250,7 +294,7 @@ export function startQuestions(source) {
   return openUpcoming;
 }
 
-/** Say why an assigned question gives no point; "": it does, or it isn't assigned. @param {Question} question */
+/** Say why an assigned question gives no point; "": it does, or it isn't assigned. @param {Question | HandQuestion} question */
 const noPointText = ({ why_no_point }) => (why_no_point ? t(`assignment.no_point.${why_no_point}`) : "");
 
 /** Say what the stage shows when a question is asked; "": it has no cluster. @param {QuestionCard} card */
@@ -260,5 +304,8 @@ function clusterAt({ changes, at_us }) {
   return scene ? clusterText(pictureOf({ scene, timeline, at_us, isMoving: false, selection: new Selection() })) : "";
 }
 
-/** Return the slug of the lesson that a wrong choice names, if any. @param {Question} question */
-export const lessonOfChoice = ({ answer, choice }) => answer?.wrong[choice ?? ""]?.lesson;
+/** Return the slug of the lesson that a wrong choice names, if any. @param {Question} [question] */
+export const lessonOfChoice = (question) => question?.answer?.wrong[question.choice ?? ""]?.lesson;
+
+/** Return whether a check's worksheet is solved; undefined: it's still open. @param {WorksheetView} worksheet */
+export const verdictOf = ({ state }) => (state === "solved" || state === "failed" ? state === "solved" : undefined);

@@ -14,8 +14,9 @@ import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { joinSentences, t } from "../lib/words.js";
+import { judgeOf } from "../worksheets/worksheet.js";
 import { ChapterCheck, gistOf } from "./check.js";
-import { lessonOfChoice, startQuestions } from "./questions.js";
+import { lessonOfChoice, startQuestions, verdictOf } from "./questions.js";
 
 /** @type {{ questions: { id: string, kinds: string[] }, reviews: Reviews }} */
 const { questions, reviews } = startReadingPage();
@@ -68,7 +69,12 @@ async function newCard(place) {
 const isInStreak = (place) => check.outcome(place) === "right" && check.needs(place) > 0;
 
 /** @param {number} place */
-async function load(place) {
+function load(place) {
+  return reviews.by_hand.includes(kinds[place] ?? "") ? loadWorksheet(place) : loadChoices(place);
+}
+
+/** @param {number} place */
+async function loadChoices(place) {
   if (isInStreak(place)) check.replace(place);
   const outcome = check.outcome(place);
   const card = await (outcome ? request("question", place) : newCard(place));
@@ -82,6 +88,34 @@ async function load(place) {
   return { card, answer, choice: outcome === "right" ? answer.right : wrongChoice };
 }
 
+/** The taps in the worksheets of this visit, by place and seed. @type {Map<string, string>} */
+const tapsMade = new Map();
+
+/** @param {number} place */
+async function loadWorksheet(place) {
+  if (isInStreak(place)) check.replace(place);
+  shownSeed = check.seed(place);
+  const worksheet = await judgeOf(kinds[place] ?? "", shownSeed, true)(tapsMade.get(`${place} ${shownSeed}`) ?? "");
+  if ("error" in worksheet) return t("question.failed");
+  const outcome = check.outcome(place);
+  return { worksheet, isRight: outcome ? outcome === "right" : undefined };
+}
+
+/** Judge the taps in a worksheet, and record the one that decides it. @param {number} place @param {string} taps */
+async function work(place, taps) {
+  const seed = shownSeed;
+  const worksheet = await judgeOf(kinds[place] ?? "", seed, true)(taps);
+  if ("error" in worksheet) return worksheet;
+  tapsMade.set(`${place} ${seed}`, worksheet.taps);
+  const isRight = verdictOf(worksheet);
+  if (isRight === undefined) return { worksheet };
+  // Another tab may have reset the progress, or answered this question. Only the first answer counts.
+  progress.read();
+  if (!check.hasBegun) check.begin(seed);
+  if (!check.outcome(place) && check.seed(place) === seed) check.record(place, { isRight, choice: 0 });
+  return { worksheet, isRight };
+}
+
 const openUpcoming = startQuestions({
   count: kinds.length,
   upcoming() {
@@ -89,6 +123,7 @@ const openUpcoming = startQuestions({
     return check.upcoming;
   },
   load,
+  work,
   async check(place, { card }, choice) {
     const seed = shownSeed;
     const answer = await request("question/answer", place, seed);
@@ -96,7 +131,7 @@ const openUpcoming = startQuestions({
     // Another tab may have reset the progress, or answered this question. Only the first answer counts.
     progress.read();
     if (!check.hasBegun) check.begin(seed);
-    if (check.outcome(place) || check.seed(place) !== seed) return load(place);
+    if (check.outcome(place) || check.seed(place) !== seed) return loadChoices(place);
     const question = { card, choice, answer };
     check.record(place, {
       isRight: answer.right === choice,

@@ -24,7 +24,6 @@
  * @property {"lane" | "circle"} [gossip] where it runs while it has the stage
  * @property {boolean} [hasTallNodes] whether a node may store several values
  * @property {boolean} [hasSkews] whether a card says how far its client's clock is off
- * @property {boolean} [hasTable] whether the lane has a table
  * @property {Plan} [neighbor] that of the stage next to this one. Their nodes are at the same height
  * @property {number} [ceiling] the height to keep free at the top
  * @property {Spacing} [node]
@@ -71,8 +70,6 @@ const BANDS = {
 };
 /** A roomy foot of Paxos also lists the phases. */
 const PAXOS_BANDS = { node: 88, foot: 74 };
-/** A table needs a higher lane. */
-const TABLE_BANDS = { roomy: { arches: 8 }, tight: { arches: 4, tall: 4 }, least: {} };
 /** A slim node's foot has only one line. */
 const SLIM_BANDS = { roomy: { foot: 23 }, tight: { node: 52, status: 16, foot: 16 }, least: {} };
 
@@ -238,8 +235,7 @@ const buttonsHeightOf = (rows) => (rows ? BUTTON.band + (rows - 1) * (BUTTON.hei
 const densityFor = (width, height) => (width >= ROOMY.width && height >= ROOMY.height ? "roomy" : "tight");
 
 /** @param {Density} density @param {Layout["detail"]} detail @param {number} height without buttons @param {Plan} plan */
-function bandsFor(density, detail, height, { foot, hasTable }) {
-  if (hasTable && !foot) return { ...BANDS[density], ...TABLE_BANDS[density] };
+function bandsFor(density, detail, height, { foot }) {
   const isSlim = detail === "slim" || detail === "bar";
   if (foot && isSlim) return { ...BANDS[density], ...SLIM_BANDS[density] };
   if (density === "tight" && height < FULL_FOOT_HEIGHT) return { ...BANDS.tight, foot: BANDS.tight.status };

@@ -50,10 +50,6 @@ const ON_DEMAND = {
     isNeeded: ({ nodes }) => nodes.length >= RUMOR_NODES,
     load: async () => (await import("./rumor.js")).drawRumor,
   },
-  vectors: {
-    isNeeded: ({ vectorTable }) => vectorTable !== undefined,
-    load: async () => (await import("./vector_table.js")).drawVectorTable,
-  },
 };
 
 /** Load some of those marks. A picture that can't be drawn again later needs them in advance. */
@@ -79,7 +75,6 @@ const MARKS = {
   "gossip-tags": drawGossipTags,
   nodes: drawNodes,
   clients: drawClients,
-  vectors: null,
   moving: null,
 };
 
@@ -310,7 +305,6 @@ function planFor(picture, actionsByClient, shown) {
     foot: footKindOf(picture),
     arches: archesOf(picture, shown),
     gossip: gossipRoomOf(picture),
-    hasTable: picture.vectorTable !== undefined,
     hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
   };
 }

@@ -82,7 +82,7 @@ export class Card {
     });
     // The second click of a double click on Next would be a claim.
     this.claim.addEventListener("click", ({ detail }) => detail < 2 && this.answerClaim());
-    this.skip.addEventListener("click", () => (course.step.kind === "puzzle" ? this.exitLink : this.next).click());
+    this.skip.addEventListener("click", () => (course.step.is_puzzle ? this.exitLink : this.next).click());
     // The browser moves the focus to the address's target first. Run after that.
     addEventListener("popstate", () => requestAnimationFrame(() => this.follow()));
     history.scrollRestoration = "manual";
@@ -207,6 +207,8 @@ export class Card {
     this.frame.showSteps({ place, count: steps.length, reached: this.furthest, titles, go: (i) => this.go(i) });
     this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
     this.choices.show();
+    // After the written hints, the worksheet can make the next tap. A puzzle never gives one away.
+    this.coach.worksheets.show(!step.is_puzzle && !this.coach.help.hasWrittenHintLeft);
     this.showNavigation();
     this.coach.helpView.show();
     this.showNote();
@@ -229,24 +231,27 @@ export class Card {
   showNavigation() {
     const { course, isDone } = this;
     const { place, step, steps } = course;
-    const isOpen = this.isWaiting || (step.tasks.length > 0 && !isDone);
+    const isOpen = this.isWaiting || ((step.tasks.length > 0 || Boolean(step.worksheet)) && !isDone);
     const isLast = place === steps.length - 1;
     this.showBack();
     this.unsure.hidden = step.kind !== "predict" || isLast || this.isWaiting || course.isLocked(place);
     const { offersClaim } = this;
     const hadFocus = [this.claim, this.coach.helpView.hint].some((button) => button === document.activeElement);
     this.claim.hidden = !offersClaim;
-    this.skip.hidden = !offersClaim || !this.mayGo;
-    setText(this.skip, t(step.kind === "puzzle" ? "lesson.leave" : "lesson.skip"));
-    this.next.hidden = isLast || offersClaim;
+    // Other buttons then have the place of the way forward, which moves to the menu.
+    const isRowFull = offersClaim || this.coach.worksheets.hasButtons;
+    this.skip.hidden = !isRowFull || !this.mayGo;
+    setText(this.skip, t(step.is_puzzle ? "lesson.leave" : "lesson.skip"));
+    this.next.hidden = isLast || isRowFull;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
     const leadsToResult = step.kind === "predict" && steps[place + 1]?.awaits && !course.isLocked(place);
-    const wasPassed = place < course.reached && !this.isWaiting;
+    // A worksheet has its own Next.
+    const wasPassed = place < course.reached && !this.isWaiting && !step.worksheet;
     if (isOpen && !wasPassed) setLabel(this.next, t("lesson.skip"));
     else setLabel(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
 
-    this.exitLink.hidden = !isLast || offersClaim;
+    this.exitLink.hidden = !isLast || isRowFull;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
     setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.leave"));
@@ -288,7 +293,7 @@ export class Card {
     const wasSolved = course.known.finished && !isAssigned();
     if (step.kind === "goal" && isDone && this.mayBegin && this.coach.moveCount === 0)
       return t("lesson.reached_before");
-    return step.kind === "puzzle" && wasSolved && !isDone ? t("lesson.solved_before") : "";
+    return step.is_puzzle && wasSolved && !isDone ? t("lesson.solved_before") : "";
   }
 
   /** The last step that the learner can open. */

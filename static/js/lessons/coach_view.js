@@ -29,6 +29,7 @@ import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 import { commandsOf, StepControls, stageControl } from "./step_controls.js";
 import { hasSettled, Turns } from "./turns.js";
+import { LessonWorksheets } from "./worksheets.js";
 
 /** Another tab or an assistant may have been faster. */
 const ALREADY = new Set(["already_running", "already_paused"]);
@@ -93,6 +94,7 @@ export class CoachView {
     this.puzzle = new Puzzle(app, course);
     this.puzzleStatus = addPuzzleStatus();
     this.ending = new Ending(course);
+    this.worksheets = new LessonWorksheets(course, sections);
     this.board = new Board(app);
     this.maps = new Maps(app);
     this.helpView = new HelpView(this, course, sections);
@@ -513,7 +515,7 @@ export class CoachView {
       void puzzle.handIn();
       setText(this.puzzleStatus, puzzle.statusText(used.length + queued.length, mayAct, this.isPuzzleBusy(facts)));
       this.ending.show(puzzle.isSolved, puzzle.solution.isOwn, sentBy(state, puzzle.solved_us).length);
-    } else this.ending.show(false, false);
+    } else this.ending.show(step.is_puzzle && course.isDone, this.worksheets.current?.mode === "by_hand");
 
     const isDone = isPuzzle ? puzzle.isSolved : this.isReached;
     const hasBoard = step.is_goal && (mayAct || (isPuzzle && isDone)) && !(isPuzzle && puzzle.isSolvedByLearner);

@@ -16,6 +16,8 @@ export class Course {
     this.progress = progress;
     /** The tasks and awaited goals that are met in the current room. @type {Set<string>} */
     this.met = new Set();
+    /** The steps whose worksheet is solved. @type {Set<string>} */
+    this.solved = new Set();
     /** @type {(() => void)[]} */
     this.listeners = [];
     /** The current room. @type {string | null} */
@@ -67,6 +69,7 @@ export class Course {
   /** Whether the step has nothing left to do. */
   get isDone() {
     const { kind, id, tasks, impossible } = this.step;
+    if (kind === "example" || kind === "by_hand") return this.solved.has(id);
     if (kind === "predict") return this.answer(id) !== null;
     return impossible.length === 0 && tasks.every((task) => this.met.has(task));
   }
@@ -92,7 +95,7 @@ export class Course {
     const step = this.step.id;
     const last = this.steps.length - 1;
     // Without a puzzle, there's nothing to solve.
-    const ending = place === last && this.step.kind !== "puzzle" ? { finished: true } : {};
+    const ending = place === last && !this.step.is_puzzle ? { finished: true } : {};
     this.save(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), last), ...ending }));
   }
 

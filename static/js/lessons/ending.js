@@ -21,7 +21,7 @@ export class Ending {
     this.card = byId("lesson", HTMLElement);
     this.title = /** @type {HTMLElement} */ (this.card.querySelector("#lesson-solved h2"));
     this.texts = /** @type {HTMLElement[]} */ ([...this.card.querySelectorAll(".won, .next")]);
-    this.story = this.card.querySelector("[data-kind=puzzle] .frame-story");
+    this.story = this.card.querySelector("[data-goals] .frame-story");
     this.story?.prepend(byId("lesson-solved", HTMLElement));
     this.story?.append(...this.card.querySelectorAll("#lesson-ahead"));
     const share = document.getElementById("lesson-share");

@@ -15,7 +15,6 @@ import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
 import { hasReadBars, showFigures } from "./figures.js";
-import { withVectorQuestion, withVectorTable } from "./vectors.js";
 
 const SETTING = "settings:";
 const SHORT_NAMES = new Map([["catch-up", `${SETTING}catch_up_on_restart`]]);
@@ -93,8 +92,6 @@ export function limitPicture(app, step, text) {
   app.hidesEffect = step?.kind === "predict";
   // The strip counts up to the moment on screen. A text that looks back, or has its own bars, counts other requests.
   app.hidesStrip = step !== undefined && (step.tasks.length === 0 || (text !== null && hasReadBars(text)));
-  const withVectors = step?.kind === "predict" ? withVectorQuestion : withVectorTable;
-  app.describe = step?.compares_vectors ? withVectors : undefined;
   app.bystanders = step?.bystanders ?? [];
   app.excerpt = step?.excerpt ?? [];
   app.side = step?.cluster ? SIDES[step.cluster] : null;
@@ -308,8 +305,6 @@ export class StepView {
     this.pendingGoal = step.select;
     this.room = "";
     this.subject = null;
-    // Only the stage covers the values that would give the answer away.
-    byId("views", HTMLElement).style.visibility = step.compares_vectors && step.kind === "predict" ? "hidden" : "";
     this.details.hidden = !step.controls.some((control) => DETAILS.has(control));
   }
 

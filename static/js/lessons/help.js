@@ -8,7 +8,8 @@
  * @import { CoachEvent, CoachState } from "./coach.js"
  * @import { Course } from "./course.js"
  * @import { Maps } from "./maps.js"
- * @typedef {{ app: App, maps: Maps, state: CoachState, advice: Advice, moveCount: number, draw: () => void,
+ * @typedef {{ app: App, maps: Maps, state: CoachState, advice: Advice, moveCount: number,
+ *   worksheets: Pick<import("./worksheets.js").LessonWorksheets, "restart">, draw: () => void,
  *   dispatch: (event: CoachEvent) => Promise<unknown> }} Coach
  * @typedef {"hint" | "claim" | "early_claim" | "right_claim" | "untested_claim"} Request what the learner has pressed a
  *   button for
@@ -37,11 +38,12 @@ export class Help {
 
   /** Whether the step has anything to help with. */
   get isOffered() {
-    return this.course.step.tasks.length > 0 && !this.course.isWaiting;
+    const { tasks, kind } = this.course.step;
+    return (tasks.length > 0 || kind === "example" || kind === "by_hand") && !this.course.isWaiting;
   }
 
   get offersSolution() {
-    return this.course.step.kind === "puzzle" && !isAssigned();
+    return this.course.step.is_puzzle && !isAssigned();
   }
 
   get offersHint() {
@@ -135,6 +137,7 @@ export class Help {
   /** @param {boolean} showsSolution */
   restart(showsSolution) {
     this.request = null;
+    if (this.course.step.worksheet) return this.coach.worksheets.restart(showsSolution);
     return this.coach.dispatch({ type: "restarted", show: showsSolution });
   }
 }

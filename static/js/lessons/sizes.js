@@ -24,7 +24,9 @@ export class Sizes {
 
   /** @param {View} view */
   draw(view) {
-    const sizes = this.course.place < this.firstPlace ? [] : sizesIn(view);
+    // A worksheet isn't about the lesson's cluster.
+    const { place, step } = this.course;
+    const sizes = place < this.firstPlace || step.worksheet ? [] : sizesIn(view);
     const items = sizes.map(
       ([name, size]) =>
         html`<span title="${name}: ${t(`quorum.${name}`)}">${name} <span class="equals">=</span> <b>${size}</b></span> `,

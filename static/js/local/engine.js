@@ -15,7 +15,7 @@ const JOB_WORKERS = 2;
  */
 const CANCEL_MS = 1000;
 /** The endpoints whose modules rooms don't need (`routes` in webapp/static_site/browser/host.py). */
-const NEEDS_MORE = /^(challenges|linearizability|question|ticket)\b/;
+const NEEDS_MORE = /^(challenges|linearizability|question|ticket|worksheet)\b/;
 /** How often to save the clocks. Commands are saved before they're answered. */
 const SAVE_MS = 1000;
 

@@ -62,7 +62,6 @@
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
  * @property {(text: string, version: Version | null, isSibling?: boolean, vector?: Vector) => Value} toValue
- * @property {VectorTable | null} [vectorTable] in the lane; null: only keep room for it
  * @property {string} [headline] replaces the whole caption
  * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says
@@ -90,12 +89,6 @@
  * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
  * @property {string} [status] replaces what it says about its values
- *
- * @typedef {{ value: Value, vector: Vector, isReplaced?: boolean }} VectorRow
- * @typedef {object} VectorTable
- * @property {VectorRow[]} rows
- * @property {Vector} merged it has the highest number of each column
- * @property {"open" | "concurrent" | "merged" | "replaced"} verdict open: the learner has to find it
  *
  * @typedef {{ node: string, winners: Value[], loser: Value, operations: (string | null)[] }} KeptView operations: the
  *   one that brought the loser, and those that wrote the winners

@@ -1,4 +1,4 @@
-/** The pictures in the panel: how fresh reads are, and a node's Merkle tree. */
+/** The pictures in the panel: how fresh reads are. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { textOf } from "../../support/page/elements.js";
@@ -8,7 +8,6 @@ import { useDocument } from "../../support/page/runs.js";
 const document = useDocument();
 const { render } = await import("lit");
 const { chart, heatMap, percent, span } = await import("../../../static/js/draw/charts.js");
-const { merklePicture } = await import("../../../static/js/draw/merkle_tree.js");
 
 /** Each point is a time in ms, a share, and its margin. */
 const curveFrom = (share) => [
@@ -25,10 +24,6 @@ const CELLS = [
   { w: 2, r: 1, fresh: 0.9999, overlaps: true, write_ms: 123.4, read_ms: 2 },
   { w: 2, r: 2, fresh: 0.99, overlaps: true, write_ms: 123.4, read_ms: 8 },
 ];
-const TREE = {
-  merkle_root: "00000000aa",
-  merkle_branches: { 0: "11111111", "0a": "22222222", "0a3": "33333333", "0a7": "44444444", c: "55555555" },
-};
 
 function rendered(template, tag = "div") {
   const box = document.createElement(tag);
@@ -108,13 +103,6 @@ test("the map has a row for each w, marks the cluster's own cell, and follows th
   assert.deepEqual(visited, ["w1 r1", "w1 r1", "w1 r2", "w1 r2", "w2 r2", "w2 r1"]);
 });
 
-test("a Merkle tree has the hashes from its root to a key, and marks the other branches that have keys", () => {
-  const svg = merklePicture(TREE, { leaf: 0x0a3 }, "x");
-  assert.deepEqual([...svg.querySelectorAll(".hash")].map(textOf), ["000000", "111111", "222222", "333333"]);
-  const counts = ["open", "used", "unused"].map((kind) => svg.querySelectorAll(`rect.${kind}`).length);
-  assert.deepEqual(counts, [4, 2, 3 * 15 - 2]);
-});
-
 test("the charts are as recorded", () => {
   const recording = new Recording(import.meta.filename, "charts");
   const pictures = {
@@ -125,7 +113,6 @@ test("the charts are as recorded", () => {
       heatMap(CELLS, { n: 2, w: 2, r: 1 }, () => {}),
       "table",
     ),
-    "a tree": merklePicture(TREE, { leaf: 0x0a3 }, "a long name of a key"),
   };
   for (const [name, picture] of Object.entries(pictures)) {
     recording.begin(name);

@@ -5,7 +5,6 @@ import { overlaps } from "../../../static/js/draw/geometry.js";
 import { changesOf, timelineOf } from "../../support/page/runs.js";
 import { showRun, viewOf } from "../../support/page/screen.js";
 
-const { withVectorTable } = await import("../../../static/js/lessons/vectors.js");
 const { Stage } = await import("../../../static/js/draw/stage.js");
 const { Thumbnail } = await import("../../../static/js/draw/thumbnail.js");
 
@@ -380,16 +379,15 @@ test("a stage is laid out again when its box changes, and tells its page", async
 test("a rare mark is only loaded for a picture that needs it, and then drawn", async () => {
   // This is another instance of the module, which has loaded none so far.
   const { Stage } = await import("../../../static/js/draw/stage.js?without-marks");
-  for (const [scenario, at_us, layer, describe] of [
+  for (const [scenario, at_us, layer] of [
     ["five-nodes", 0],
     ["data-centers", 0, "datacenters"],
     ["rumor", 25_000, "rumor"],
-    ["siblings", 24_000, "vectors", withVectorTable],
   ]) {
     const { promise: redrawn, resolve } = Promise.withResolvers();
     const stage = new Stage(document.createElement("div"), { onResize: resolve });
     stage.size = { width: 940, height: 540 };
-    stage.draw({ ...viewOf(await timelineOf(scenario), at_us), describe });
+    stage.draw(viewOf(await timelineOf(scenario), at_us));
     assert.equal(stage.isLoading, Boolean(layer), scenario);
     if (!layer) continue;
     assert.equal(stage.layers.get(layer).childElementCount, 0);

@@ -117,17 +117,6 @@ test("home replicas, long versions, a coordinator's own copy, and titles of a co
   assert.match(name(homes[0]), /apple t=5\.5/);
 });
 
-test("with Merkle gossip, a selected node shows its tree (long)", async () => {
-  const page = await openStage(21, [], { scenario: "merkle-tree" });
-  page.app.selection.select("node", "n1");
-  await page.shows(".merkle", "If x changes");
-  const hashes = page.texts(".merkle .hash");
-  assert.equal(hashes.length, 4);
-  // n2 missed a write of x.
-  page.app.selection.select("node", "n2");
-  await until(() => page.texts(".merkle .hash").filter((hash) => !hashes.includes(hash)).length === 4);
-});
-
 test("Gossip says why nothing happens if all nodes are down", async () => {
   const page = await openStage(
     10,

@@ -4,15 +4,19 @@ const SMALLEST_TEXT = 11;
 const SMALLEST_TARGET = 24;
 const SMALLEST_MAIN_TARGET = 40;
 
-const PICTURES = ".stages, .stage, .caption";
+const PICTURES = ".stages, .stage, .caption, .worksheet";
 const VIEWS = ".stage, .spacetime, .ring";
+/** A cluster, or what takes its place. */
+const MEASURED =
+  ".stage .node, .spacetime svg, .ring svg, .world > figure li, .worksheet-picture, [data-blind] .console";
 const CARDS = ".stage .node, .stage .client";
 const TARGETS = "a[href], button, input, select, summary, textarea, [role=button], [role=switch], [role=slider]";
-const MAIN_TARGETS = ".frame-actions :is(a, button), .choice, .play, .stage-actions button";
+const MAIN_TARGETS = ".frame-actions :is(a, button), .choice, .play, .stage-actions button, .worksheet [data-target]";
 /** What the learner needs in order to continue, besides the first open task. */
 const NEEDED = [
   ".world [data-next-move]",
   ".choice",
+  ".worksheet [data-target]",
   ".goal",
   ".puzzle button",
   "#lesson-next",
@@ -156,7 +160,7 @@ function faultsIn(root) {
     .filter(({ element, isCut }) => element.closest(PICTURES) && !isCut)
     .flatMap((text) => text.lines.map((line) => ({ ...text, line })));
   const needed = [...shownIn(root, ".task:not(.met)").slice(0, 1), ...shownIn(root, NEEDED)];
-  const stagesOf = (element) => element.closest(".stages") ?? element.closest(".stage");
+  const stagesOf = (element) => element.closest(".stages, .worksheet") ?? element.closest(".stage");
   return {
     tiny: tiny.map(({ size, words }) => `${size.toFixed(1)} px ${words}`),
     cut: texts.filter(({ isCut }) => isCut).map(({ words }) => words),
@@ -190,8 +194,7 @@ export async function measure(selector) {
   const root = rootOf(selector);
   await drawn(root);
   if (selector) root.scrollIntoView({ block: "center", behavior: "instant" });
-  if (!shownIn(root, ".stage .node, .spacetime svg, .ring svg, .world > figure li, [data-blind] .console").length)
-    throw new Error("There's no cluster to measure");
+  if (!shownIn(root, MEASURED).length) throw new Error("There's no cluster to measure");
   return faultsIn(root);
 }
 

@@ -47,6 +47,7 @@ _STEP_AT_REST = """async name => {
     const { joined, run, connection } = quorumscope, now = String(state());
     if (!document.querySelector("#lesson-waiting").hidden)
       hurried ??= connection.command({ type: "set_speed", speed: 0.1 });
+    if (document.querySelector(".worksheet[aria-busy=true]")) continue;
     if (step.hidden || run.waiting || (joined && run.room !== joined.room)) continue;
     [same, last, tries] = [now === last ? same + 1 : 0, now, tries + 1];
   }

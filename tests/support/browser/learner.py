@@ -12,7 +12,9 @@ from engine.model.commands import Crash, EnterLine, OperationCommand, Partition,
 from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, reveal_setting, watch
+from tests.support.browser.worksheets import judged, solve
 from tests.support.server import Server
+from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.lessons.experiment import Cue, LessonStep
 from webapp.lessons.lesson import Lesson, shown
@@ -129,6 +131,15 @@ class Learner:
         return self.steps[self.place]
 
     @property
+    def has_work(self) -> bool:
+        """Whether the step has something to ``do``."""
+        return bool(self.step.tasks) or self.step.kind in ("example", "by_hand")
+
+    @property
+    def is_at_end(self) -> bool:
+        return self.step is self.steps[-1]
+
+    @property
     def section(self) -> Locator:
         return self.page.locator(f"#prose [data-step={self.step.id}]")
 
@@ -164,6 +175,8 @@ class Learner:
         self.place += 1
         if self.step.kind == "puzzle":
             self.arrive_after(room)
+        if self.step.worksheet:
+            judged(self.page)
 
     def _test_reason(self) -> None:
         """Make the closest try again, by the hints' moves, because an earlier goal may have left any nodes down."""
@@ -261,8 +274,10 @@ class Learner:
         )
 
     def do(self) -> None:
-        """Use each task's highlighted control, which must be in sight with the task. Or reach the goal."""
-        if self.step.is_goal:
+        """Use each task's highlighted control, which must be in sight with the task. Or solve the step."""
+        if self.step.worksheet:
+            solve(self.page, self.device, WORKSHEETS[self.step.worksheet], is_example=self.step.kind == "example")
+        elif self.step.is_goal:
             self.perform(self.step.script)
         else:
             self._set_speed(1 if self.step.stops else 5)
@@ -347,6 +362,11 @@ class Learner:
 
     def show_me(self) -> None:
         """Open a new room in which the engine performs the step."""
+        if self.step.worksheet:
+            self.press_in_menu("#lesson-show")
+            solve(self.page, self.device, WORKSHEETS[self.step.worksheet], is_example=True)
+            self.check_done()
+            return
         self._begin("#lesson-show")
         self._set_speed(1 if self.step.stops else 5)
         self.check_done()
@@ -365,8 +385,8 @@ class Learner:
         self.gestures.instead.clear()
 
     def check_done(self) -> None:
-        if self.step.kind == "puzzle":
-            expect(self.section.locator(".won")).to_be_visible()
+        if self.is_at_end:
+            expect(self.section.locator(".won").first).to_be_visible()
             return
         if self.step.impossible:
             self.page.wait_for_function("() => quorumscope.lessonClock.coach.advice.type === 'closest'")

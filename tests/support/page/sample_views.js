@@ -3,7 +3,6 @@
  * a size, a kind of page, and any of the extras below.
  */
 import assert from "node:assert/strict";
-import { withVectorQuestion, withVectorTable } from "../../../static/js/lessons/vectors.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { joinedAt } from "./runs.js";
 import { Screen, sandboxHandlers, viewOf } from "./screen.js";
@@ -66,8 +65,6 @@ export const EXTRAS = {
   "hides quorums": { hidesQuorums: true },
   "hides rule": { hidesRule: true, hidesHolds: true },
   "own words": { describe: withOwnWords },
-  vectors: { describe: withVectorTable },
-  "vector question": { describe: withVectorQuestion },
 };
 
 /** Shows one run in many ways. As in a real page, a stage stays, and only redraws what has changed. */

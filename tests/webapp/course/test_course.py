@@ -10,7 +10,7 @@ from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.course.decisions import DECISIONS
 from webapp.course.incidents import INCIDENTS
-from webapp.course.question_kinds import KINDS
+from webapp.course.question_kinds import ALL_KINDS
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import NUMBERS, OUTLINE
@@ -32,7 +32,7 @@ def test_everything_has_exactly_one_place() -> None:
     assert sorted(name for entry in ENTRIES for name in entry.incidents) == sorted(INCIDENTS)
     assert sorted(name for entry in ENTRIES for name in entry.exercises) == sorted(exercises())
     in_checks = [kind for chapter in OUTLINE.chapters for kind in chapter.questions]
-    assert sorted([*in_checks, *OUTLINE.retired_questions]) == sorted(KINDS)
+    assert sorted([*in_checks, *OUTLINE.retired_questions]) == sorted(ALL_KINDS)
     assert {*OUTLINE.retired_questions.values()} <= NUMBERS.keys()
     for chapter in OUTLINE.chapters:
         assert len(chapter.questions.keys() & DECISIONS.keys()) == (0 if chapter.is_on_call else 1)
@@ -41,12 +41,11 @@ def test_everything_has_exactly_one_place() -> None:
 
 
 def test_each_lesson_has_a_question_in_its_chapters_check() -> None:
-    known_gap = ["consistent-hashing", "gossip-at-scale"]
     chapters = [chapter for chapter in OUTLINE.chapters if not chapter.is_on_call]
     untested = [
         entry.slug for chapter in chapters for entry in chapter.lessons if entry.slug not in chapter.questions.values()
     ]
-    assert untested == known_gap
+    assert untested == []
 
 
 @pytest.mark.slow

@@ -7,12 +7,17 @@ import pytest
 from msgspec import json
 
 from tests.support import ROOT
-from webapp.course.question_kinds import draw
+from webapp.course.question_kinds import KINDS, draw
 from webapp.i18n.catalog import sentence
 from webapp.lessons.outline import OUTLINE
 
 SEEDS = 150
-KINDS_BY_CHAPTER = {chapter.name: list(chapter.questions) for chapter in OUTLINE.chapters if chapter.questions}
+# Worksheets have no choices. tests/engine/worksheets measures how rarely random taps pass them.
+KINDS_BY_CHAPTER = {
+    chapter.name: [kind for kind in chapter.questions if kind in KINDS]
+    for chapter in OUTLINE.chapters
+    if chapter.questions
+}
 
 
 def with_answer(kind: str, seed: int) -> dict[str, object]:

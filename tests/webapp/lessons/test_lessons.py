@@ -92,9 +92,12 @@ def test_lessons_are_complete_and_match_their_runs(lesson: Lesson) -> None:
     kinds = [step.kind for step in lesson.experiment.steps]
     # ``in`` consumes the iterator, so this finds kinds only in this order.
     rest = iter(kinds)
-    assert all(kind in rest for kind in ("claim", "predict", "why", "puzzle"))
+    assert all(kind in rest for kind in ("claim", "predict", "why"))
+    assert lesson.experiment.is_graded
     assert "number" in kinds
-    assert sum(kind in ("do", "change", "goal") for kind in kinds) >= 2, "an experiment, and a variation of it"
+    assert sum(kind in ("do", "change", "goal", "by_hand") for kind in kinds) >= 2, (
+        "an experiment, and a variation of it"
+    )
     assert lesson.experiment.stated or not any(step.numbers for step in lesson.experiment.steps)
 
 

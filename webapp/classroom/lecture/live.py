@@ -20,6 +20,7 @@ from engine.model.commands import AddClient, Traffic
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
 from engine.model.units import SECOND, Us
+from engine.worksheets.worksheet import work
 from webapp.classroom.jobs import JudgeChallenge, PickSolution, PoseChallenge, Solution
 from webapp.classroom.lecture import polls
 from webapp.classroom.model import be_the_node, commands, events
@@ -30,6 +31,7 @@ from webapp.classroom.model.events import Event, ModeChanged, QuestionAsked, Sta
 from webapp.classroom.model.lectures import Live
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.access import Access, are_branches, check
+from webapp.content.worksheets import problems_of
 from webapp.course.question_kinds import draw
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
@@ -118,6 +120,8 @@ class LiveClasses:
                     self._advance_question(access, state, phase)
                 case commands.ShowRun(0) if state.live.step:
                     self._show_students_solution(access, state.live)
+                case commands.HandInGoal(taps=taps) if taps:
+                    self._judge_worksheet(access, state.live, command)
                 case commands.HandInGoal():
                     self._judge_goal(access, state, command)
                 case commands.ShowRun(group):
@@ -297,6 +301,8 @@ class LiveClasses:
                 room = self._unpack(access, packed) if packed else self.rooms.open(name, None, access.class_id)
                 self._run_clock(room)
                 return [StageChanged(room)]
+            case QuestionItem(is_by_hand=True):
+                return []
             case QuestionItem(operation=None, name=""):
                 return [QuestionAsked(item.choices or LETTERS, item.title, right=item.right)]
             case QuestionItem(operation=None, name=name):
@@ -388,6 +394,24 @@ class LiveClasses:
             if _what_places_depend_on(state) != before:
                 raise Refused("not_now")
             self.record(access.class_id, access.actor, [events.Solved(access.actor, len(solution), as_proof(solution))])
+
+    def _judge_worksheet(self, access: Access, live: Live, claim: commands.HandInGoal) -> None:
+        """Count a student whose taps solve the class's worksheet. A lesson's point is handed in like homework."""
+        if isinstance(live.item, QuestionItem) and live.item.is_by_hand and live.item.name == claim.step:
+            problems = problems_of(live.item.name, live.started)
+        else:
+            _, step = self._lesson_step(live)
+            if step.id != claim.step or step.kind != "by_hand" or not step.worksheet:
+                raise Refused("not_now")
+            problems = problems_of(step.worksheet)
+        if work(problems, claim.taps).state != "solved":
+            raise Refused("not_solved")
+        step_before = live.step
+        with self._locked(access) as state:
+            if state.live is not live or live.step != step_before:
+                raise Refused("not_now")
+            if access.actor not in live.solutions:
+                self.record(access.class_id, access.actor, [events.Solved(access.actor, score=0)])
 
     def _show_students_solution(self, access: Access, live: Live) -> None:
         """End the students' turn, and pick a solution for the teacher. Its room has nothing from the student's."""

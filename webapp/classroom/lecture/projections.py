@@ -58,6 +58,7 @@ class ItemView(Struct, frozen=True):
     """The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
 
     `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
+    If a question `is_by_hand`, it's the worksheet with its `name`, and `started` is its seed.
     """
 
     started: int
@@ -67,6 +68,7 @@ class ItemView(Struct, frozen=True):
     name: str
     has_picture: bool
     is_detour: bool
+    is_by_hand: bool
 
 
 class EndedLecture(Struct, frozen=True):
@@ -182,6 +184,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
     live = state.live
     item = state.live.item
     has_picture = isinstance(item, QuestionItem) and item.picture is not None
+    is_by_hand = isinstance(item, QuestionItem) and item.is_by_hand
     return ClassView(
         id=class_id,
         title=state.title,
@@ -194,7 +197,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         ended=_ended_lecture(state, now_ms),
         stage=state.lectures.stage,
         chapter=live.chapter,
-        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour)
+        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour, is_by_hand)
         if item
         else None,
         step=live.step,

@@ -10,6 +10,7 @@ from urllib.parse import quote
 from msgspec import Meta, Struct, ValidationError, convert, json, structs
 
 from engine.model.outcomes import Refused
+from engine.worksheets.worksheet import GENERATORS
 from webapp.classroom.model.choices import Choices
 from webapp.lessons import outline
 from webapp.lessons.lesson import LessonFiles
@@ -117,6 +118,11 @@ class QuestionItem(_Item, frozen=True, tag="question"):
     picture: QuestionPicture | None = None
     choices: Choices = ()
     right: int | None = None
+
+    @property
+    def is_by_hand(self) -> bool:
+        """Whether it's a worksheet, which has taps instead of choices."""
+        return self.name in GENERATORS
 
     @property
     def next_operation(self) -> NextOperation:

@@ -11,6 +11,7 @@ from typing import Annotated, Literal, TypeAlias, get_args
 from msgspec import Meta, Struct
 
 from engine.model.units import Us
+from engine.worksheets.worksheet import TapsText
 from webapp.classroom.model.chapters import ITEMS_MAX
 from webapp.classroom.model.choices import Choices
 from webapp.classroom.model.events import Door, Mode, Phase, Reply, snake_case
@@ -284,7 +285,7 @@ class ShareView(_ClassCommand, frozen=True):
     - `key`: The selected key of the database.
     - `view`: The visible part of the page.
     - `shows_code`: Whether the join code fills the projector.
-    - `figure`: How a lesson's figure is arranged.
+    - `figure`: How a lesson's figure is arranged, or the name of a worksheet and its taps.
 
     Refusals: only the common ones.
     """
@@ -296,7 +297,7 @@ class ShareView(_ClassCommand, frozen=True):
     key: Annotated[str, Meta(min_length=1, max_length=32)] = "x"
     view: Literal["stage", "spacetime"] = "stage"
     shows_code: bool = False
-    figure: Annotated[str, Meta(max_length=32)] = ""
+    figure: Annotated[str, Meta(max_length=450)] = ""
     is_other: bool = False
     strip_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)] | None = None
 
@@ -379,11 +380,14 @@ class RequestPlace(_ClassCommand, frozen=True):
 class HandInGoal(_ClassCommand, frozen=True):
     """Say that your copy has reached the goal in a lesson's `step`. Or say that it `is_impossible`.
 
+    For a worksheet, send the `taps` that solve it. If it's a question, `step` is that question's name.
+
     Refusals: ``not_now``, ``not_solved``.
     """
 
     step: Key
     is_impossible: bool = False
+    taps: TapsText = ""
 
 
 class Vote(_ClassCommand, frozen=True):

@@ -15,7 +15,7 @@ from webapp.classroom.model.choices import checked_choices
 from webapp.classroom.model.commands import QUESTION_MAX, TITLE_MAX
 from webapp.classroom.model.memory import size_of
 from webapp.classroom.own_chapters.own_lessons import CheckLesson
-from webapp.course.question_kinds import KINDS
+from webapp.course.question_kinds import ALL_KINDS
 from webapp.i18n.text_validation import clean, each_text, line, picture
 from webapp.lab.exercises import FILE_MAX, exercises
 from webapp.lessons.lesson import Lesson, LessonFiles
@@ -108,7 +108,7 @@ def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job
             title = item.title or summary["title"][:QUESTION_MAX]
             return structs.replace(item, title=title, has_puzzle=summary["has_puzzle"])
         case chapters.LessonItem(name=slug):
-            return structs.replace(item, has_puzzle=lesson(slug).experiment.has_puzzle)
+            return structs.replace(item, has_puzzle=lesson(slug).experiment.is_graded)
         case chapters.SandboxItem(packed=""):
             _check_name(item, SCENARIOS)
         case chapters.SandboxItem(packed=packed):
@@ -119,7 +119,7 @@ def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job
         case chapters.QuestionItem() if item.choices or item.right is not None:
             raise Refused("invalid", "choices", reason="Expected no choices in a question with a name or an operation")
         case chapters.QuestionItem(operation=None):
-            _check_name(item, KINDS)
+            _check_name(item, ALL_KINDS)
         case chapters.QuestionItem():
             operation = msgspec.json.decode(msgspec.json.encode(item.next_operation))
             each_text(operation, clean, "operation")

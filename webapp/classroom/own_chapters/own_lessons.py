@@ -116,7 +116,7 @@ class CheckLesson(Job, frozen=True):
         except BrokenLesson as broken:
             problems = [*broken.problems]
         if all(problem.is_warning for problem in problems):
-            summary = UsableLesson(lesson.title, lesson.experiment.has_puzzle)
+            summary = UsableLesson(lesson.title, lesson.experiment.is_graded)
         errors_first = sorted(problems, key=lambda problem: problem.is_warning)
         shortened = [
             structs.replace(problem, file=Path(problem.file).suffix, reason=problem.reason[:REASON_MAX])

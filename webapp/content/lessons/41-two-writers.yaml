@@ -2,15 +2,12 @@ scenario:
   nodes: 3
   clients: [A, B]
   settings: {w: 2, r: 2, latency: EVEN, versions: clock}
-  comparison: {versions: vector}
 steps:
   - id: claim
     kind: claim
-    cluster: first
 
   - id: once
     kind: do
-    cluster: first
     controls: [clients]
     tasks:
       - {id: both, kind: operation, where: {type: write, client: B, value: pear, outcome: pending}, after: plums, until: ada-ok}
@@ -27,7 +24,6 @@ steps:
 
   - id: guess
     kind: predict
-    cluster: first
     choices: [ok, fail, wait]
     right: ok
     proof: both-ok
@@ -35,7 +31,6 @@ steps:
 
   - id: count
     kind: number
-    cluster: first
     view: spacetime
     select: overwritten
     excerpt: [ada-ok, ben-ok]
@@ -46,56 +41,14 @@ steps:
       - {id: overwritten, kind: operation, where: {type: write, client: A, value: plum, outcome: ok, copies: 0}}
     numbers:
       - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: both-ok, what: count, is: 2}
-      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: both-ok, what: last, of: copies, is: 0, comparison: 3}
-
-  # Ben's read confirms the answer: in the comparison cluster, it has two `values`.
-  - id: change
-    kind: predict
-    cluster: comparison
-    compares_vectors: true
-    choices: [pear, plum, neither]
-    right: neither
-    proof: ben-knows
-    numbers:
-      - {id: concurrent, kind: record, where: {siblings.count: 2}, together: true, until: both-ok, what: count, comparison: 3}
-
-  - id: merge
-    kind: goal
-    cluster: comparison
-    compares_vectors: true
-    allowed:
-      - &both {type: write, client: B, key: x, value: plum and pear}
-      - &ben-reads {type: read, client: B, key: x}
-      - {type: read, client: A, key: x}
-    # Goals only see the first cluster. Ben is the only writer, so his write merges the siblings once he has read them.
-    tasks:
-      - {id: merged, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, after: ben-knows}
-    proofs:
-      - {id: ben-knows, kind: operation, where: {type: read, client: B, outcome: ok}}
-    numbers:
-      - {id: values, kind: operation, where: {type: read, outcome: ok}, until: ben-knows, what: last, of: siblings.count, is: 0, comparison: 2}
-    near:
-      - {id: blind, kind: operation, where: {type: write, value: plum and pear, outcome: ok}, until: ben-knows,
-         example: [{command: *both}]}
-    script:
-      - {at_ms: 0, command: *ben-reads}
-      - {at_ms: 3, command: *both}
-    lasts_ms: 6
-
-  - id: price
-    kind: number
-    cluster: comparison
-    compares_vectors: true
-    select: merged
-    numbers:
-      - {id: final, kind: record, together: true, what: list, of: value, comparison: plum and pear}
-      - {id: single, kind: record, where: {siblings.count: 0}, together: true, what: count, comparison: 3}
-      - {id: writes, kind: operation, where: {type: write}, until: merged, what: count}
+      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: both-ok, what: last, of: copies, is: 0}
 
   - id: why
     kind: why
-    cluster: comparison
-    compares_vectors: true
+
+  - {id: vectors, kind: example, worksheet: vectors-example}
+  - {id: more-cakes, kind: by_hand, worksheet: vectors-by-hand}
+  - {id: vector-rule, kind: why, worksheet: vectors-rule}
 
   - id: puzzle
     kind: puzzle

@@ -106,31 +106,26 @@ steps:
       - {id: careful-ms, kind: operation, where: *reads-plum, after: older, until: careful, what: last, of: took_ms, is: 4}
       - {id: oks, kind: operation, where: {type: write, client: A, outcome: {not: pending}}, what: count, is: 0}
 
-  - id: puzzle
-    kind: puzzle
-    allowed:
-      - {type: write, client: A, key: x, value: plum}
-      - {type: read, client: B, key: x}
-      - {type: freeze, node: [n1, n2, n3]}
-    actions: 4
-    tasks:
-      - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}}
-      - {id: won, kind: verdict, where: {code: new_old_inversion}}
-    near:
-      - {id: pear-first, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: seen,
-         example: [{command: {type: read, client: B, key: x}}]}
-      - {id: plum-twice, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: seen,
-         example: [{command: {type: write, client: A, key: x, value: plum}}, {at_ms: 3, command: {type: read, client: B, key: x}}, {at_ms: 6, command: {type: read, client: B, key: x}}]}
-      - {id: wrong-freeze, kind: node, where: {id: [n1, n3], status: frozen}, together: true, until: won,
-         example: [{command: {type: freeze, node: n1}}]}
-      - {id: too-soon, kind: node, where: {id: n2, status: frozen}, until: seen,
-         example: [{command: {type: freeze, node: n2}}]}
-    script:
-      - {at_ms: 4, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 7, command: {type: read, client: B, key: x}}
-      - {at_ms: 10, command: {type: freeze, node: n2}}
-      - {at_ms: 11, command: {type: read, client: B, key: x}}
-    lasts_ms: 16
+  - {id: one-computer, kind: example, worksheet: history-example}
+  - {id: puzzle, kind: by_hand, worksheet: history-by-hand}
+
+former_puzzle:
+  id: puzzle
+  kind: puzzle
+  allowed:
+    - {type: write, client: A, key: x, value: plum}
+    - {type: read, client: B, key: x}
+    - {type: freeze, node: [n1, n2, n3]}
+  actions: 4
+  tasks:
+    - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}}
+    - {id: won, kind: verdict, where: {code: new_old_inversion}}
+  script:
+    - {at_ms: 4, command: {type: write, client: A, key: x, value: plum}}
+    - {at_ms: 7, command: {type: read, client: B, key: x}}
+    - {at_ms: 10, command: {type: freeze, node: n2}}
+    - {at_ms: 11, command: {type: read, client: B, key: x}}
+  lasts_ms: 16
 
 stated:
   "252": general

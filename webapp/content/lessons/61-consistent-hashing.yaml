@@ -25,7 +25,7 @@ steps:
       - {id: homes, kind: record, where: {key: x, value: plum, node: [n2, n3]}, together: true, at_least: 2}
     script:
       - {at_ms: 0, task: ordered, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 3, task: found, command: &read {type: read, client: B, key: x}}
+      - {at_ms: 3, task: found, command: {type: read, client: B, key: x}}
     lasts_ms: 6
 
   - id: ring
@@ -64,7 +64,7 @@ steps:
     kind: goal
     view: ring
     allowed:
-      - &remove {type: remove_node, node: [n1, n2, n3, n4, n5]}
+      - {type: remove_node, node: [n1, n2, n3, n4, n5]}
     tasks:
       - {id: left, kind: note, where: {code: node_gone}, after: joined,
          while: [{kind: record, where: &elsewhere {key: x, node: [n1, n3, n4]}, at_least: 0, at_most: 0}]}
@@ -77,53 +77,32 @@ steps:
       - {at_ms: 0, command: {type: remove_node, node: n4}}
     lasts_ms: 5
 
-  - id: check
-    kind: goal
-    allowed: [*remove, *read]
-    tasks:
-      - {id: rehomed, kind: record, where: *elsewhere, together: true, after: left}
-      - {id: still, kind: operation, where: {type: read, client: B, value: plum, outcome: ok}, after: rehomed}
-    near:
-      - {id: unmoved, kind: note, where: {code: node_gone, facts.node: [n1, n3, n4]}, after: left, until: rehomed,
-         example: [{command: {type: remove_node, node: n1}}]}
-    script:
-      - {at_ms: 0, command: {type: remove_node, node: n2}}
-      - {at_ms: 5, command: *read}
-    lasts_ms: 8
-
-  - id: price
-    kind: number
-    view: ring
-    numbers:
-      - {id: new-homes, kind: record, where: {key: x}, together: true, what: list, of: node}
-      - {id: handed, kind: record, after: joined, what: count}
-
   - id: why
     kind: why
     view: ring
 
-  - id: puzzle
-    kind: puzzle
-    view: ring
-    scenario: {nodes: 5, clients: [A, B], settings: *settings, prepared: *orders}
-    allowed:
-      - {type: remove_node, node: [n3, n4, n5]}
-      - {type: add_node}
-    actions: 2
-    tasks:
-      - {id: won, kind: record, where: {node: n1, key: x}}
-    near:
-      - {id: behind, kind: note, where: {code: node_gone, facts.node: n4}, example: [{command: {type: remove_node, node: n4}}]}
-      - {id: longer, kind: node, where: {id: n6}, example: [{command: {type: add_node}}]}
-    script:
-      - {at_ms: 0, command: {type: remove_node, node: n5}}
-      - {at_ms: 5, command: {type: remove_node, node: n3}}
-    lasts_ms: 10
+  - {id: places, kind: example, worksheet: ring-example}
+  - {id: puzzle, kind: by_hand, worksheet: ring-by-hand}
+
+former_puzzle:
+  id: puzzle
+  kind: puzzle
+  scenario: {nodes: 5, clients: [A, B], settings: *settings, prepared: *orders}
+  allowed:
+    - {type: remove_node, node: [n3, n4, n5]}
+    - {type: add_node}
+  actions: 2
+  tasks:
+    - {id: won, kind: record, where: {node: n1, key: x}}
+  script:
+    - {at_ms: 0, command: {type: remove_node, node: n5}}
+    - {at_ms: 5, command: {type: remove_node, node: n3}}
+  lasts_ms: 10
 
 stated:
   "2": n
   "12": copies
   two: n
   four: nodes
-  five: [nodes, puzzle.nodes]
+  five: nodes
   six: orders

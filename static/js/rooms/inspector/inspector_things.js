@@ -10,7 +10,6 @@
  * @typedef {{ title?: string, summary: string, body?: unknown }} Details title: replaces the thing's name
  */
 import { html, keyed, live, nothing, repeat } from "lit";
-import { merklePicture } from "../../draw/merkle_tree.js";
 import { hasLeaderQuorum, hasSiblings, highestName, protocolOf, uses } from "../../lib/protocols.js";
 import { announced, facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { clientName, dataText, milliseconds, t, withClientNames } from "../../lib/words.js";
@@ -66,10 +65,8 @@ function nodeDetails(card, view, thing) {
   const records = scene.records.filter((record) => record.node === id).sort((a, b) => inOrder(a.key, b.key));
   const hints = scene.hints.filter(({ holder }) => holder === id);
   const comparesRecords = uses(scene.cluster, "gossip_digest");
-  const usesTree = comparesRecords && scene.cluster.gossip_digest === "merkle";
   const hasInside = comparesRecords || hasLeaderQuorum(scene.cluster);
-  const treeTitle = usesTree ? "inspector.leaves" : "inspector.tree";
-  const insideTitle = comparesRecords ? treeTitle : "inspector.replication_log";
+  const insideTitle = comparesRecords ? "inspector.tree" : "inspector.replication_log";
   const details = () => html`
     ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
     ${records.length ? recordTable(records, view) : html`<p class="soft">${t("inspector.no_records")}</p>`}
@@ -80,7 +77,6 @@ function nodeDetails(card, view, thing) {
   return {
     summary: nodeStatus(state),
     body: html`
-      ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${whyLine(card, whyOfNode(view, id))}
       ${readButton(card, view, id)}
       ${card.app.boot.lesson ? nothing : keyButtons(card, view)}
@@ -489,26 +485,6 @@ function treeOf(app, { scene, at_us }, id) {
   const versions = records.map(({ key, version, siblings, parts }) => [key, version, siblings, parts]);
   tree.follow(`inspect?node=${encodeURIComponent(id)}`, at_us, [scene.cluster.strategy, versions]);
   return { answer: tree.answer, problem: tree.problem || (tree.answer?.node === id ? "" : t("inspector.asking")) };
-}
-
-/**
- * The tree with the path to the selected key, or to another one if the node doesn't have it.
- * @param {App} app
- * @param {View} view
- * @param {string} id
- */
-function treeFigure(app, view, id) {
-  const { answer, problem } = treeOf(app, view, id);
-  const leaves = answer?.node === id ? answer.merkle_leaves : null;
-  const selected = leaves?.find(({ keys }) => keys.includes(view.scene.key));
-  const leaf = selected ?? leaves?.[0];
-  const key = selected ? view.scene.key : (leaf?.keys[0] ?? "");
-  const placeholder = leaves ? "inspector.tree_empty" : "inspector.asking";
-  const text = leaf ? t("inspector.tree_means", { key }) : t(placeholder);
-  return html`<figure class="merkle">
-    ${answer && leaf ? merklePicture(answer, leaf, key) : nothing}
-    <figcaption><b>${t("inspector.tree")}</b> ${problem || text}</figcaption>
-  </figure>`;
 }
 
 /** Show a node's Merkle tree, or its log and leader. @param {App} app @param {View} view @param {string} id */

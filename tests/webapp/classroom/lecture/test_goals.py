@@ -6,9 +6,11 @@ import pytest
 from msgspec import convert, json
 
 from engine.model.commands import Command, Configure, Crash, EnterLine, Restart, Write
+from engine.worksheets.worksheet import solution
 from tests.support.school import LESSONS, Hall, hall
 from webapp.classroom.model import commands as c
 from webapp.classroom.people.access import Access
+from webapp.content.worksheets import WORKSHEETS
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson, Player
 from webapp.lessons.solutions import MOVES_MAX, Moves, rehearse
@@ -196,8 +198,19 @@ def test_a_long_try_comes_before_a_single_move(hall: Hall) -> None:
 
 
 def test_a_prediction_stays_open_while_students_try_the_goal_that_answers_it(hall: Hall) -> None:
-    experiment = LESSONS.get("two-writers").experiment
-    prediction = experiment.steps[experiment.place("merge") - 1]
-    hall.teach(c.GoToItem(hall.save({"kind": "lesson", "name": "two-writers"}), 0, prediction.id))
-    hall.teach(c.GoToStep("merge"), c.SetMode("solo"), c.ShowRun())
+    hall.teach(c.GoToItem(hall.save({"kind": "lesson", "name": "new-old-inversion"}), 0, "guess"))
+    hall.teach(c.GoToStep("fuse"), c.SetMode("solo"), c.ShowRun())
     assert hall.sees(hall.viewer).poll.phase == "running"
+
+
+def test_only_taps_that_solve_the_classs_worksheet_count_and_only_once(hall: Hall) -> None:
+    taps = solution(WORKSHEETS["vectors-by-hand"])
+    hall.teach(c.GoToItem(hall.save({"kind": "lesson", "name": "two-writers"}), 0, "vectors"))
+    (student,) = hall.fill(1)
+    assert hall.refused(student, c.HandInGoal("vectors", taps=solution(WORKSHEETS["vectors-example"]))) == "not_now"
+    assert hall.refused(student, c.HandInGoal("more-cakes", taps=taps)) == "not_now"
+    hall.teach(c.GoToStep("more-cakes"))
+    assert hall.refused(student, c.HandInGoal("more-cakes", taps="2.0")) == "not_solved"
+    for _ in range(2):
+        hall.do(student, c.HandInGoal("more-cakes", taps=taps))
+    assert hall.sees(hall.viewer).scores == [(0, 1)]

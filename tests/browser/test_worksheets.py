@@ -1,0 +1,275 @@
+"""Algorithms by hand: in a lesson, in a chapter's check, as homework, and in a live class."""
+
+import json
+import re
+from collections.abc import Callable
+
+import pytest
+from playwright.sync_api import Browser, BrowserContext, Page, expect
+
+from engine.worksheets.worksheet import GENERATORS, generate, work
+from tests.support.assignments import Assigned
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.gestures import Finger, Keys, Mouse
+from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey
+from tests.support.browser.lecture_hall import LectureHall, check_frame, check_pages, offers, open_assignments
+from tests.support.browser.pages import PHONE, Open, watch
+from tests.support.browser.worksheets import figure, judged, solve, steps_to_solution, tap, target
+from tests.support.classroom import new_class
+from tests.support.server import Server
+from webapp.content.worksheets import WORKSHEETS
+from webapp.lessons.lesson import built_in
+from webapp.lessons.outline import OUTLINE
+
+pytestmark = pytest.mark.browser
+
+SMALL_PHONE = {"width": 375, "height": 628}
+STEPS = {
+    str(step.worksheet): (lesson.slug, step)
+    for lesson in built_in()
+    for step in lesson.experiment.steps
+    if step.kind in ("example", "by_hand")
+}
+BY_HAND = [name for name, (_, step) in STEPS.items() if step.kind == "by_hand"]
+# The least width and height of a target, in pixels.
+FINGER = 41.5
+
+Visit = Callable[[str, dict[str, object]], Page]
+
+
+@pytest.fixture
+def visit(browser: Browser, contexts: list[BrowserContext], server: Server) -> Visit:
+    """Open a page on a small phone, with some progress in the course."""
+
+    def visit(path: str, known: dict[str, object]) -> Page:
+        context = browser.new_context(viewport=SMALL_PHONE, has_touch=True, reduced_motion="reduce")
+        contexts.append(context)
+        progress = json.dumps(json.dumps({"version": 1, "lessons": known}))
+        context.add_init_script(f"localStorage['quorumscope.progress'] ??= {progress}")
+        page = context.new_page()
+        watch(page)
+        page.goto(server.address + path)
+        judged(page)
+        return page
+
+    return visit
+
+
+def record(step: str, answers: dict[str, str]) -> dict[str, object]:
+    return {"step": step, "reached": 0, "room": None, "answers": answers, "done": [], "finished": False}
+
+
+def open_step(visit: Visit, name: str) -> Page:
+    slug, step = STEPS[name]
+    return visit(f"lessons/{slug}", {slug: record(step.id, {})})
+
+
+def open_question(visit: Visit, kind: str, seed: int) -> Page:
+    """Open a chapter's check, in which only this kind is left."""
+    (chapter,) = (chapter for chapter in OUTLINE.chapters if kind in chapter.questions)
+    others = [other.replace("_", "-") for other in chapter.questions if other != kind]
+    answers = {"seed": str(seed)} | dict.fromkeys([*others, *"12345"], "right")
+    return visit(f"course/{chapter.name}/questions", {f"questions-{chapter.name}": record("questions", answers)})
+
+
+def progress_of(page: Page, slug: str) -> dict[str, object]:
+    return json.loads(page.evaluate("localStorage['quorumscope.progress']"))["lessons"][slug]
+
+
+@pytest.mark.parametrize("name", BY_HAND)
+def test_taps_alone_solve_it_and_every_problem_fits(visit: Visit, name: str) -> None:
+    page = open_step(visit, name)
+    survey = Survey(("375x628", "844x390", "1366x650"))
+    for view in steps_to_solution(page, Finger(page), WORKSHEETS[name]):
+        if view.feedback and view.state == "open":
+            continue
+        survey.measure(page, f"{view.place} {view.state}")
+        for element in figure(page).locator("[data-target]").all():
+            box = element.bounding_box()
+            assert box and min(box["width"], box["height"]) >= FINGER
+    assert survey.faults == []
+    expect(page.locator(".frame-actions .primary:visible")).to_have_text(re.compile("Next|Continue"))
+
+
+@pytest.mark.release("layout")
+@pytest.mark.parametrize("name", STEPS)
+def test_each_move_fits_every_window(visit: Visit, name: str) -> None:
+    page = open_step(visit, name)
+    survey = Survey((*WINDOWS, *SCROLLING_WINDOWS))
+    for view in steps_to_solution(page, Mouse(page), WORKSHEETS[name], is_example=name not in BY_HAND):
+        survey.measure(page, view.taps)
+    assert survey.faults == []
+
+
+@pytest.mark.parametrize("name", BY_HAND)
+def test_the_keyboard_alone_solves_it_and_a_screen_reader_hears_the_answers(visit: Visit, name: str) -> None:
+    page = open_step(visit, name)
+    has_heard = False
+    for view in steps_to_solution(page, Keys(page), WORKSHEETS[name]):
+        if not view.feedback:
+            check_accessible(page)
+            continue
+        assert page.evaluate("document.activeElement !== document.body")
+        if not has_heard:
+            expect(page.locator("#announcer")).to_contain_text(page.inner_text(".worksheet-feedback:visible"))
+            has_heard = True
+
+
+@pytest.mark.browser(quick=True)
+def test_a_wrong_tap_says_what_breaks_and_costs_nothing(visit: Visit) -> None:
+    page = open_step(visit, "ring-by-hand")
+    finger = Finger(page)
+    expect(target(page, "1")).to_have_accessible_name("Place 2 after the key: n3, rack C")
+    tap(page, finger, "0")
+    tap(page, finger, "1")
+    expect(page.locator(".worksheet-feedback")).to_have_text(re.compile("One power cut would take both"))
+    expect(page.locator(".worksheet-feedback")).to_be_in_viewport(ratio=1)
+    expect(target(page, "1")).to_have_attribute("data-verdict", "wrong")
+
+    # A puzzle has a hint, but gives no tap away.
+    page.click("#lesson-hint")
+    expect(page.locator(".step .hint:visible")).to_be_in_viewport()
+    expect(target(page, "help")).to_have_count(0)
+    page.reload()
+    judged(page, "0")
+    solve(page, finger, WORKSHEETS["ring-by-hand"])
+    expect(page.locator("#lesson-solved")).to_have_text("You solved it")
+    expect(page.locator(".takeaway")).to_have_text(re.compile("^Walk clockwise"))
+    assert progress_of(page, "consistent-hashing")["finished"]
+
+
+def test_a_watched_solution_finishes_nothing_and_the_last_hint_makes_a_tap(visit: Visit) -> None:
+    page = open_step(visit, "ring-by-hand")
+    page.click(".frame-opener")
+    page.click("#lesson-show")
+    solve(page, Mouse(page), WORKSHEETS["ring-by-hand"], is_example=True)
+    expect(page.locator(".won")).to_be_visible()
+    known = progress_of(page, "consistent-hashing")
+    assert (known["finished"], known["watched"]) == (False, True)
+
+    page = open_step(visit, "vectors-by-hand")
+    page.click("#lesson-hint")
+    tap(page, Mouse(page), "help")
+    judged(page, "2")
+
+
+def test_fast_taps_keep_their_order_and_a_lost_one_says_so(visit: Visit) -> None:
+    page = open_step(visit, "vectors-by-hand")
+    page.route("**/worksheet?*", lambda route: route.fulfill(body="", content_type="text/html"), times=1)
+    target(page, "2").click()
+    expect(page.locator(".worksheet-feedback")).to_contain_text("didn’t count")
+    # The third one comes too late for its problem.
+    page.evaluate("""['2', '0', '7'].forEach((name) => document.querySelector(`[data-target='${name}']`).click())""")
+    judged(page, "2.0")
+    expect(page.locator(".worksheet-feedback")).to_contain_text("so it’s copied")
+
+
+def test_a_point_can_be_dragged(visit: Visit) -> None:
+    page = open_step(visit, "history-by-hand")
+    bar = target(page, "0")
+    box = bar.bounding_box()
+    assert box
+    bar.hover()
+    page.mouse.down()
+    page.mouse.move(box["x"] + box["width"] + 40, box["y"])
+    page.mouse.up()
+    judged(page, "0-24")
+
+
+@pytest.mark.parametrize("kind", GENERATORS)
+def test_a_right_answer_finishes_the_check(visit: Visit, kind: str) -> None:
+    page = open_question(visit, kind, seed=7)
+    survey = Survey(("375x628", "1366x650"))
+    for view in steps_to_solution(page, Finger(page), generate(kind, 7), is_check=True):
+        expect(target(page, "help")).to_have_count(0)
+        if not view.feedback:
+            survey.measure(page, str(view.place))
+    assert survey.faults == []
+    expect(page.locator(".frame-story")).to_contain_text("That’s right.")
+    Finger(page).press(page.locator("#go"))
+    expect(page.locator("#score")).to_contain_text("This chapter is done.")
+
+
+def first_wrong_tap(kind: str, seed: int) -> str:
+    problems = generate(kind, seed)
+    return next(name for name in work(problems, "").targets if work(problems, name, is_check=True).state == "failed")
+
+
+def test_one_wrong_tap_ends_a_question_and_the_next_one_has_new_numbers(visit: Visit) -> None:
+    page = open_question(visit, "ring_walk", seed=7)
+    tap(page, Keys(page), first_wrong_tap("ring_walk", 7))
+    expect(page.locator(".worksheet-feedback")).to_be_in_viewport()
+    expect(page.locator("#review")).to_be_focused()
+    expect(page.locator("#review")).to_have_attribute("href", re.compile("lessons/consistent-hashing"))
+    expect(figure(page).locator("[aria-disabled=false]")).to_have_count(0)
+    check_accessible(page)
+    page.reload()
+    page.get_by_role("button", name="New question").click()
+    solve(page, Keys(page), generate("ring_walk", 8), is_check=True)
+    expect(page.locator(".frame-story")).to_contain_text("2 more")
+
+
+def test_homework_gives_a_point_for_the_puzzle_and_takes_the_first_answer(server: Server, open_page: Open) -> None:
+    week = Assigned(
+        server, [{"kind": "lesson", "name": "consistent-hashing"}, {"kind": "question", "name": "merkle_trees"}]
+    )
+    page = open_assignments(open_page, week.known, week.known.join("Ada"), PHONE)
+    home = page.url
+    page.goto(f"{server.address}lessons/consistent-hashing#!puzzle")
+    solve(page, Mouse(page), WORKSHEETS["ring-by-hand"])
+    expect(page.locator("#toasts")).to_contain_text("Ada")
+
+    page.goto(home)
+    page.get_by_role("link", name="Compare two Merkle trees").click()
+    judged(page)
+    tap(page, Mouse(page), "1")
+    tap(page, Mouse(page), "finish")
+    expect(page.locator(".frame-story")).to_contain_text("Not quite.")
+    page.reload()
+    judged(page, "1.finish")
+    points = {key: result["points"] for key, result in week.results()["Ada"].items()}
+    assert points == {"lesson-consistent-hashing": 1, "question-merkle_trees": 0}
+
+
+def test_a_class_follows_the_example_and_the_projector_counts_who_solved_the_puzzle(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="scale", place=0, step="places")
+    with LectureHall(open_page, known) as hall:
+        hall.press("Show next move")
+        for page in hall.pages:
+            judged(page, "0")
+        expect(target(hall.phone, "help")).to_have_count(0)
+        check_pages(subtests, "example", *hall.pages)
+        hall.press("Show next move", "Show next move", "Let students work by hand")
+
+        expect(hall.projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
+        expect(hall.phone.locator("#step-puzzle")).to_be_visible()
+        check_frame(subtests, "by hand", hall.phone)
+        solve(hall.phone, Mouse(hall.phone), WORKSHEETS["ring-by-hand"])
+        expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
+        expect(hall.teacher.locator("#live-count")).to_have_text("1 of 1 solved it")
+        judged(hall.projector, "")
+        hall.press("Show next move", "Show next move", "Show next move")
+        expect(hall.projector.locator(".won")).to_be_visible()
+        check_pages(subtests, "solved", *hall.pages)
+    known.do("assign", chapter="scale", due_ms=2 * 10**12)
+    (mia,) = known.ask("GET", "results")["students"]
+    assert mia["results"]["scale"]["lesson-consistent-hashing"]["points"] == 1
+
+
+def test_a_class_works_a_question_by_hand(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+    known = new_class(server)
+    known.add_chapter({"kind": "question", "name": "merkle_trees"})
+    known.do("go_to_item", chapter="c1", place=0)
+    with LectureHall(open_page, known) as hall:
+        offers(hall.teacher, "Show next move")
+        check_frame(subtests, "by hand", hall.phone)
+        seed = hall.phone.evaluate("quorumscope.classroom.classView.item.started")
+        solve(hall.phone, Mouse(hall.phone), generate("merkle_trees", seed))
+        expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
+        hall.press("Show next move")
+        judged(hall.projector, "1")
+        expect(hall.projector.locator(".worksheet-feedback")).to_contain_text("Something behind this pair differs")
+        check_pages(subtests, "question", *hall.pages)
