@@ -61,8 +61,18 @@ def offer_for(text: str) -> str | None:
     if may_change and offer == _LOOKS["consistency"]:
         offer = _line_for(words[-1], _LEVELS) or offer
     elif may_change:
-        offer = offer or _line_for(words[0], _CHANGES)
+        offer = offer or _change_for(words[0], text)
     return offer and offer % (_DEFAULTS | _details(text))
+
+
+def _change_for(verb: str, text: str) -> str | None:
+    """Return the change with this verb, unless the rest of the line means another one."""
+    line = _line_for(verb, _CHANGES) or ""
+    # "nodetool stop" ends a compaction, and not a node.
+    is_other_tool = line.startswith("docker") and "nodetool" in text.lower()
+    is_other_option = line == THREE_COPIES and "replica" not in text.lower()
+    may_be_other_row = "%(name)s" in line and "name" not in _details(text)
+    return None if is_other_tool or is_other_option or may_be_other_row else line or None
 
 
 def _line_for(word: str, lines: dict[str, str]) -> str | None:
@@ -86,6 +96,8 @@ def _details(text: str) -> dict[str, str]:
     pairs = re.findall(r"\b(name|cake) *= *\W?(\w+)", text, re.IGNORECASE)
     if insert := re.search(r"\(([^()]*)\) *values *\(([^()]*)\)", text, re.IGNORECASE):
         pairs += zip(insert[1].split(","), insert[2].split(","), strict=False)
+    elif insert := re.search(r"values *\(([^()]*)\)", text, re.IGNORECASE):
+        pairs += zip(("name", "cake"), insert[1].split(","), strict=False)
     details = {column.strip().lower(): value[0] for column, quoted in pairs if (value := _VALUE.search(quoted))}
     node = re.search(r"(?<![0-9])[123]\b", text)
     return details | {"node": f"n{node[0]}" if node else _DEFAULTS["node"]}

@@ -158,8 +158,8 @@ class RunRound(Problem, frozen=True):
             return self.wrong("never_asks", node=node, peer=calls[node])
         if knowing := [caller for caller in callers if caller in self.knowing]:
             return self.wrong("never_tells", node=node, peer=knowing[0])
-        partners = [*(() if self.mode == "push" else (calls[node],)), *(() if self.mode == "pull" else callers)]
-        if learners := [partner for partner in partners if partner in self._round.learned_from]:
+        sources = {"push": callers, "pull": [calls[node]]}.get(self.mode, [calls[node], *callers])
+        if learners := [source for source in sources if source in self._round.learned_from]:
             return self.wrong("too_soon", node=node, peer=learners[0])
         return self.wrong("no_news", node=node, peer=calls[node])
 

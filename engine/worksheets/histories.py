@@ -258,9 +258,8 @@ class JudgeHistory(Problem, frozen=True):
         tap = Tap(FINISH)
         if not others:
             is_early = any(bar.writes and bar.value == first.value and bar.start > first.end for bar in self.bars)
-            return self.right(
-                tap, "proved.early" if is_early else "proved.stale", client=first.client, value=first.value
-            )
+            code = "proved.early" if is_early else "proved.stale"
+            return self.right(tap, code, client=first.client, value=first.value)
         second = others[0]
         if len(others) > 1 or second.start <= first.end or first.value in (FIRST_VALUE, second.value):
             return self.right(tap, "proved.together")

@@ -1,6 +1,6 @@
 """The ring: walk clockwise from a key, and find its three replicas."""
 
-from typing import Literal
+from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
@@ -15,13 +15,15 @@ _RACK_NAMES = "ABC"
 _NODES = tuple(f"n{number}" for number in range(1, 10))
 _KEYS = ("Sam", "Pia", "Lou", "Finn", "Zoe", "Max", "Eva", "Ian", "Joy", "Kim", "Leo", "Mia", "Ned", "Tom", "Uma")
 
+PlaceState: TypeAlias = Literal["open", "chosen", "skipped"]
+
 
 class RingPlace(Struct, frozen=True):
     """A virtual node. The walk has ``skipped`` it if a later one has got a copy."""
 
     node: str
     rack: str | None
-    state: Literal["open", "chosen", "skipped"]
+    state: PlaceState
 
 
 class RingPicture(Struct, frozen=True, tag="ring"):
@@ -56,21 +58,27 @@ class PlaceCopies(Problem, frozen=True):
     def _chosen(self, done: Taps) -> list[str]:
         return [self._owners()[int(tap.target)] for tap in done]
 
+    def _chosen_places(self, done: Taps) -> list[int]:
+        """Return where the walk first meets each chosen node, whichever of its places was tapped."""
+        return [self._owners().index(node) for node in self._chosen(done)]
+
+    def _open_places(self, done: Taps) -> list[int]:
+        return [place for place in self._replica_places() if place not in self._chosen_places(done)]
+
     def asks(self, done: Taps, is_solved: bool) -> Sentence:
         if not is_solved:
             return self.say(f"asks.{len(done) + 1}")
         return self.say("solved.racks" if self.racks else "solved")
 
     def picture(self, done: Taps, last: Feedback | None, is_check: bool) -> RingPicture:
-        chosen = [int(tap.target) for tap in done]
+        chosen = self._chosen_places(done)
         # The walk only gets as far as the first replica that's still open.
-        first_open = min(
-            (place for place in self._replica_places() if place not in chosen), default=len(self._owners())
-        )
+        first_open = min(self._open_places(done), default=len(self._owners()))
         walked = max((place for place in chosen if place < first_open), default=0)
+        states: dict[int, PlaceState] = dict.fromkeys(range(walked), "skipped")
+        states.update(dict.fromkeys(chosen, "chosen"))
         places = [
-            RingPlace(node, self._rack(node), "chosen" if place in chosen else "skipped" if place < walked else "open")
-            for place, node in enumerate(self._owners())
+            RingPlace(node, self._rack(node), states.get(place, "open")) for place, node in enumerate(self._owners())
         ]
         return RingPicture(360 * token_of(self.key) // TOKEN_SPACE, places, COPIES)
 
@@ -81,24 +89,24 @@ class PlaceCopies(Problem, frozen=True):
         owners = self._owners()
         node = owners[int(tap.target)]
         chosen = self._chosen(done)
-        if tap in done:
+        if tap in done or int(tap.target) in self._chosen_places(done):
             return self.remark("again", node=node)
         if node in chosen:
             return self.wrong("same_node", node=node)
         if owners.index(node) in self._replica_places():
-            return self._confirm(done, owners.index(node))
+            return self._confirm(done, tap)
         rack = self._rack(node)
         if neighbor := next((other for other in chosen if rack and self._rack(other) == rack), None):
             return self.wrong("same_rack", rack=rack or "", node=neighbor)
         is_just_before_key = not done and int(tap.target) >= len(owners) - COPIES
         return self.wrong("backward" if is_just_before_key else "walked_past")
 
-    def _confirm(self, done: Taps, place: int) -> Feedback:
-        """Say why a replica's first place gets a copy."""
+    def _confirm(self, done: Taps, tap: Tap) -> Feedback:
+        """Say why a replica gets a copy."""
         owners = self._owners()
-        tap = Tap(str(place))
-        node = owners[place]
-        if tap != self.next_tap(done):
+        node = owners[int(tap.target)]
+        place = owners.index(node)
+        if place != self._open_places(done)[0]:
             return self.right(tap, "later", node=node)
         if place == 0:
             return self.right(tap, "is_first", node=node)
@@ -113,7 +121,7 @@ class PlaceCopies(Problem, frozen=True):
         return len(done) == COPIES
 
     def next_tap(self, done: Taps) -> Tap:
-        return next(tap for place in self._replica_places() if (tap := Tap(str(place))) not in done)
+        return Tap(str(self._open_places(done)[0]))
 
 
 def draw_rings(draft: WorksheetDraft) -> list[Problem]:

@@ -81,7 +81,11 @@ def generate(kind: str, seed: int) -> tuple[Problem, ...]:
 
 
 def work(problems: Sequence[Problem], taps: str, *, is_check: bool = False) -> WorksheetView:
-    """Make the taps. In a check, the first wrong one ends it. Raises Refused("invalid") for one that isn't offered."""
+    """Make the taps. In a check, the first wrong one ends it, and the rest are ignored.
+
+    Raises:
+        Refused: invalid, for a tap that isn't offered.
+    """
     attempt = _Attempt(problems, is_check)
     for text in taps.split(".") if taps else ():
         parts = _TAP.fullmatch(text)
@@ -89,6 +93,9 @@ def work(problems: Sequence[Problem], taps: str, *, is_check: bool = False) -> W
             reason = f"Expected one of these taps: {', '.join(attempt.offered) or 'none'}"
             raise Refused("invalid", "taps", reason=reason)
         attempt.tap(Tap(parts["target"], int(parts["at"]) if parts["at"] else None))
+        # To refuse a later tap would tell a student that this one is wrong, without counting it.
+        if attempt.state == "failed":
+            break
     return attempt.view()
 
 
@@ -138,8 +145,8 @@ class _Attempt:
             self.state = "open"
             return
         problem = self._problem
-        # Only a bar has positions.
-        feedback = problem.judge(self._done[-1], tap if problem.has_positions else Tap(tap.target), self._is_check)
+        is_on_bar = problem.has_positions and tap.target in problem.targets(self._done[-1])
+        feedback = problem.judge(self._done[-1], tap if is_on_bar else Tap(tap.target), self._is_check)
         self._last = tap, feedback
         if feedback.kept:
             self._done[-1] = problem.with_tap(self._done[-1], feedback.kept)
@@ -152,7 +159,10 @@ class _Attempt:
         problem, done = self._problem, self._done[-1]
         tap, feedback = self._last or (None, None)
         is_open = self.state == "open"
-        taps = [str(tap) for place, kept in enumerate(self._done) for tap in ((NEXT,) if place else ()) + kept]
+        first, *later = self._done
+        taps = [str(kept) for kept in first]
+        for problem_taps in later:
+            taps += [NEXT, *map(str, problem_taps)]
         return WorksheetView(
             taps=".".join([*taps, str(tap)] if self.state == "failed" else taps),
             place=len(self._done) - 1,

@@ -144,6 +144,11 @@ def test_a_watched_solution_finishes_nothing_and_the_last_hint_makes_a_tap(visit
     page.click("#lesson-show")
     solve(page, Mouse(page), WORKSHEETS["ring-by-hand"], is_example=True)
     expect(page.locator(".won")).to_be_visible()
+    # Starting over doesn't make it the learner's own, even if the server doesn't answer.
+    page.route("**/worksheet?*", lambda route: route.fulfill(body="", content_type="text/html"))
+    page.click(".frame-opener")
+    page.click("#lesson-again")
+    expect(figure(page)).to_contain_text("Couldn’t load this step.")
     known = progress_of(page, "consistent-hashing")
     assert (known["finished"], known["watched"]) == (False, True)
 
@@ -162,6 +167,24 @@ def test_fast_taps_keep_their_order_and_a_lost_one_says_so(visit: Visit) -> None
     page.evaluate("""['2', '0', '7'].forEach((name) => document.querySelector(`[data-target='${name}']`).click())""")
     judged(page, "2.0")
     expect(page.locator(".worksheet-feedback")).to_contain_text("so it’s copied")
+
+
+def test_an_example_ends_with_the_learners_claim_and_keeps_its_arrows(visit: Visit) -> None:
+    page = open_step(visit, "gossip-example")
+    while (label := target(page, "help").inner_text()) == "Show next move":
+        tap(page, Mouse(page), "help")
+    assert label == "That’s all"
+    page.click(".frame-opener")
+    page.click("#lesson-skip")
+    expect(page.locator("figure.worksheet svg marker")).to_have_count(6)
+    ids = page.locator("figure.worksheet marker").evaluate_all("markers => markers.map(({ id }) => id)")
+    assert len(set(ids)) == len(ids)
+
+
+def test_paper_has_the_rule(visit: Visit) -> None:
+    page = open_step(visit, "ring-by-hand")
+    page.emulate_media(media="print")
+    expect(page.get_by_role("heading", name="Walk clockwise")).to_be_visible()
 
 
 def test_a_point_can_be_dragged(visit: Visit) -> None:
@@ -250,6 +273,10 @@ def test_a_class_follows_the_example_and_the_projector_counts_who_solved_the_puz
         solve(hall.phone, Mouse(hall.phone), WORKSHEETS["ring-by-hand"])
         expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
         expect(hall.teacher.locator("#live-count")).to_have_text("1 of 1 solved it")
+        known.do("go_to_step", step="places")
+        expect(hall.phone.locator("#step-places")).to_be_visible()
+        known.do("go_to_step", step="puzzle")
+        expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
         judged(hall.projector, "")
         hall.press("Show next move", "Show next move", "Show next move")
         expect(hall.projector.locator(".won")).to_be_visible()
@@ -267,6 +294,12 @@ def test_a_class_works_a_question_by_hand(server: Server, open_page: Open, subte
         offers(hall.teacher, "Show next move")
         check_frame(subtests, "by hand", hall.phone)
         seed = hall.phone.evaluate("quorumscope.classroom.classView.item.started")
+        tap(hall.phone, Mouse(hall.phone), "1")
+        hall.phone.reload()
+        judged(hall.phone, "1")
+        known.do("ask_question", text="Why?", choices=["This", "That"])
+        hall.press("Show the votes")
+        hall.teacher.get_by_role("button", name="Close the question").click()
         solve(hall.phone, Mouse(hall.phone), generate("merkle_trees", seed))
         expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
         hall.press("Show next move")

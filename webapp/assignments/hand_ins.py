@@ -187,7 +187,7 @@ class HandIns:
         digest = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
         return int.from_bytes(digest[:length])
 
-    def ticket(self, access: Access, chapter: str, key: str, work: TicketWork) -> AssignedTicket:
+    def ticket(self, access: Access, chapter: str, key: str, ticket_work: TicketWork) -> AssignedTicket:
         """Replay a student's lines in a ticket. Only its first drill counts, because that reveals the cause.
 
         Raises:
@@ -198,15 +198,15 @@ class HandIns:
         if not isinstance(item, chapters.TicketsItem):
             raise Refused("wrong_proof", "type")
         open_number = len(self.earlier(access, chapter, item.ticket_outcomes_key)) + 1
-        number = work.number or open_number
+        number = ticket_work.number or open_number
         if number > open_number:
             raise Refused("not_now")
 
         # Each verdict says something about the seed, so there must be too many to try them all.
         seed = self._seed(access, chapter, key, length=7)
-        view = self.run(WorkTicket(seed, number, work.lines, work.runs_drill))
+        view = self.run(WorkTicket(seed, number, ticket_work.lines, ticket_work.runs_drill))
         self.classes.preload(access.class_id)
-        if work.runs_drill:
+        if ticket_work.runs_drill:
             outcome = "solved" if view["verdict"] == "closed" else "wrong"
             attempt = HandedIn(access.author, chapter, item.ticket_outcomes_key, at_ms, _new_receipt(), outcome)
             self._record_ticket_outcome(access, item, number, attempt)
@@ -363,7 +363,7 @@ class HandIns:
         raise Refused("not_assigned", "item")
 
     def _judge(self, item: Item, proof: Proof) -> Answer:
-        """Replay a solution in a job. Return whether it has ``won``, and its ``score``."""
+        """Judge a solution. Return whether it has ``won``, and its ``score``."""
         match item, proof:
             case chapters.LessonItem(has_puzzle=True), LogProof() | TapsProof():
                 return self._judge_puzzle(self.classes.lesson(item.name), proof)

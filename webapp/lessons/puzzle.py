@@ -156,7 +156,7 @@ def without_current(command: Command, settings: Mapping[str, object]) -> Command
 
 
 def puzzle_of(lesson: Lesson) -> Puzzle:
-    """Return the rules of a lesson's puzzle, which is its last step, or else of its former one."""
+    """Return the rules of a lesson's former puzzle, if it has one, and otherwise those of its last step."""
     if former := lesson.experiment.former_puzzle:
         lesson = copy(lesson)
         lesson.experiment = replace(lesson.experiment, steps=(former,))

@@ -17,17 +17,12 @@ import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { labelOf } from "../lessons/moves.js";
 import { Sizes } from "../lessons/sizes.js";
-import { TEMPORARY } from "../lib/class_requests.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { labelTasks, solvedCount } from "./cover.js";
-import { handIn as handInWorksheet, nextMoveIn } from "./live_worksheet.js";
+import { forgetHandIn, handIn as handInWorksheet, nextMoveIn } from "./live_worksheet.js";
+import { sendSolution } from "./send_solution.js";
 import { controlsFor } from "./student_room.js";
-
-/** Delay before a solution that the class hasn't counted is sent again. */
-const RETRY_MS = 2000;
-/** Refusals of a solution that aren't the student's fault. */
-const NOT_YET = new Set([...TEMPORARY, "not_in_class", "not_now"]);
 
 /** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
 class ClassCourse extends Course {
@@ -140,6 +135,7 @@ export class LiveLesson {
     if (choice && poll.step && course.answer(poll.step) !== choice) course.choose(choice, poll.step);
     const place = course.steps.findIndex(({ id }) => id === classView.step);
     if (place >= 0 && place !== course.place) {
+      forgetHandIn();
       course.goTo(place);
       this.card?.arrive(false);
     } else course.notify();
@@ -197,10 +193,7 @@ export class LiveLesson {
     if (isOpen || room === this.handedIn) return;
 
     this.handedIn = room;
-    const answer = await classroom.do({ type: "hand_in_goal", step: course.step.id, is_impossible }, NOT_YET);
-    const shouldRetry = !answer || answer.error?.retry_s || NOT_YET.has(answer.error?.code);
-    if (!shouldRetry) return;
-    await new Promise((done) => setTimeout(done, RETRY_MS));
+    if ((await sendSolution(classroom, { step: course.step.id, is_impossible })) === "answered") return;
     this.handedIn = "";
     await this.handIn();
   }

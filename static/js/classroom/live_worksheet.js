@@ -5,19 +5,14 @@
  * @import { Classroom } from "../model/classroom.js"
  * @import { TeacherAction } from "./classroom.js"
  */
-import { TEMPORARY } from "../lib/class_requests.js";
 import { t } from "../lib/words.js";
 import { judgeOf, Worksheet } from "../worksheets/worksheet.js";
-
-/** Delay before a solution that the class hasn't counted is sent again. */
-const RETRY_MS = 2000;
-/** After a reconnect, the page first has to enter the class again. */
-const NOT_YET = new Set([...TEMPORARY, "not_in_class"]);
+import { sendSolution } from "./send_solution.js";
 
 /** That of the latest question. @type {Worksheet | undefined} */
 let latest;
-/** Those that were handed in, or are on their way. @type {WeakSet<object>} */
-const handedIn = new WeakSet();
+/** The solution that was sent last. @type {object | null} */
+let handedIn = null;
 
 /** Return the worksheet of the class's question, if that's one to work by hand. @param {Classroom} classroom */
 export function questionWorksheet(classroom) {
@@ -26,7 +21,7 @@ export function questionWorksheet(classroom) {
   const id = `${item.name}-${item.started}`;
   if (latest?.id === id) return latest;
   const worksheet = new Worksheet(id, judgeOf(item.name, item.started), "by_hand", () => handIn(classroom, worksheet));
-  void worksheet.open();
+  void worksheet.resume();
   latest = worksheet;
   return worksheet;
 }
@@ -37,14 +32,17 @@ export async function handIn(classroom, worksheet) {
   const { classView, ownView } = classroom;
   const isOnScreen = figure.isConnected && !figure.hidden;
   if (!view || !isSolved || mode !== "by_hand" || !isOnScreen || !ownView?.member || ownView.has_solved) return;
-  if (handedIn.has(view)) return;
-  handedIn.add(view);
+  if (view === handedIn) return;
+  handedIn = view;
   const step = classView?.step ?? classView?.item?.name ?? "";
-  const answer = await classroom.do({ type: "hand_in_goal", step, taps: view.taps }, new Set([...NOT_YET, "not_now"]));
-  if (answer && !answer.error?.retry_s && !NOT_YET.has(answer.error?.code)) return;
-  await new Promise((done) => setTimeout(done, RETRY_MS));
-  handedIn.delete(view);
+  if ((await sendSolution(classroom, { step, taps: view.taps })) === "answered") return;
+  handedIn = null;
   await handIn(classroom, worksheet);
+}
+
+/** A class that returns to a step counts from zero, so a solution has to be sent again. */
+export function forgetHandIn() {
+  handedIn = null;
 }
 
 /** Return what the teacher's button does in a worksheet, until it's solved. @param {Worksheet} [worksheet] @returns {TeacherAction | undefined} */

@@ -198,7 +198,7 @@ export class Remote {
     }
     if (poll.phase === "running")
       return { next: lessonMove ?? toPhase("poll.show_answer", "answered"), other: lesson?.other };
-    if (view.item?.kind === "question" && hasNoCluster(view)) return { next: onward };
+    if (view.item?.kind === "question" && !view.item.is_by_hand && hasNoCluster(view)) return { next: onward };
     return { next: this.inItem(view) ?? onward, other: lessonMove ? lesson?.other : toPhase("poll.close", "closed") };
   }
 

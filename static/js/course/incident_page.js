@@ -7,7 +7,7 @@
 import { startTerms, withTerms } from "../learner/terms.js";
 import { byId, onClick } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
-import { addWords, t } from "../lib/words.js";
+import { addWords } from "../lib/words.js";
 import { startQuestions } from "./questions.js";
 
 /** @type {{ questions: Question[], texts: Record<string, string>, terms: string[] }} */
@@ -22,8 +22,7 @@ const openUpcoming = startQuestions({
   count: questions.length,
   showsAllRuns: true,
   upcoming: () => (answered.length < questions.length ? answered.length : -1),
-  load: async (place) =>
-    answered[place] ?? { card: questions[place].card, text: place ? "" : t("course.incident_note") },
+  load: async (place) => answered[place] ?? { card: questions[place].card },
   async check(place, _question, choice) {
     answered[place] = { ...questions[place], choice };
     return answered[place];

@@ -308,4 +308,7 @@ function clusterAt({ changes, at_us }) {
 export const lessonOfChoice = (question) => question?.answer?.wrong[question.choice ?? ""]?.lesson;
 
 /** Return whether a check's worksheet is solved; undefined: it's still open. @param {WorksheetView} worksheet */
-export const verdictOf = ({ state }) => (state === "solved" || state === "failed" ? state === "solved" : undefined);
+export function verdictOf({ state }) {
+  const isOver = state === "solved" || state === "failed";
+  return isOver ? state === "solved" : undefined;
+}

@@ -68,6 +68,17 @@ async function newCard(place) {
 /** Whether a right answer isn't the last one that its kind needs. @param {number} place */
 const isInStreak = (place) => check.outcome(place) === "right" && check.needs(place) > 0;
 
+/**
+ * Whether an answer to this question counts. Only the first one does, and another tab may have given it, or have reset
+ * the progress.
+ * @param {number} place @param {number} seed
+ */
+function isStillOpen(place, seed) {
+  progress.read();
+  if (!check.hasBegun) check.begin(seed);
+  return !check.outcome(place) && check.seed(place) === seed;
+}
+
 /** @param {number} place */
 function load(place) {
   return reviews.by_hand.includes(kinds[place] ?? "") ? loadWorksheet(place) : loadChoices(place);
@@ -109,10 +120,7 @@ async function work(place, taps) {
   tapsMade.set(`${place} ${seed}`, worksheet.taps);
   const isRight = verdictOf(worksheet);
   if (isRight === undefined) return { worksheet };
-  // Another tab may have reset the progress, or answered this question. Only the first answer counts.
-  progress.read();
-  if (!check.hasBegun) check.begin(seed);
-  if (!check.outcome(place) && check.seed(place) === seed) check.record(place, { isRight, choice: 0 });
+  if (isStillOpen(place, seed)) check.record(place, { isRight, choice: 0 });
   return { worksheet, isRight };
 }
 
@@ -128,10 +136,7 @@ const openUpcoming = startQuestions({
     const seed = shownSeed;
     const answer = await request("question/answer", place, seed);
     if ("error" in answer) return t("question.failed");
-    // Another tab may have reset the progress, or answered this question. Only the first answer counts.
-    progress.read();
-    if (!check.hasBegun) check.begin(seed);
-    if (check.outcome(place) || check.seed(place) !== seed) return loadChoices(place);
+    if (!isStillOpen(place, seed)) return loadChoices(place);
     const question = { card, choice, answer };
     check.record(place, {
       isRight: answer.right === choice,

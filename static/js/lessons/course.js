@@ -23,7 +23,8 @@ export class Course {
     /** The current room. @type {string | null} */
     this.room = null;
     this.place = 0;
-    this.place = this.placeOf(this.known.step) ?? 0;
+    // The step may have been removed since.
+    this.place = this.placeOf(this.known.step) ?? (this.known.finished ? 0 : this.reached);
   }
 
   /** @returns {Readonly<LessonProgress>} */

@@ -7,11 +7,7 @@
  */
 import { assignment } from "../lib/assignment.js";
 import { byId } from "../lib/dom.js";
-import { readJson, writeStored } from "../lib/storage.js";
 import { judgeOf, Worksheet } from "../worksheets/worksheet.js";
-
-/** The tab stores the taps in an unsolved worksheet, so that a reload loses nothing. */
-const KEY = "quorumscope.attempt.worksheet";
 
 /** Return a step's worksheet, before it's opened. @param {LessonStep} step @param {() => void} [onChange] */
 export function worksheetOf({ kind, worksheet }, onChange) {
@@ -64,10 +60,7 @@ export class LessonWorksheets {
     const story = this.sections[place].querySelector(".frame-story");
     const firstOptional = story?.querySelector(":scope > :is(.hint, .won)");
     story?.insertBefore(worksheet.text, firstOptional ?? null);
-    const stored = readJson(KEY, true);
-    const taps = stored?.id === worksheet.id ? stored.taps : step.worksheet?.taps;
-    // The worksheet may have changed since.
-    void worksheet.open(taps).then(() => worksheet.view ?? worksheet.open());
+    void worksheet.resume(step.worksheet?.taps);
   }
 
   /** @param {boolean} showsSolution whether a button makes the taps. Then it isn't the learner's own solution */
@@ -75,15 +68,16 @@ export class LessonWorksheets {
     const { current, course } = this;
     if (!current) return;
     if (course.step.kind === "by_hand") current.mode = showsSolution ? "example" : "by_hand";
+    // If no answer comes, a solution that was shown mustn't be left over as the learner's own.
+    current.view = null;
     void current.open();
   }
 
   /** @param {LessonStep} step @param {Worksheet} worksheet */
   noteProgress(step, worksheet) {
     const { course } = this;
-    const { id, view, isSolved } = worksheet;
+    const { view, isSolved } = worksheet;
     const isOwn = worksheet.mode === "by_hand";
-    if (isOwn) writeStored(KEY, isSolved ? null : JSON.stringify({ id, taps: view?.taps }), true);
     if (isSolved) course.solved.add(step.id);
     else course.solved.delete(step.id);
     if (isSolved && step.is_puzzle) course.noteSolution(isOwn);

@@ -62,7 +62,6 @@
  * @property {boolean} hidesThreshold
  * @property {boolean} hidesRule
  * @property {(text: string, version: Version | null, isSibling?: boolean, vector?: Vector) => Value} toValue
- * @property {string} [headline] replaces the whole caption
  * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says
  *

@@ -4,6 +4,7 @@
  * @import { TapOption, WorksheetView } from "../wire.js"
  *
  * @typedef {object} Worksheet what this needs of the class in worksheet.js
+ * @property {string} id
  * @property {WorksheetView | null} view
  * @property {string} mode
  * @property {boolean} isUnanswered
@@ -36,7 +37,11 @@ export function draw(worksheet) {
   const retry = html`<button class="button" type="button" @click=${() => worksheet.open()}>${t("worksheet.retry")}</button>`;
   if (!view) return show(html`<p class="worksheet-asks">${t("worksheet.failed")} ${retry}</p>`, box);
 
-  const targets = new Targets(view, mode === "picture" ? null : (tap) => void worksheet.tap(tap));
+  const targets = new Targets(
+    `${worksheet.id}-${mode}`,
+    view,
+    mode === "picture" ? null : (tap) => void worksheet.tap(tap),
+  );
   const part = t("worksheet.part", { place: view.place + 1, count: view.count });
   const picture = html`<p class="worksheet-asks">${textOf(view.asks)}</p>
     <div class="worksheet-picture" data-picture=${view.picture.type}>${PICTURES[view.picture.type](view.picture, targets)}</div>
@@ -64,10 +69,16 @@ function feedbackText({ view, isUnanswered }) {
 }
 
 /** @param {Worksheet} worksheet */
+function lastVerdict({ view, isUnanswered }) {
+  return view?.feedback && !isUnanswered ? view.feedback.verdict : "neutral";
+}
+
+/** @param {Worksheet} worksheet */
 function feedback(worksheet) {
   const text = feedbackText(worksheet);
-  const verdict = worksheet.isUnanswered ? "neutral" : worksheet.view?.feedback?.verdict;
-  return text ? html`<p class="card small worksheet-feedback" data-verdict=${verdict}>${text}</p>` : nothing;
+  return text
+    ? html`<p class="card small worksheet-feedback" data-verdict=${lastVerdict(worksheet)}>${text}</p>`
+    : nothing;
 }
 
 /** @param {Worksheet} worksheet @param {WorksheetView} view */
@@ -82,14 +93,18 @@ function actions(worksheet, view) {
   const help = () => worksheet.showNextTap();
   if (view.state === "next") return button(t("lesson.next"), () => worksheet.tap("next"), true, "next");
   if (view.state !== "open") return nothing;
-  if (worksheet.mode === "example") return button(t("worksheet.show_next"), help, true);
+  if (worksheet.mode === "example") {
+    // Someone who has made all the other taps shouldn't have to ask for help.
+    const nextClaim = view.claims.find(({ target }) => target === view.next_tap);
+    return button(nextClaim ? textOf(nextClaim.label) : t("worksheet.show_next"), help, true);
+  }
   const claim = (/** @type {TapOption} */ { target, label }) =>
     button(textOf(label), () => worksheet.tap(target), target === "finish", target);
   return [worksheet.offersHelp ? button(t("lesson.show"), help, false) : nothing, view.claims.map(claim)];
 }
 
 /**
- * After a tap, bring its answer into sight, say it, and put the focus where the learner goes on.
+ * After a tap, scroll to its answer, announce it, and focus what the learner needs next.
  * @param {Worksheet} worksheet @param {WorksheetView | null} before @param {boolean} hadFocus
  */
 export function guide(worksheet, before, hadFocus) {
@@ -102,7 +117,7 @@ export function guide(worksheet, before, hadFocus) {
     focusText(worksheet.box);
     return announce(textOf(view.lead), worksheet);
   }
-  const { verdict = "neutral" } = (!worksheet.isUnanswered && view.feedback) || {};
+  const verdict = lastVerdict(worksheet);
   const news = [verdict !== "neutral" && t(`worksheet.verdict.${verdict}`), feedbackText(worksheet)];
   announce(joinSentences([...news, asks !== textOf(before.asks) && asks]), worksheet);
 

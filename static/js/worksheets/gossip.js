@@ -22,10 +22,12 @@ export function round({ nodes }, targets) {
     const [from, to] = [point(id), point(calls)];
     const isInQuestion = [id, calls].some((end) => targets.verdictOn(end) === "wrong");
     const look = (has_news && "news") || (isInQuestion && "asked") || "call";
-    return svg`<line class=${look} x1="${from.x}%" y1="${from.y}%" x2="${to.x}%" y2="${to.y}%" marker-end="url(#${look}-head)"></line>`;
+    return svg`<line class=${look} x1="${from.x}%" y1="${from.y}%" x2="${to.x}%" y2="${to.y}%" marker-end="url(#${targets.id}-${look})"></line>`;
   };
   // The head ends at the rim of a node, and not at its middle.
-  const head = (/** @type {string} */ look) => svg`<marker id="${look}-head" class=${look} viewBox="0 0 10 10" refX="31"
+  const head = (
+    /** @type {string} */ look,
+  ) => svg`<marker id="${targets.id}-${look}" class=${look} viewBox="0 0 10 10" refX="31"
     refY="5" markerUnits="userSpaceOnUse" markerWidth="0.85em" markerHeight="0.85em" orient="auto"><path d="M0 0l10 5-10 5z"></path></marker>`;
   const button = (/** @type {GossipNode} */ { id, state, calls }) => {
     const knowledge = t(`worksheet.round.${state}`);

@@ -72,7 +72,7 @@ export function history(picture, targets) {
   return html`<div class="history-rows" ${style("--rows", clients.length)}>
     <div class="history-clients" aria-hidden="true">${clients.map((client) => html`<b>${clientName(client)}</b>`)}</div>
     <div class="history-track">${bars.map(proof)}${bars.map(line)}${bars.map(bar)}</div>
-    <p class="history-spans">${spans.length ? spans.map(span) : t("worksheet.history.and_then", { value: first_value })}</p>
+    <p class="history-spans">${spans.length ? spans.map(span) : t("worksheet.history.at_first", { value: first_value })}</p>
     <p class="history-axis"><span>${t("worksheet.history.one_copy")}</span><span aria-hidden="true">${t("worksheet.history.time")}</span></p>
   </div>`;
 }

@@ -44,11 +44,11 @@ export function ring({ degrees, places, copies }, targets) {
   const slots = Array.from({ length: copies }, (_, i) => html`<b>${chosen[i] ?? nothing}</b>`);
   return html`<div class="ring-walk">
     <svg viewBox="0 0 100 100" aria-hidden="true">
-      <marker id="ring-walk-head" viewBox="0 0 10 10" refX="3" refY="5" markerWidth="6" markerHeight="6" orient="auto"><path d="M0 0l10 5-10 5z"></path></marker>
+      <marker id="${targets.id}-arrow" viewBox="0 0 10 10" refX="3" refY="5" markerWidth="6" markerHeight="6" orient="auto"><path d="M0 0l10 5-10 5z"></path></marker>
       <circle cx="50" cy="50" r=${RADIUS.ring}></circle>
       ${walked >= 0 ? svg`<path class="walked" d=${arc(key, walked, RADIUS.ring)}></path>` : nothing}
       <path d="M${xy(point(key, RADIUS.key))}L${xy(point(key, RADIUS.ring))}"></path>
-      <path d=${arc(key, 0.8, RADIUS.arrow)} marker-end="url(#ring-walk-head)"></path>
+      <path d=${arc(key, 0.8, RADIUS.arrow)} marker-end="url(#${targets.id}-arrow)"></path>
     </svg>
     <b class="ring-walk-key" ${at(point(key, RADIUS.key))}>${t("worksheet.ring.key")}</b>
     <p class="ring-walk-copies" ${at({ x: 50, y: 50 })} role="img"

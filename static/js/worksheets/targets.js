@@ -23,8 +23,12 @@ export function textOf({ code, facts }) {
 export const at = ({ x, y }) => style("inset", `${y}% auto auto ${x}%`);
 
 export class Targets {
-  /** @param {WorksheetView} view @param {((tap: string) => void) | null} send null: nothing can be tapped */
-  constructor(view, send) {
+  /**
+   * @param {string} id starts the IDs in the picture. A page can have several, and a hidden one's markers aren't drawn
+   * @param {WorksheetView} view @param {((tap: string) => void) | null} send null: nothing can be tapped
+   */
+  constructor(id, view, send) {
+    this.id = id;
     this.view = view;
     this.send = send;
   }

@@ -8,7 +8,11 @@
  */
 import { createElement } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
+import { readJson, writeStored } from "../lib/storage.js";
 import { loadStyles } from "../lib/styles.js";
+
+/** The tab stores the taps in an unsolved worksheet, so that a reload loses nothing. */
+const KEY = "quorumscope.attempt.worksheet";
 
 /** @type {Promise<unknown> | undefined} */
 let styles;
@@ -24,12 +28,12 @@ export function judgeOf(name, seed = 0, isCheck = false) {
 export class Worksheet {
   /** @type {WorksheetView | null} */
   view = null;
-  /** The taps that the view is the answer to, including the last one if it was wrong. */
-  taps = "";
   /** Whether the last request got no answer. */
   isUnanswered = false;
   /** Whether the learner can have the next right tap made. */
   offersHelp = false;
+  /** Whether the tab stores its taps. */
+  isResumable = false;
   /** The position on the teacher's page that it has taken last. */
   followed = "";
   /** Taps are judged in their order. @type {Promise<unknown>} */
@@ -59,6 +63,20 @@ export class Worksheet {
   /** Show the worksheet after some taps. @param {string} [taps] @param {WorksheetView} [view] if it's known already */
   open(taps = "", view = undefined) {
     return this.enqueue(() => this.request(taps, view));
+  }
+
+  /** Open it where this tab has left it, or else after these taps. @param {string} [taps] */
+  async resume(taps) {
+    const stored = readJson(KEY, true);
+    this.isResumable = this.mode !== "picture";
+    await this.open(stored?.id === this.id && stored.mode === this.mode ? stored.taps : taps);
+    // The worksheet may have changed since.
+    if (!this.view) await this.open(taps);
+  }
+
+  store() {
+    const { id, mode, view, isSolved } = this;
+    if (this.isResumable) writeStored(KEY, isSolved ? null : JSON.stringify({ id, mode, taps: view?.taps }), true);
   }
 
   /** @param {string} tap a target, and maybe a dash and a position */
@@ -106,8 +124,8 @@ export class Worksheet {
     this.isUnanswered = "error" in answer && !(answer.error && isLate);
     if (!("error" in answer)) {
       this.view = answer;
-      this.taps = taps;
       this.box.dataset.position = `${this.id} ${taps}`;
+      this.store();
     }
     const hadFocus = [this.figure, this.buttons].some((part) => part.contains(document.activeElement));
     this.draw();

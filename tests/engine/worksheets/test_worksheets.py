@@ -19,6 +19,7 @@ from engine.worksheets.problem import Problem
 from engine.worksheets.worksheet import GENERATORS, WorksheetView, generate, solution, work
 from tests.engine.worksheets import judges
 from tests.support.engine import story_of
+from tests.support.worksheets import offered, tap_at_random
 from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.catalog import ENGLISH, sentence
 
@@ -41,10 +42,6 @@ def sentences_in(view: WorksheetView) -> list[Sentence]:
 
 def picture_of(problem: Problem) -> dict[str, Any]:
     return msgspec.to_builtins(check(problem).picture)
-
-
-def offered(view: WorksheetView) -> list[str]:
-    return [*view.targets, *(option.target for option in (*view.options, *view.claims))]
 
 
 def wrong_taps(problem: Problem, taps: Sequence[object] = ()) -> set[str]:
@@ -122,6 +119,8 @@ def judge_ring(problem: Problem, luck: random.Random) -> None:
     # A node's other place doesn't give it a second copy.
     first, second = (place for place, owner in enumerate(owners) if owner == owners[0])
     assert check(problem, [first, second]).state == "failed"
+    # A double tap costs nothing.
+    assert {check(problem, [place, place]).state for place in (first, second)} == {"open"}
 
 
 def judge_round(problem: Any, luck: random.Random) -> None:
@@ -188,21 +187,6 @@ def test_the_lessons_worksheets_agree_with_brute_force(name: str) -> None:
             JUDGES[problem.topic](problem, random.Random(name))
 
 
-def random_tap(view: WorksheetView, luck: random.Random) -> str:
-    target = "next" if view.state == "next" else luck.choice(offered(view))
-    bars = getattr(view.picture, "bars", None)
-    if bars and target.isdecimal():
-        return f"{target}-{luck.randint(bars[int(target)].start, bars[int(target)].end)}"
-    return target
-
-
-def tap_at_random(problems: Sequence[Problem], luck: random.Random, *, is_check: bool) -> Iterator[WorksheetView]:
-    view = work(problems, "", is_check=is_check)
-    while view.state in ("open", "next"):
-        view = work(problems, ".".join(filter(None, [view.taps, random_tap(view, luck)])), is_check=is_check)
-        yield view
-
-
 @pytest.mark.parametrize("kind", GENERATORS)
 def test_random_taps_hardly_ever_pass_a_check(kind: str) -> None:
     luck = random.Random(kind)
@@ -252,6 +236,11 @@ def test_a_check_gives_nothing_away() -> None:
     assert picture["spans"] == []
     assert {bar["fits"] for bar in picture["bars"]} == {None}
     assert len({bar["point"] for bar in picture["bars"]}) == 6
+
+
+def test_only_a_bar_has_positions() -> None:
+    history = WORKSHEETS["history-by-hand"][0]
+    assert check(history, ["1-10", "2-13", "0-19", "3-33", "finish-1"]).state == "solved"
 
 
 @pytest.mark.parametrize("taps", ["next", "12", "0.", "0..1", "0-", "0-123", "finish", "N", "0.2.5.0", "٣"])

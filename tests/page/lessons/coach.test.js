@@ -12,6 +12,8 @@ const SLUG = "new-old-inversion";
 const EGGS = "fail-is-not-undone";
 /** This one starts with guided steps. */
 const CART = "values-that-merge";
+/** This one ends with a puzzle. */
+const ORDER = "who-fans-out";
 const read = (/** @type {string} */ client) => ({ type: "read", client, key: "x" });
 const write = (/** @type {string} */ client, /** @type {string} */ value) => ({
   type: "write",
@@ -178,20 +180,16 @@ test("while a prediction is open, the caption doesn't tell the rule that decides
 });
 
 test("a puzzle allows only some actions, and can start over", async () => {
-  const page = await openAt("puzzle", 8);
+  const page = await openAt("puzzle", 8, ORDER);
+  const readViaN3 = { ...read("B"), via: "n3" };
   await page.shows(".actions-left", "4 actions left");
   await until(() => page.texts(".stage-actions button").join() === "Write plum,Read");
-  await page.press(".options summary");
-  assert.deepEqual(
-    page.texts(".options button").map((label) => label.match(/n\d/)?.[0]),
-    ["n1", "n2", "n3"],
-  );
-  await page.gone("[data-switch]");
-  assert.equal(await page.app.actions.crash("n1"), null);
+  assert.deepEqual([...new Set(page.texts(".options button").join().match(/n\d/g))], ["n1", "n2"]);
+  assert.equal(await page.app.actions.crash("n4"), null);
   await page.shows("#toasts", "That move isn’t allowed for this goal.");
-  for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
+  for (let i = 0; i < 4; i++) assert((await act(page, readViaN3)).accepted);
   await page.shows(".actions-left", "No actions left");
-  assert.equal(await page.app.actions.send(read("B")), null);
+  assert.equal(await page.app.actions.send(readViaN3), null);
   await page.shows("#lesson-back.primary", "Undo");
   await begin(page, "#lesson-again");
   await page.shows(".actions-left", "4 actions left");
@@ -202,7 +200,7 @@ test("a puzzle allows only some actions, and can start over", async () => {
   assert.equal(page.document.activeElement?.id, "lesson-hint");
   await begin(page, "#lesson-show");
   await pass(page.app, 20);
-  await page.shows(".won", "Not one crash!");
+  await page.shows(".won", "Ada had stopped waiting");
   await page.shows(".actions-left", "To solve it yourself");
   assert.deepEqual(
     Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(
@@ -406,11 +404,11 @@ test("the next visit doesn't return to a detour, even after reconnecting (long)"
 });
 
 test("a solution ends when the learner reloads or leaves the step (long)", async () => {
-  const page = await openAt("puzzle", 8);
+  const page = await openAt("puzzle", 8, ORDER);
   await begin(page, "#lesson-show");
   await page.announces("The solution is playing from the start.");
   const { room } = page.app.joined;
-  await page.goto(`lessons/${SLUG}`);
+  await page.goto(`lessons/${ORDER}`);
   assert.notEqual(page.app.joined.room, room);
   await begin(page, "#lesson-show");
   await begin(page, "#lesson-back");

@@ -110,6 +110,10 @@ test("after a prediction, the stage stays until the result is there", async () =
 });
 
 test("a goal that a message meets leaves only its two nodes", async () => {
-  const page = await openAt("gossip-at-scale", "why");
-  await until(() => page.all(".st-label").length === 2);
+  const page = await openAt("compare-and-set", "loser");
+  const { timeline: run } = page.app.run;
+  const { source, target } = run.at("message", run.at("goal", "outbid", Infinity).by, Infinity);
+  const excerpt = Excerpt.of(["outbid"], run, [run]);
+  const lanes = ["A", "B", "n1", "n2", "n3"].filter((id) => excerpt.showsNode(id));
+  assert.deepEqual(lanes, [source, target].sort());
 });

@@ -8,7 +8,6 @@ import { inMenu, openPage, until } from "../../support/page/page.js";
 const PEAR = { type: "write", client: "A", key: "x", value: "pear" };
 const READ = { type: "read", client: "B", key: "x" };
 const crash = (/** @type {string} */ node) => ({ type: "crash", node });
-const remove = (/** @type {string} */ node) => ({ type: "remove_node", node });
 const coachOf = (/** @type {Page} */ page) => page.app.lessonClock.coach;
 
 /** Open a lesson at a step, with a fast clock, and wait for its maps. @param {string} step */
@@ -241,25 +240,24 @@ test("a puzzle's hints name a move to undo, but never one to make", async () => 
   await page.shows("#lesson-advice", "Go back to before this move: Crash n3.");
 });
 
-test("Back from the puzzle shows the learner's own run, also after a reload, on a ring of n nodes (long)", async () => {
-  const page = await openAt("change", "consistent-hashing");
+test("Back from the puzzle shows the learner's own run, also after a reload (long)", async () => {
+  const page = await openAt("change", "who-fans-out");
   const go = async (/** @type {string} */ button, /** @type {string} */ step) => {
     await page.press(`#lesson-${button}`);
     await page.shows(`.step[data-step=${step}]`, "");
     await until(() => !("id" in coachOf(page).state.phase) && page.app.run.room === page.app.joined.room);
   };
-  await play(page, remove("n1"));
-  await go("next", "check");
-  await play(page, remove("n2"), remove("n5"), READ);
+  await play(page, { type: "restart", node: "n3" });
+  await play(page, { ...READ, client: "A", via: "n3" });
   await go("next", "price");
   for (const reloads of [false, true]) {
     await go("next", "why");
     await go("next", "puzzle");
-    if (reloads) await page.goto("lessons/consistent-hashing");
+    if (reloads) await page.goto("lessons/who-fans-out");
     await go("back", "why");
     await go("back", "price");
-    await page.shows(".step", "Ben went straight to n3 and n4.");
-    assert.equal(page.one("#main > .world").dataset.view, "ring");
+    await page.shows(".step", "The read says plum.");
+    assert.equal(page.app.run.timeline.at("node", "n3", Infinity).status, "up");
   }
 });
 
@@ -328,31 +326,6 @@ test("different fixes get different texts", async () => {
   await page.press("#lesson-next", "Next");
   await page.shows(".step [data-applies=true]", "You repaired within the grace period.");
   assert.equal(page.all(".step [data-applies=true]").length, 1);
-});
-
-test("two vectors get their verdict only after the learner's, and then they're merged", async () => {
-  const page = await openAt("change", "two-writers");
-  const table = "#stages .vector-table";
-  await page.shows(table, /Ada Ben plum 1 0 pear 0 1 Compare them/);
-  await page.shows("#caption", /^Each value has a version vector/);
-  const stage = page.all(table)[0].closest("svg");
-  assert.doesNotMatch(stage.outerHTML, /sibling|concurrent|highest/i);
-  assert.doesNotMatch(stage.querySelector(".nodes").outerHTML, /plum|pear/);
-  assert.match(page.all(table)[0].getAttribute("aria-label"), /^plum: Ada 1 and Ben 0\. pear: Ada 0 and Ben 1\./);
-  assert.deepEqual(page.texts(".step:not([hidden]) cite"), ["A:0 B:1", "A:1 B:0"]);
-  assert.equal(page.all("#views")[0].style.visibility, "hidden");
-
-  await page.press(".step input[value=neither]");
-  await page.press("#lesson-next");
-  await page.shows(table, /plum 1 0 pear 0 1 Concurrent/);
-  assert.equal(page.all("#views")[0].style.visibility, "");
-  const both = { ...PEAR, client: "B", value: "plum and pear" };
-  await play(page, both);
-  await page.shows(table, /plum 1 0 plum and pear 0 2 Concurrent/);
-  await play(page, READ);
-  await page.shows(table, /Ben has seen 1 2 Merged/);
-  await play(page, both);
-  await page.shows(table, /plum 1 0 plum and pear 0 2 plum and pear 1 3 Replaced/);
 });
 
 test("a clock that's behind also counts after a move at the very start of the slider", async () => {

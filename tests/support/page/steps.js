@@ -18,7 +18,12 @@ export function stepOf(id, kind, fields) {
     proofs: [],
     numbers: [],
   };
-  const flags = { is_goal: kind === "goal" || kind === "puzzle", stops: false, stopped: false };
+  const flags = {
+    is_goal: kind === "goal" || kind === "puzzle",
+    is_puzzle: kind === "puzzle",
+    stops: false,
+    stopped: false,
+  };
   return { id, kind, awaits: null, actions: 0, moves: {}, ...lists, ...flags, ...fields };
 }
 

@@ -68,7 +68,8 @@ def test_the_tap_that_decides_a_question_is_final(server: Server) -> None:
     right = replica_places(picture)
     replicas = {picture["places"][int(place)]["node"] for place in right}
     wrong = next(str(number) for number, place in enumerate(picture["places"]) if place["node"] not in replicas)
-    assert send(ben, wrong)["state"] == "failed"
+    # A tap that can't be made doesn't save him from the wrong one before it.
+    assert send(ben, wrong, "x")["state"] == "failed"
     assert send(ben, *right)["taps"] == wrong
     assert work.hand_in(ben, RING, {"type": "choice", "choice": ".".join(right)})["error"]["code"] == "wrong_proof"
     assert (points(work, "Ada"), points(work, "Ben")) == ({RING: 1}, {RING: 0})

@@ -18,8 +18,8 @@ script:
 cause:
   asks: Where did the apple go?
   situation: >-
-    Ada creates a set, which first clears it with a tombstone. After that, Ben adds apple and plum. Both are OK, but he
-    only reads plum.
+    Ada creates a set, which first clears it with a tombstone. Later, Ben adds apple (t=6) and plum (t=12). Both are
+    OK, but he only reads plum.
   ends: ["{plum}"]
   choices:
     overwritten:

@@ -28,9 +28,6 @@ export function captionIn(view, setting) {
     return { headline: [view.question], detail, staleRead: null };
   }
   const shown = view.side ? { ...view, ...view.other } : view;
-  const picture = pictureOf(shown);
-  const headline = view.describe?.(picture, shown).headline;
-  if (headline) return { headline: [headline], detail: "", staleRead: null };
   const first = captionOfSide(shown, setting);
   if (!view.other || typeof view.side === "number") return first;
   const second = captionOfSide({ ...view, ...view.other }, setting);
