@@ -43,7 +43,7 @@ EXAMPLES = tuple(line % _DEFAULTS for line in (_LOOKS | _CHANGES | _LEVELS).valu
 
 _BEFORE_VERB = re.compile(r"sudo|docker|compose|container|exec|it|n[0-9]|nodetool|set|show")
 # With one of these, even "nodetool repair" only looks.
-_QUESTION = re.compile(r"\?|\b(?:help|h|show|status|preview|prv|validate|vd)\b")
+_QUESTION = re.compile(r"\?|\b(?:help|h|show|status|preview|prv|validate|vd|dry)\b")
 # With a typo, a shorter word could be another one, such as "top" for "stop".
 _TYPO_LENGTH_MIN = 6
 _VALUE = re.compile(r"[A-Za-z][A-Za-z0-9_]{0,31}")

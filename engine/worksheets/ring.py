@@ -76,7 +76,8 @@ class PlaceCopies(Problem, frozen=True):
         first_open = min(self._open_places(done), default=len(self._owners()))
         walked = max((place for place in chosen if place < first_open), default=0)
         states: dict[int, PlaceState] = dict.fromkeys(range(walked), "skipped")
-        states.update(dict.fromkeys(chosen, "chosen"))
+        for place in chosen:
+            states[place] = "chosen"
         places = [
             RingPlace(node, self._rack(node), states.get(place, "open")) for place, node in enumerate(self._owners())
         ]

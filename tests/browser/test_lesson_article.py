@@ -45,6 +45,14 @@ def test_only_the_text_for_the_scripts_way_is_printed(server: Server, open_page:
     expect(page.locator("#step-price [data-applies]:visible")).to_contain_text("keep it until a repair")
 
 
+def test_a_worksheets_rule_is_printed(server: Server, open_page: Open) -> None:
+    address = f"{server.address}lessons/consistent-hashing"
+    page = open_page(address, ready=lambda page: page.wait_for_selector("#step-claim"))
+    page.emulate_media(media="print")
+    expect(page.locator("#step-puzzle .takeaway:visible")).to_contain_text("Walk clockwise")
+    expect(page.locator("#step-puzzle .won:visible")).to_contain_text("With only two racks")
+
+
 def test_a_lesson_can_be_read_without_scripts(server: Server, browser: Browser, contexts: list[BrowserContext]) -> None:
     contexts.append(browser.new_context(java_script_enabled=False))
     page = contexts[-1].new_page()

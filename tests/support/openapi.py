@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from webapp import __version__
 from webapp.app import FEATURES
-from webapp.assignments.hand_ins import TicketWork
+from webapp.assignments.hand_ins import TicketWork, WorksheetWork
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
 from webapp.classroom.model.chapters import ClassChapter
@@ -90,6 +90,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("post", "/assignments/<chapter>/<key>", HandIn),
     _in_class("post", "/solutions/<key>", HandIn),
     _in_class("post", "/tickets/<chapter>/<key>", TicketWork),
+    _in_class("post", "/worksheets/<chapter>/<key>", WorksheetWork),
     _in_class("get", "/me"),
     Endpoint("post", "/classes/cookies", _JSON, body=WantedCookies),
     _in_class("get", "/lectures/<lecture>"),

@@ -252,8 +252,9 @@ def test_a_tap_that_is_not_offered_is_refused(taps: str) -> None:
 
 def test_nothing_follows_the_wrong_tap_in_a_check() -> None:
     assert work(WORKSHEETS["ring-by-hand"], "1", is_check=True).taps == "1"
-    with pytest.raises(Refused):
-        work(WORKSHEETS["ring-by-hand"], "1.0", is_check=True)
+    # A refusal would give the mistake away, and not count it.
+    ignored = work(WORKSHEETS["ring-by-hand"], "1.0", is_check=True)
+    assert (ignored.taps, ignored.state) == ("1", "failed")
 
 
 def rounds_by_chance(nodes: int, mode: str, luck: random.Random) -> int:

@@ -37,7 +37,8 @@ test("a learner returns to their step, even if the lesson has changed", () => {
     [{}, 0, 0],
     [{ step: "guess", reached: 2 }, 1, 2],
     [{ step: "why", reached: 1 }, 2, 2],
-    [{ step: "gone", reached: 9 }, 0, 3],
+    [{ step: "gone", reached: 2 }, 2, 2],
+    [{ step: "gone", reached: 9 }, 3, 3],
     [{ step: "try", finished: true }, 0, 3],
   ]) {
     const course = returning(saved);
