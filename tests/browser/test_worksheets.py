@@ -299,6 +299,8 @@ def test_a_class_works_a_question_by_hand(server: Server, open_page: Open, subte
         judged(hall.phone, "1")
         known.do("ask_question", text="Why?", choices=["This", "That"])
         hall.press("Show the votes")
+        # The buttons rest for a moment after each press.
+        expect(hall.teacher.locator("#live-next")).to_have_attribute("aria-disabled", "false")
         hall.teacher.get_by_role("button", name="Close the question").click()
         solve(hall.phone, Mouse(hall.phone), generate("merkle_trees", seed))
         expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")

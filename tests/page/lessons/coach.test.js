@@ -184,7 +184,11 @@ test("a puzzle allows only some actions, and can start over", async () => {
   const readViaN3 = { ...read("B"), via: "n3" };
   await page.shows(".actions-left", "4 actions left");
   await until(() => page.texts(".stage-actions button").join() === "Write plum,Read");
-  assert.deepEqual([...new Set(page.texts(".options button").join().match(/n\d/g))], ["n1", "n2"]);
+  page.all(".options summary")[0].click();
+  assert.deepEqual(
+    page.texts(".options button").map((label) => label.match(/n\d/)?.[0]),
+    ["n1", "n2"],
+  );
   assert.equal(await page.app.actions.crash("n4"), null);
   await page.shows("#toasts", "That move isn’t allowed for this goal.");
   for (let i = 0; i < 4; i++) assert((await act(page, readViaN3)).accepted);
@@ -339,8 +343,16 @@ test("a puzzle's actions wait for their turn, and its end leads to the next less
 
 test("every puzzle can be solved with fast and with slow clicks (long)", async () => {
   const list = await openPage("course", { isReady: (page) => page.all("[data-lesson]").length });
-  for (const { dataset } of list.all("[data-lesson]"))
-    for (const pause_s of [0, 10]) (await solve(dataset.lesson, pause_s)).close();
+  const byHand = [];
+  for (const { dataset } of list.all("[data-lesson]")) {
+    const page = await openPage(`lessons/${dataset.lesson}#!puzzle`);
+    const hasWorksheet = page.app.boot.lesson.steps.at(-1).kind === "by_hand";
+    if (hasWorksheet) await page.shows("#step-puzzle h2", "Your turn");
+    page.close();
+    if (hasWorksheet) byHand.push(dataset.lesson);
+    else for (const pause_s of [0, 10]) (await solve(dataset.lesson, pause_s)).close();
+  }
+  assert.deepEqual(byHand, ["new-old-inversion", "consistent-hashing", "gossip-at-scale"]);
 });
 
 test("time stops for a prediction once the messages have left their sender (long)", async () => {

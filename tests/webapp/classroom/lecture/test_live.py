@@ -46,14 +46,18 @@ def test_every_item_of_the_course_can_be_taught(hall: Hall, chapter: str) -> Non
     for place, item in enumerate(BUILT_IN[chapter].items):
         hall.teach(c.GoToItem(chapter, place))
         assert hall.sees(anna).item.key == item.key
-        assert isinstance(item, LessonItem) or bool(hall.sees(anna).poll) == isinstance(item, QuestionItem)
+        has_vote = isinstance(item, QuestionItem) and not item.is_by_hand
+        assert isinstance(item, LessonItem) or bool(hall.sees(anna).poll) == has_vote
         if isinstance(item, LessonItem):
             for step in LESSONS.get(item.name).experiment.steps:
                 hall.teach(c.GoToStep(step.id))
                 view = hall.sees(anna)
                 is_voting = view.poll is not None and view.poll.phase == "voting"
                 assert (is_voting, view.mode == "solo") == (step.kind == "predict", step.kind == "puzzle"), step.id
-            assert hall.site.rooms.row(hall.place(anna)).scenario == text_of(puzzle(item.name)[0].scenario)
+            if hall.sees(anna).mode == "solo":
+                assert hall.site.rooms.row(hall.place(anna)).scenario == text_of(puzzle(item.name)[0].scenario)
+            else:
+                assert LESSONS.get(item.name).experiment.steps[-1].kind == "by_hand"
         if isinstance(item, ChallengeItem):
             stage = hall.state.lectures.stage
             script = [step.command for step in hall.run.scenario.script]
