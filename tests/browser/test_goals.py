@@ -57,7 +57,7 @@ def test_after_hasty_random_moves_the_hints_lead_to_each_goal(learn: Callable[[s
         elif step.kind == "goal":
             wander(learner, random)
             follow_hints(learner)
-        elif step.tasks:
+        elif learner.has_work:
             learner.do()
         learner.check_numbers()
         expect(learner.page.locator("#lesson-detour")).to_be_hidden()

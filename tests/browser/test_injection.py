@@ -227,7 +227,7 @@ def test_in_an_address(server: Server, page: Page) -> None:
         (f"embed#{quoted}=1", "#caption:has-text('planted')"),
         (f"embed?view={quoted}", "text=is unknown"),
         (f"lessons/one-leader#{quoted}", "body:has(g.node) #link[data-state=live]"),
-        (f"course/scale/questions#{quoted}", ".choice"),
+        (f"course/scale/questions#{quoted}", ".choice, [data-target]"),
         (f"class/{week.id}#student={quoted}", "#assignments .lead"),
         (f"teach/{week.id}#teacher={quoted}", ".class-grid"),
         (f"teach/{week.id}/chapter#chapter={quoted}&add={quoted}", ".editor-note.problem"),

@@ -58,7 +58,8 @@ _RUN_IN_PYODIDE = """
 import { loadPyodide } from "./pyodide/pyodide.mjs";
 // Otherwise, Node prints the line that failed, which is all of Pyodide.
 process.on("uncaughtException", ({ message }) => { console.error(message); process.exit(1); });
-const env = { PYTHONHASHSEED: "0", PYTHONDONTWRITEBYTECODE: "1", ARCHIVE: process.argv[2] };
+// Tracebacks have no source to point at, so column numbers would only make the download larger.
+const env = { PYTHONHASHSEED: "0", PYTHONDONTWRITEBYTECODE: "1", PYTHONNODEBUGRANGES: "1", ARCHIVE: process.argv[2] };
 const python = await loadPyodide({ env });
 python.mountNodeFS("/build", ".");
 python.FS.chdir("/build");

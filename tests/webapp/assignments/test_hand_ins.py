@@ -65,6 +65,7 @@ def choice(text: str) -> dict[str, str]:
     [
         pytest.param(lesson.slug, marks=pytest.mark.release("course") if lesson.place > 22 else ())
         for lesson in built_in()
+        if lesson.experiment.has_puzzle
     ],
 )
 def test_each_puzzle_is_solved_by_its_solution_but_not_by_waiting_or_watching(slug: str) -> None:
