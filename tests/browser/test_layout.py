@@ -14,6 +14,7 @@ from playwright.sync_api import Browser, BrowserContext, Error, Page, expect
 
 from engine.model import commands as c
 from engine.scenarios import STARTS
+from engine.worksheets.worksheet import GENERATORS, generate
 from tests.support.browser import class_scenes
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
@@ -22,6 +23,7 @@ from tests.support.browser.on_call import IDLE, INTRODUCTION
 from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.browser.sandbox import run_for
+from tests.support.browser.worksheets import steps_to_solution
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
@@ -234,13 +236,18 @@ def test_questions(visitor: Visitor, name: str) -> None:
     visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
     page = visitor.open(f"course/{name}/questions")
     (chapter,) = (chapter for chapter in OUTLINE.chapters if chapter.name == name)
-    for number in range(1, len(chapter.questions) + 1):
-        page.locator("#choices input:enabled").first.check()
-        visitor.survey.measure(page, f"question {number}")
-        page.click("#go")
-        expect(page.locator("#verdict b")).to_be_visible()
-        go_to_end(page)
-        visitor.measure(page, f"answer {number}")
+    for number, kind in enumerate(chapter.questions, 1):
+        if kind in GENERATORS:
+            for view in steps_to_solution(page, Mouse(page), generate(kind, 1), is_check=True):
+                visitor.survey.measure(page, f"question {number}: {view.taps}")
+            visitor.survey.measure(page, f"answer {number}")
+        else:
+            page.locator("#choices input:enabled").first.check()
+            visitor.survey.measure(page, f"question {number}")
+            page.click("#go")
+            expect(page.locator("#verdict b")).to_be_visible()
+            go_to_end(page)
+            visitor.measure(page, f"answer {number}")
         page.click("#go")
     visitor.check()
 
