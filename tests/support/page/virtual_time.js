@@ -14,7 +14,7 @@ export async function pass({ connection, playhead, run }, ms) {
   /** @type {any} the room's latest frame */
   let latest = null;
   const onFrame = (/** @type {any} */ frame) => (latest = frame);
-  const wait = () => new Promise((done) => setTimeout(done, 5));
+  const wait = (wall_ms = 5) => new Promise((done) => setTimeout(done, wall_ms));
   /** Send a command, and wait until everything that's due has happened. @param {string} type @param {object} [more] */
   const send = async (type, more) => {
     // A lesson may have stopped or continued time, too.
@@ -28,7 +28,12 @@ export async function pass({ connection, playhead, run }, ms) {
   /** Let a few microseconds pass, so that the next command comes after the last event. */
   const tick = async () => {
     const from_us = latest.now_us;
-    while (latest.now_us === from_us) await Promise.all([send("run"), send("pause")]);
+    const pauseAfter = async (/** @type {number} */ wall_ms) => {
+      if (wall_ms) await wait(wall_ms);
+      await send("pause");
+    };
+    // At the slowest speeds, a microsecond takes longer than a fast machine needs for both commands.
+    for (let wall_ms = 0; latest.now_us === from_us; wall_ms++) await Promise.all([send("run"), pauseAfter(wall_ms)]);
   };
 
   connection.socket.on("frame", onFrame);
