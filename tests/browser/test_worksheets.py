@@ -1,11 +1,14 @@
 """Algorithms by hand: in a lesson, in a chapter's check, as homework, and in a live class."""
 
+import cmath
 import json
 import re
 from collections.abc import Callable
+from typing import Any
 
+import msgspec
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 
 from engine.worksheets.worksheet import GENERATORS, generate, work
 from tests.support.assignments import Assigned
@@ -13,7 +16,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Finger, Keys, Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey
 from tests.support.browser.lecture_hall import LectureHall, check_frame, check_pages, offers, open_assignments
-from tests.support.browser.pages import PHONE, Open, watch
+from tests.support.browser.pages import DESKTOP, PHONE, Open, watch
 from tests.support.browser.worksheets import figure, judged, solve, steps_to_solution, tap, target
 from tests.support.classroom import new_class
 from tests.support.server import Server
@@ -167,6 +170,13 @@ def test_fast_taps_keep_their_order_and_a_lost_one_says_so(visit: Visit) -> None
     page.evaluate("""['2', '0', '7'].forEach((name) => document.querySelector(`[data-target='${name}']`).click())""")
     judged(page, "2.0")
     expect(page.locator(".worksheet-feedback")).to_contain_text("so it’s copied")
+    # So does a second Next. It must not be sent for the problem that follows.
+    sent: list[str] = []
+    page.on("request", lambda request: sent.extend(re.findall("taps=([^&]*)", request.url)))
+    target(page, "next").evaluate("(button) => [button.click(), button.click()]")
+    judged(page, "2.0.next")
+    tap(page, Mouse(page), "both")
+    assert sent == ["2.0.next", "2.0.next.both"]
 
 
 def test_an_example_ends_with_the_learners_claim_and_keeps_its_arrows(visit: Visit) -> None:
@@ -197,6 +207,86 @@ def test_a_point_can_be_dragged(visit: Visit) -> None:
     page.mouse.move(box["x"] + box["width"] + 40, box["y"])
     page.mouse.up()
     judged(page, "0-24")
+
+
+def picture_after(name: str, taps: str = "") -> dict[str, Any]:
+    return msgspec.to_builtins(work(WORKSHEETS[name], taps).picture)
+
+
+def middle_of(element: Locator) -> complex:
+    """Return the middle as x + yi, in pixels. Then an angle grows clockwise."""
+    box = element.bounding_box()
+    assert box
+    return complex(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+
+
+def test_each_arrow_leads_from_the_caller_to_its_peer(visit: Visit) -> None:
+    page = open_step(visit, "gossip-by-hand")
+    nodes = picture_after("gossip-by-hand")["nodes"]
+    middles = {node["id"]: middle_of(target(page, node["id"])) for node in nodes}
+    ends = page.locator(".gossip-calls:visible line[marker-end]").evaluate_all(
+        """lines => lines.flatMap((line) => [0, line.getTotalLength()].map((length) =>
+          line.getPointAtLength(length).matrixTransform(line.getScreenCTM())).map(({ x, y }) => [x, y]))"""
+    )
+    touched = [node for end in ends for node, middle in middles.items() if abs(middle - complex(*end)) < 3]
+    assert touched == [end for node in nodes for end in (node["id"], node["calls"])]
+
+
+def test_the_arrowheads_grow_with_the_window(visit: Visit) -> None:
+    page = open_step(visit, "gossip-by-hand")
+    page.set_viewport_size(DESKTOP)
+    calls = page.locator(".gossip-calls:visible")
+    resized = calls.screenshot()
+    page.reload()
+    judged(page)
+    assert resized == calls.screenshot()
+
+
+def test_the_places_follow_the_key_clockwise(visit: Visit) -> None:
+    page = open_step(visit, "ring-by-hand")
+    places = picture_after("ring-by-hand")["places"]
+    center = middle_of(page.locator(".ring-walk:visible circle"))
+    key = middle_of(page.locator(".ring-walk-key:visible")) - center
+    buttons = figure(page).locator("[data-target]").all()
+    buttons.sort(key=lambda button: cmath.phase((middle_of(button) - center) / key) % cmath.tau)
+    names = [button.inner_text().split() for button in buttons]
+    assert names == [[place["node"], "rack", place["rack"]] for place in places]
+
+
+def test_a_pair_has_one_shape_only_if_its_hashes_are_equal(visit: Visit) -> None:
+    page = open_step(visit, "merkle-by-hand")
+    for view in steps_to_solution(page, Mouse(page), WORKSHEETS["merkle-by-hand"]):
+        for fork in msgspec.to_builtins(view.picture).get("forks", ()):
+            outlines = figure(page).locator(f"[data-target='{fork['target']}'] path")
+            shapes = outlines.evaluate_all("paths => paths.map((path) => path.getAttribute('d'))")
+            assert len(shapes) == (1 if fork["theirs"] is None else 2)
+            assert len(set(shapes)) == len({fork["own"], fork["theirs"]} - {None})
+
+
+def test_only_the_writers_own_number_is_raised(visit: Visit) -> None:
+    page = open_step(visit, "vectors-by-hand")
+    tap(page, Mouse(page), "2")
+    tap(page, Mouse(page), "0")
+    expect(figure(page).locator("thead th")).to_have_text(["Includes writes by", "Ada", "Ben"])
+    expect(figure(page).locator("td")).to_have_text(["1", "0", "1", "2", "2+1", "0"])
+
+
+def test_a_bar_and_its_point_are_drawn_at_their_times(visit: Visit) -> None:
+    page = open_step(visit, "history-by-hand")
+    tap(page, Mouse(page), "1-10")
+    picture = picture_after("history-by-hand", "1-10")
+    track = page.locator(".history-track:visible").bounding_box()
+    assert track
+
+    def time_of(x: float) -> int:
+        return round(picture["end"] * (x - track["x"]) / track["width"])
+
+    for place, bar in enumerate(picture["bars"]):
+        box = target(page, str(place)).bounding_box()
+        assert box and (time_of(box["x"]), time_of(box["x"] + box["width"])) == (bar["start"], bar["end"])
+    point_x = "rail => rail.getBoundingClientRect().x + parseFloat(getComputedStyle(rail, '::after').left)"
+    assert time_of(target(page, "1").locator("i").evaluate(point_x)) == 10
+    assert time_of(middle_of(page.locator(".history-line:visible")).real) == 10
 
 
 @pytest.mark.parametrize("kind", GENERATORS)
