@@ -67,12 +67,14 @@ def offer_for(text: str) -> str | None:
 
 def _change_for(verb: str, text: str) -> str | None:
     """Return the change with this verb, unless the rest of the line means another one."""
-    line = _line_for(verb, _CHANGES) or ""
+    line = _line_for(verb, _CHANGES)
+    if line is None:
+        return None
     # "nodetool stop" ends a compaction, and not a node.
     is_other_tool = line.startswith("docker") and "nodetool" in text.lower()
     is_other_option = line == THREE_COPIES and "replica" not in text.lower()
     may_be_other_row = "%(name)s" in line and "name" not in _details(text)
-    return None if is_other_tool or is_other_option or may_be_other_row else line or None
+    return None if is_other_tool or is_other_option or may_be_other_row else line
 
 
 def _line_for(word: str, lines: dict[str, str]) -> str | None:

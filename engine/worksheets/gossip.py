@@ -37,7 +37,7 @@ _ROUND_MS = 5
 
 
 class Round(Struct, frozen=True):
-    """Whom each node ``calls``, and from whom the nodes that learn the news get it."""
+    """The peer that each node ``calls``, and the source of the news for each node that learns it."""
 
     calls: dict[str, str]
     learned_from: dict[str, str]
@@ -307,7 +307,7 @@ def _draw_round(draft: WorksheetDraft, mode: Mode) -> RunRound:
 
 
 def _draw_seed(draft: WorksheetDraft) -> int:
-    """Return a seed whose arrows can be told apart, and with which some node isn't called."""
+    """Return a seed that gives arrows that are easy to follow, and leaves some node without a call."""
     while True:
         seed = draft.between(0, 2**32)
         calls = run_round(seed, "push", ()).calls

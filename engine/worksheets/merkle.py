@@ -239,7 +239,7 @@ class CountComparisons(Problem, frozen=True):
 
 
 class ExchangeCost(Struct, frozen=True):
-    """What it takes to find one changed key. ``bytes`` counts the messages without the record itself."""
+    """The cost of finding one changed key. ``bytes`` counts the messages without the record itself."""
 
     comparisons: int
     bytes: int

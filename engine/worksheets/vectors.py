@@ -36,7 +36,7 @@ class VectorRow(Struct, frozen=True):
 
 
 class VectorsPicture(Struct, frozen=True, tag="vectors"):
-    """Vectors, one below the other. ``writer`` is the one who builds a new one, if any."""
+    """Vectors, one below the other. ``writer`` is the client that builds a new one, if any."""
 
     writers: list[str]
     rows: list[VectorRow]
@@ -228,7 +228,7 @@ def _draw_order(draft: WorksheetDraft, cake: str, earlier: list[str]) -> Order:
 
 
 def _is_worth_building(problem: BuildVector) -> bool:
-    """Return True if the shown values are siblings that both matter, and they're all that the writer knows."""
+    """Return True if the shown values are siblings that both matter, and the writer knows nothing else."""
     records = _records_of(problem.orders)
     first, second = (records[value] for value in problem.shown)
     new = records[problem.orders[-1].value]

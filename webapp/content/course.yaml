@@ -129,7 +129,7 @@ retired_questions:
   across_datacenters: data-centers
   gossip_rounds: gossip-at-scale
 
-# Reports that make no case of their own. A lesson's end links to them. Their titles are `course.report.<name>`.
+# Reports that aren't a case to solve. A lesson's end links to them. Their titles are `course.report.<name>`.
 reports:
   missed-write:
     lesson: sleeping-node

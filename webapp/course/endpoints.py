@@ -50,7 +50,7 @@ def answer(call: ApiCall, query: QuestionArguments) -> RightAnswer:
 class WorksheetArguments(Arguments, frozen=True):
     """URL parameters for a worksheet: one of a lesson, or a kind of question and its ``seed``.
 
-    ``taps`` are those of the last answer, a dot, and a new one. With ``is_check``, a wrong one ends it.
+    To make a tap, add a dot and its name to the last answer's ``taps``. With ``is_check``, a wrong tap ends it.
     """
 
     name: Annotated[str, Meta(max_length=40)]

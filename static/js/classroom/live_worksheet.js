@@ -9,7 +9,7 @@ import { t } from "../lib/words.js";
 import { judgeOf, Worksheet } from "../worksheets/worksheet.js";
 import { sendSolution } from "./send_solution.js";
 
-/** That of the latest question. @type {Worksheet | undefined} */
+/** The latest question's worksheet. @type {Worksheet | undefined} */
 let latest;
 /** The solution that was sent last. @type {object | null} */
 let handedIn = null;

@@ -203,7 +203,7 @@ export function startQuestions(source) {
   function worksheetText(byHand, worksheet) {
     const { isRight } = byHand;
     const lesson = lessonToReview();
-    const verdict = html`<div class="feedback" ${announced}><p><b>${t(isRight ? "question.right" : "question.missed_tap")}</b>
+    const verdict = html`<div class="feedback" ${announced}><p><b>${t(isRight ? "question.right" : "question.missed")}</b>
       ${source.remark?.(current.place) ?? noPointText(byHand)}</p>${lesson ? html`<p>${t("question.review_first", lesson)}</p>` : nothing}</div>`;
     const note = html`<p class="soft question-note">${t("question.one_tap")} ${noPointText(byHand)}</p>`;
     return html`<h2 id="asks" tabindex="-1">${t("question.by_hand")}</h2>

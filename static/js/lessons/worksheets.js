@@ -17,10 +17,10 @@ export function worksheetOf({ kind, worksheet }, onChange) {
 }
 
 export class LessonWorksheets {
-  /** Those that the learner has seen, by step. @type {Map<string, Worksheet>} */
+  /** The worksheets that the learner has seen, by step. @type {Map<string, Worksheet>} */
   opened = new Map();
-  /** The puzzle's taps that were handed in last. */
-  handedIn = "";
+  /** Whether the puzzle's current solution has been handed in. */
+  isHandedIn = false;
 
   /** @param {Course} course @param {HTMLElement[]} sections one per step */
   constructor(course, sections) {
@@ -82,9 +82,9 @@ export class LessonWorksheets {
     else course.solved.delete(step.id);
     if (isSolved && step.is_puzzle) course.noteSolution(isOwn);
     course.notify();
-    if (!isSolved) this.handedIn = "";
-    if (!view || !isSolved || !isOwn || !step.is_puzzle || this.handedIn) return;
-    this.handedIn = view.taps;
+    if (!isSolved) this.isHandedIn = false;
+    if (!view || !isSolved || !isOwn || !step.is_puzzle || this.isHandedIn) return;
+    this.isHandedIn = true;
     void assignment?.handIn({ type: "taps", taps: view.taps });
   }
 }
