@@ -313,6 +313,10 @@ class Gestures:
         if has_key and button.count() and (command.value or "") in button.inner_text():
             self.device.press(button)
             return
+        # A lesson may keep a client's card closed. Then only the shortcut makes a read that the step doesn't offer.
+        if has_key and name == "read" and self.page.locator("#lesson").count():
+            self.page.locator(f"#stage g.client[data-client={command.client}]").press("r")
+            return
         self.select("client", command.client)
         self.device.type(self.page.locator("#key"), command.key)
         if command.value:
