@@ -1378,7 +1378,7 @@ export interface ErrorAnswer {
 }
 
 /**
- * What it takes to find one changed key. `bytes` counts the messages without the record itself.
+ * The cost of finding one changed key. `bytes` counts the messages without the record itself.
  */
 export interface ExchangeCost {
   readonly comparisons: number;
@@ -3881,7 +3881,7 @@ export interface Vectors {
 }
 
 /**
- * Vectors, one below the other. `writer` is the one who builds a new one, if any.
+ * Vectors, one below the other. `writer` is the client that builds a new one, if any.
  */
 export interface VectorsPicture {
   readonly type: "vectors";
