@@ -83,6 +83,23 @@ def test_each_group_is_two_clicks_away_and_fits_a_laptop(server: Server, open_pa
         expect(page.locator("#more-rows > [open]")).to_have_count(1)
 
 
+def test_an_open_group_stays_in_place_when_the_guarantees_above_it_grow(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}scenario/dynamo")
+    page.click("#more-rows > summary")
+    page.click("#settings-requests > summary")
+    group = page.locator("#settings-requests")
+    expect(group.locator("[data-explained]")).to_be_visible()
+    expect(group).to_be_in_viewport(ratio=1)
+    drawn(page)
+    top = group.evaluate("(group) => group.getBoundingClientRect().top")
+    height = page.locator(".guarantee-rows").evaluate("(rows) => rows.offsetHeight")
+
+    page.evaluate("quorumscope.actions.configure({ tombstone_gc: 'timeout', gc_grace_us: 1e9 })")
+    page.wait_for_function("(height) => document.querySelector('.guarantee-rows').offsetHeight > height", arg=height)
+    drawn(page)
+    assert group.evaluate("(group) => group.getBoundingClientRect().top") == pytest.approx(top, abs=2)
+
+
 def test_the_keyboard_alone_opens_each_group_and_changes_its_settings(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
 
