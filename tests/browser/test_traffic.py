@@ -162,7 +162,9 @@ def test_dragging_in_the_strip_goes_back_in_time(server: Server, open_page: Open
     page.mouse.down()
     page.mouse.move(third_write["x"], third_write["y"] + 30, steps=3)
     expect(where(page)).to_have_text("In the past")
-    assert moment(page) == pytest.approx(15_000, abs=300)
+    # The traffic began whenever the click arrived.
+    invoked_us = page.evaluate("quorumscope.timeline.at('operation', 'op5', Infinity).invoked_us")
+    assert moment(page) == pytest.approx(invoked_us, abs=150)
     assert titles(page) == counts
     page.mouse.move(900, third_write["y"] + 30)
     page.mouse.up()

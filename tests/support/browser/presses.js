@@ -7,10 +7,18 @@
   const OPTIONS = "#inspector select";
   /** How long a press may take to show something. Only a dead control takes this long. */
   const WITHIN_MS = 3000;
+  /** Playwright doesn't limit how long a script waits. */
+  const TIMEOUT_MS = 60_000;
 
   const app = () => window.quorumscope;
   const frame = () => new Promise((done) => setTimeout(done, 20));
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
+
+  /** Wait until a condition holds, or fail with what was expected. */
+  async function until(expected, holds) {
+    for (const late_ms = performance.now() + TIMEOUT_MS; !(await holds()); await frame())
+      if (performance.now() > late_ms) throw new Error(`Timed out: ${expected}.`);
+  }
 
   /** Describe the page. The focus and the value of a field don't count, because the browser changes those itself. */
   function look() {
@@ -44,13 +52,21 @@
     return parts.map(describe).join("\n");
   }
 
+  async function pause() {
+    if (app().playhead.pace.running) await app().connection.command({ type: "pause" });
+  }
+
   /** Wait until nothing changes anymore, and return the look. */
   async function still() {
-    for (let before = ""; ; await frame()) {
-      const now = look();
-      if (now === before) return now;
-      before = now;
-    }
+    let latest = "";
+    await until("the page should stop changing", async () => {
+      // “Let it run” starts the clock with a second command, which can arrive after its first effect.
+      await pause();
+      const previous = latest;
+      latest = look();
+      return latest === previous;
+    });
+    return latest;
   }
 
   /** A name that stays when the page is drawn again. The same control of another node or client has the same one. */
@@ -77,7 +93,7 @@
   /** Close what a press has opened, and stop what it has started. */
   async function tidy() {
     // A search ends with a dialog.
-    while (document.querySelector("[aria-busy=true]")) await frame();
+    await until("nothing should be busy", () => !document.querySelector("[aria-busy=true]"));
     for (const dialog of document.querySelectorAll("dialog[open]")) dialog.close();
     for (const popover of document.querySelectorAll(":popover-open")) popover.hidePopover();
     for (const menu of document.querySelectorAll("details.pop[open], #history")) menu.open = false;
@@ -86,7 +102,7 @@
     app().selection.clear();
     app().playhead.goLive();
     document.dispatchEvent(new CustomEvent("view", { detail: "stage" }));
-    if (app().playhead.pace.running) await app().connection.command({ type: "pause" });
+    await pause();
   }
 
   /** Open the rows, the card, and the other things that a place needs. */
@@ -102,7 +118,10 @@
     const [kind, id = app().timeline.inFlight(app().view.at_us).at(-1)?.[0]] = thing;
     app().selection.select(kind, id);
     const card = document.getElementById("inspector");
-    for (; card.hidden; await frame()) look();
+    await until(`the card of ${kind} ${id} should open`, () => {
+      if (card.hidden) look();
+      return !card.hidden;
+    });
     for (const details of card.querySelectorAll("details")) details.open = true;
   }
 
