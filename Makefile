@@ -1,11 +1,10 @@
-# Needs make and Python 3.11 or newer, nothing else. `make help` lists the targets.
+# Needs make and Python 3.14 or newer, nothing else. `make help` lists the targets.
 
 TESTED_PYTHONS := $(shell sed -n 's/.*:: Python :: \(3\.[0-9]*\)".*/\1/p' pyproject.toml)
 OLDEST_PYTHON := $(firstword $(TESTED_PYTHONS))
 IS_TESTED := -c 'import sys; sys.exit("%d.%d" % sys.version_info[:2] not in sys.argv)' $(TESTED_PYTHONS)
 # Prefer a tested Python that can make a virtual environment: a newer one may have no wheels of the locked versions.
-# The system's comes first. It's built with optimizations that others, such as pyenv's, usually don't have.
-PYTHON ?= $(shell for python in /usr/bin/python3 python3 $(addprefix python,$(TESTED_PYTHONS)); do \
+PYTHON ?= $(shell for python in python3 $(addprefix python,$(TESTED_PYTHONS)); do \
   { $$python $(IS_TESTED) && $$python -c 'import ensurepip'; } 2> /dev/null && echo $$python && exit; done; echo python3)
 
 # Only the command line sets these. Some systems have a NAME in their environment.

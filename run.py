@@ -1,5 +1,5 @@
 # /// script
-# requires-python = ">= 3.11"
+# requires-python = ">= 3.14"
 # ///
 """Install Quorumscope into .venv, in its tested versions, and serve the code in this folder.
 
@@ -12,8 +12,8 @@ import sys
 
 if __name__ == "__main__":
     # Older versions can't even read the other files.
-    if sys.version_info < (3, 11):  # noqa: UP036
-        sys.exit("Quorumscope needs Python 3.11 or newer, so install that, and try again.")
+    if sys.version_info < (3, 14):  # noqa: UP036
+        sys.exit("Quorumscope needs Python 3.14 or newer, so install that, and try again.")
 
     from pathlib import Path
 

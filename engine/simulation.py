@@ -326,7 +326,7 @@ class Simulation:
         """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""
         return self._journal.digest()
 
-    def fork(self) -> "Simulation":
+    def fork(self) -> Simulation:
         """Return an independent copy that continues from here."""
         return fork(self)
 

@@ -85,7 +85,7 @@ class Verdict(checks.Verdict, ShowsReplay, frozen=True, kw_only=True):
     def _run_log(self) -> RunLog | None:
         return self._log
 
-    def _shown_verdict(self) -> "ShownVerdict":
+    def _shown_verdict(self) -> ShownVerdict:
         from webapp.player.standalone import shown_verdict
 
         return shown_verdict(self, self._guarantee, self.history.operations, self._required_log().until_us)

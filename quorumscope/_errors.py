@@ -3,7 +3,7 @@
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from msgspec import Struct, structs
 
@@ -13,14 +13,11 @@ from engine.model.spelling import did_you_mean, suggestion
 from quorumscope import _advice
 from webapp.arguments import EXAMPLES, message_of, setting_with
 
-P = ParamSpec("P")
-T = TypeVar("T")
-
 # The text in these arguments is the user's own, so it says nothing about what they're trying to do.
 _FREE_TEXT = ("expected", "client", "actor", "source", "target", "via", "command")
 
 
-def explained(example: str = "") -> Callable[[Callable[P, T]], Callable[P, T]]:
+def explained[**P, T](example: str = "") -> Callable[[Callable[P, T]], Callable[P, T]]:
     """Decorate a public function, so that the caller's mistakes get a helpful message and no traceback of our code.
 
     Args:

@@ -18,7 +18,7 @@ _DETAILS = {"answers", "have", "needed", "effect"}
 _OPERATIONS_SHOWN = 3
 
 
-def _computed(read: Callable[["LiveOperation"], object]) -> Any:
+def _computed(read: Callable[[LiveOperation], object]) -> Any:
     """Return a field that's computed whenever it's read."""
     return property(read)
 
@@ -28,7 +28,7 @@ def _current(name: str) -> Any:
     return _computed(lambda op: getattr(op._run.operations()[op.id], name))
 
 
-def _latency_ms(op: "LiveOperation") -> float | None:
+def _latency_ms(op: LiveOperation) -> float | None:
     return None if op.responded_us is None else (op.responded_us - op.invoked_us) / MS
 
 

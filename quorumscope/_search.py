@@ -56,7 +56,7 @@ class Counterexample(counterexamples.Counterexample, ShowsReplay, frozen=True):
     def _run_log(self) -> RunLog | None:
         return self.verdict._run_log()
 
-    def _shown_verdict(self) -> "ShownVerdict":
+    def _shown_verdict(self) -> ShownVerdict:
         from webapp.player.standalone import shown_counterexample
 
         verdict = self.verdict
@@ -78,7 +78,7 @@ class SearchResult(counterexamples.SearchResult, ShowsReplay, frozen=True):
     def _run_log(self) -> RunLog | None:
         return self.counterexample._run_log() if self.counterexample else None
 
-    def _shown_verdict(self) -> "ShownVerdict | None":
+    def _shown_verdict(self) -> ShownVerdict | None:
         return self.counterexample._shown_verdict() if self.counterexample else None
 
     def _description(self) -> list[str | Table]:

@@ -5,7 +5,7 @@ import warnings
 from collections.abc import Callable, Iterable
 from functools import wraps
 from numbers import Real
-from typing import Any, Concatenate, Literal, ParamSpec, Protocol, cast, overload
+from typing import Any, Concatenate, Literal, Protocol, cast, overload
 
 from engine import Refused
 from engine.cluster import protocol_of
@@ -16,20 +16,18 @@ from quorumscope._errors import explained
 from quorumscope._operations import LiveOperation
 from webapp.arguments import plain
 
-P = ParamSpec("P")
-
 _IGNORED_VIA = 'via has no effect, because clients talk to the replicas themselves. Try strategy="coordinator".'
 _PARTITION = 'sim.partition(["A", "n1"], ["B", "n2", "n3"])'
 
 
-class _OperationMethod(Protocol[P]):
+class _OperationMethod[**P](Protocol):
     @overload
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> LiveOperation: ...
     @overload
     def __call__(self, client: str, /, *args: P.args, **kwargs: P.kwargs) -> LiveOperation: ...
 
 
-def _client_may_come_first(method: Callable[Concatenate[Any, P], LiveOperation]) -> _OperationMethod[P]:
+def _client_may_come_first[**P](method: Callable[Concatenate[Any, P], LiveOperation]) -> _OperationMethod[P]:
     """Also accept the order of the command's fields: ``read("B", "x")`` is ``read("x", client="B")``."""
     _self, *required = inspect.getfullargspec(inspect.unwrap(method)).args
 

@@ -52,7 +52,7 @@ class RunLog(Struct, frozen=True):
     commands: tuple[Scripted, ...]
     until_us: Us
 
-    def playable(self) -> "Playable":
+    def playable(self) -> Playable:
         """Return it for a page. Unlike a room, that takes any scenario."""
         from webapp.player.standalone import Playable
         from webapp.runs.run import Run
@@ -190,7 +190,7 @@ class ShowsRun:
         """Describe the beginning of a run."""
         raise NotImplementedError
 
-    def _shown_verdict(self) -> "ShownVerdict | None":
+    def _shown_verdict(self) -> ShownVerdict | None:
         return None
 
     def _required_log(self) -> RunLog:

@@ -294,7 +294,7 @@ class Simulation(Shortcuts, ShowsReplay):
         self._is_rerolled = True
 
     @explained()
-    def fork(self) -> "Simulation":
+    def fork(self) -> Simulation:
         """Return an independent copy that continues from here. It has the same operations."""
         return fork(self)
 

@@ -1,7 +1,5 @@
 """The servers and the browser that tests share, the order of the tests, and the report on those that didn't run."""
 
-from __future__ import annotations
-
 import gc
 import os
 import secrets

@@ -79,7 +79,7 @@ class BadSetting(Exception):
     """TEST_CHROMIUM doesn't name a browser that starts."""
 
 
-def launch(chromium: "BrowserType") -> tuple["Browser", str | None]:
+def launch(chromium: BrowserType) -> tuple[Browser, str | None]:
     """Return the first browser that starts, and its program. For Playwright's own, that's None.
 
     A program may be there and still not start, for example because it lacks a library.

@@ -49,7 +49,7 @@ class Preloaded:
                 start_new_session=True,
             )
 
-    def serve(self, environment: dict[str, str]) -> "Forked":
+    def serve(self, environment: dict[str, str]) -> Forked:
         """Start ``quorumscope serve`` with this environment."""
         return Forked(self._socket, environment)
 
@@ -87,7 +87,7 @@ class Forked:
             self._status.settimeout(timeout)
             try:
                 self.returncode = int(self._status.recv(16))
-            except (BlockingIOError, TimeoutError):
+            except BlockingIOError, TimeoutError:
                 raise subprocess.TimeoutExpired("quorumscope serve", timeout or 0) from None
             self._status.close()
         return self.returncode

@@ -1,6 +1,7 @@
 """What each HTTP request returns, according to the annotations of its view, and of its job."""
 
 import tempfile
+from annotationlib import Format, get_annotations
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
@@ -20,7 +21,7 @@ from webapp.server.http.responses import JsonResponse
 from webapp.server.jobs import Job
 from webapp.settings import ServerSettings
 
-# Jobs name these in quotes, because they only import them when they run.
+# Jobs only import these when they run, so their annotations can't be read without help.
 _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResult, CheckedText, Demonstration)}
 
 # These need optional libraries, so the application here doesn't have them.
@@ -56,7 +57,7 @@ def views_of(app: Flask) -> dict[str, Callable[..., object]]:
 
 def answer_of(view: Callable[..., object]) -> HttpAnswer | None:
     """Return the JSON that a view declares, or None if it declares none."""
-    returned = view.__annotations__.get("return")
+    returned = get_annotations(view).get("return")
     for option in get_args(returned) if get_origin(returned) in (Union, UnionType) else (returned,):
         if get_origin(option) is JsonResponse:
             return HttpAnswer(*get_args(option))
@@ -68,7 +69,7 @@ def answer_of(view: Callable[..., object]) -> HttpAnswer | None:
 
 
 def _stream_of(job: type[Job]) -> HttpAnswer:
-    hints = get_type_hints(job.run, localns=_LATE_IMPORTS)
+    hints = get_type_hints(job.run, localns=_LATE_IMPORTS, format=Format.FORWARDREF)
     (parts,), _ = get_args(hints["emit"])
     emits_nothing = isinstance(parts, TypeVar)
     return HttpAnswer(hints["return"], is_stream=True, parts=None if emits_nothing else parts)

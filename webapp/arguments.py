@@ -5,7 +5,7 @@ import reprlib
 from collections.abc import Iterable, Iterator, Mapping, Set
 from datetime import date, datetime, timedelta
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec import Struct, inspect, structs
@@ -17,8 +17,6 @@ from engine.model.outcomes import invalid
 from engine.model.spelling import nearest, suggestion
 from engine.model.units import MS
 from webapp.i18n.catalog import explain
-
-S = TypeVar("S", bound=Struct)
 
 # Otherwise, msgspec would turn these into text.
 _NOT_TEXT = (bytes, bytearray, date, datetime, timedelta)
@@ -97,7 +95,7 @@ def checked(name: str, value: object, kind: Any, *, strict: bool = True) -> Any:
     raise Refused("invalid", name, reason=reason)
 
 
-def checked_fields(struct: S) -> S:
+def checked_fields[S: Struct](struct: S) -> S:
     """Return a struct, such as a command, with each field converted to its type. Raises Refused("invalid")."""
     changes = {
         field.name: checked(field.name, value, field.type)

@@ -19,7 +19,7 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest]
         # The oldest and the newest version in pyproject.toml.
-        python: ["3.11", "3.15"]
+        python: ["3.14", "3.15"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       # Runners have compilers, but laptops don't.
       - run: python run.py --install build-site
         env:
@@ -63,8 +63,10 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
+      # This takes the version in .python-version.
+      - uses: actions/setup-python@v6
       - run: sudo git config --system --add safe.directory '*'
-      - run: sudo .ci/run
+      - run: sudo env "PATH=$PATH" .ci/run
 
   audit:
     name: Known vulnerabilities

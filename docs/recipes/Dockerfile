@@ -1,5 +1,5 @@
 # The site in a container. compose.yaml builds and starts it. The build needs the whole source folder.
-FROM python:3.13-slim AS base
+FROM python:3.14-slim AS base
 
 FROM base AS build
 WORKDIR /source

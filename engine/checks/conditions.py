@@ -61,7 +61,7 @@ class Difference(Struct, frozen=True):
     harms: bool = False
     helps: bool = False
 
-    def then(self, later: "Difference") -> "Difference":
+    def then(self, later: Difference) -> Difference:
         return Difference(
             tuple(dict.fromkeys(self.subjects + later.subjects)),
             tuple(dict.fromkeys(self.settings + later.settings)),

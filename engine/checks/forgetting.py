@@ -6,14 +6,11 @@ what it would compare them with. Its ``forget`` drops the rest, and changes noth
 """
 
 from collections.abc import Iterator
-from typing import Generic, TypeVar
 
 from msgspec import Struct
 
 from engine.model.units import Us
 from engine.model.values import Version
-
-V = TypeVar("V")
 
 
 class Needed(Struct):
@@ -29,12 +26,12 @@ class Needed(Struct):
     versions: set[Version | None]
     since_us: Us
 
-    def among(self, by_operation: dict[str, V]) -> dict[str, V]:
+    def among[V](self, by_operation: dict[str, V]) -> dict[str, V]:
         """Return the entries of the needed operations, in the same order."""
         return {name: entry for name, entry in by_operation.items() if name in self.operations}
 
 
-class Lineup(Generic[V]):
+class Lineup[V]:
     """Entries by operation, oldest first, for rules about "the latest 100". A forgotten entry still takes its place."""
 
     def __init__(self) -> None:

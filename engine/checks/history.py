@@ -67,7 +67,7 @@ class HistoryError(Exception):
         # The arguments of __init__ differ from ``args``, so the default would fail in a process pool.
         return type(self).__new__, (type(self), *self.args), vars(self)
 
-    def within(self, name: str) -> "HistoryError":
+    def within(self, name: str) -> HistoryError:
         """Return the same error, with the part of the input that the field is in."""
         field = {"start_us": "start", "end_us": "end"}.get(self.field, self.field)
         facts = {fact: value for fact, value in self.facts.items() if fact != "field"}
@@ -165,7 +165,7 @@ class Operation(Struct, frozen=True, gc=False, repr_omit_defaults=True):
         """The value as a sentence shows it, or "" if there is none."""
         return quoted(self.value) if self.shown is None else self.shown
 
-    def precedes(self, other: "Operation") -> bool:
+    def precedes(self, other: Operation) -> bool:
         """Return True if it ended before another one began. Times that touch order nothing."""
         return self.end_us is not None and self.end_us < other.start_us
 
@@ -277,7 +277,7 @@ def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
     """
     try:
         decoded = msgspec.json.decode(line, type=_Line)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+    except (msgspec.DecodeError, RecursionError) as error:
         raise json_error(error, _Line.__struct_fields__, _Op.__struct_fields__) from None
     _check_digits("initial", decoded.initial)
     operations: list[Operation] = []
@@ -342,7 +342,7 @@ def json_error(error: Exception, outer: Iterable[str] = (), inner: Iterable[str]
     if isinstance(error, RecursionError):
         return HistoryError("too_deep", "")
     if not isinstance(error, msgspec.ValidationError):
-        return HistoryError("not_utf8" if isinstance(error, UnicodeDecodeError) else "not_json", "")
+        return HistoryError("not_utf8" if str(error).startswith("Invalid UTF-8") else "not_json", "")
 
     # For example: Expected `int | null`, got `str` - at `$.ops[0].end`
     reason, _, path = str(error).partition(" - at `")

@@ -77,7 +77,7 @@ class _SeenValue(Struct, gc=False):
     operation: Operation
     position: _Position
     known_us: Us
-    highest: "_SeenValue | None" = None
+    highest: _SeenValue | None = None
 
 
 def _highest(until: _SeenValue) -> _SeenValue:

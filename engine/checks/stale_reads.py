@@ -49,10 +49,10 @@ class _TrackedWrite(Struct, gc=False):
     began_us: Us
     known_us: Us | None = None
     rank: Rank = LOWEST
-    acknowledgment: "_Sighting | None" = None
+    acknowledgment: _Sighting | None = None
     has_ttl: bool = False
 
-    def is_behind(self, later: "_TrackedWrite") -> bool:
+    def is_behind(self, later: _TrackedWrite) -> bool:
         """Return True if whatever is newer than a write that began later is also newer than this one."""
         is_known_sooner = later.known_us is None or (self.known_us is not None and self.known_us <= later.known_us)
         # The counters of two leaders can't be compared.

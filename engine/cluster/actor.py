@@ -5,7 +5,7 @@ An actor consists of the roles that its protocol gives it. No two of them handle
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar
 
 from msgspec import Struct
 
@@ -82,7 +82,7 @@ class Outbox:
         has_details: Whether anyone reads the progress of operations: their notes, and each answer as it arrives.
     """
 
-    def __init__(self, owner: "Actor", schedule: Schedule, streams: Streams, network: Network, journal: Journal):
+    def __init__(self, owner: Actor, schedule: Schedule, streams: Streams, network: Network, journal: Journal):
         self._owner = owner
         self._schedule = schedule
         self._streams = streams
@@ -174,20 +174,17 @@ class Outbox:
         self._write((self._schedule.now_us, "", NoteState(code, facts)))
 
 
-Handler = TypeVar("Handler", bound=Callable[..., None])
-
-
-def handles(*kinds: type[Message | Timer]) -> Callable[[Handler], Handler]:
+def handles[Handler: Callable[..., None]](*kinds: type[Message | Timer]) -> Callable[[Handler], Handler]:
     """Make a role's method the handler of these messages, ``(source, message)``, or of these timers, ``(timer)``."""
     return partial(_mark, kinds)
 
 
-def handles_refusal(*kinds: type[Message]) -> Callable[[Handler], Handler]:
+def handles_refusal[Handler: Callable[..., None]](*kinds: type[Message]) -> Callable[[Handler], Handler]:
     """Call a role's method with ``(node, request)`` if a node that is down refuses one of these requests."""
     return partial(_mark, tuple((Refusal, kind) for kind in kinds))
 
 
-def _mark(events: tuple[object, ...], handler: Handler) -> Handler:
+def _mark[Handler: Callable[..., None]](events: tuple[object, ...], handler: Handler) -> Handler:
     """Add events to those that a method handles. ``Role`` collects them when a subclass is defined."""
     vars(handler)["events"] = (*getattr(handler, "events", ()), *events)
     return handler
@@ -210,7 +207,7 @@ class Role:
     host: Any
     out: Outbox
 
-    def __init__(self, host: "Actor") -> None:
+    def __init__(self, host: Actor) -> None:
         self.host = host
 
     def __init_subclass__(cls) -> None:
@@ -265,11 +262,7 @@ class Role:
         return without(self, "out")
 
 
-S = TypeVar("S", bound=Storage)
-R = TypeVar("R", bound=Role)
-
-
-class Actor(Generic[S]):
+class Actor[S: Storage]:
     """A node or a client. It never blocks, and it uses no real clock and no global state.
 
     Attributes:
@@ -319,7 +312,7 @@ class Actor(Generic[S]):
             return replicas
         return tuple(dict.fromkeys(replicas + self.placements[1].replicas(key)))
 
-    def role(self, kind: type[R]) -> R:
+    def role[R: Role](self, kind: type[R]) -> R:
         """Return its role of this class. Raises LookupError if it has none."""
         for role in self.roles:
             if isinstance(role, kind):

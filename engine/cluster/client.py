@@ -220,7 +220,7 @@ class ClientRole(OperationRole):
         """End a pending operation as UNKNOWN, because the strategy changes. Only if the protocol ``is_portable``."""
         raise NotImplementedError
 
-    def take_over(self, previous: "ClientRole") -> None:
+    def take_over(self, previous: ClientRole) -> None:
         """Keep what the client has learned under another strategy."""
 
     def check(self, command: OperationCommand) -> None:

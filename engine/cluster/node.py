@@ -1,7 +1,7 @@
 """A node: a process with a disk, which can crash, freeze, join, and leave. Its roles decide what it does."""
 
 from collections.abc import Iterable
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
 from engine.cluster.placement import Placement
@@ -12,13 +12,11 @@ from engine.model.settings import Settings
 from engine.model.units import Us
 from engine.model.values import Siblings
 
-S = TypeVar("S", bound=Storage)
-
 _OWN_FIELDS = ("place", "status", "slow", "skew_us", "datacenter", "rack")
 _ROLE_FIELDS = tuple(name for name in NodeState.__struct_fields__ if name not in _OWN_FIELDS)
 
 
-class Node(Actor[S]):
+class Node[S: Storage](Actor[S]):
     """A node in the simulation: a disk, and the roles that its protocol gives it.
 
     Attributes:

@@ -129,7 +129,7 @@ class Placement(Struct, frozen=True):
         sharing = _sharing(self.members, self.vnodes, self.n, self.datacenters).get(node, ())
         return [other for other in self.members if other in sharing and other != node]
 
-    def has_replicas_of(self, other: "Placement") -> bool:
+    def has_replicas_of(self, other: Placement) -> bool:
         """Return True if every key has the same replicas in both."""
         layout = [(datacenter.n, datacenter.racks) for datacenter in self.datacenters]
         other_layout = [(datacenter.n, datacenter.racks) for datacenter in other.datacenters]

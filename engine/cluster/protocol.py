@@ -102,11 +102,11 @@ class Protocol:
         return None
 
     @classmethod
-    def obstacle_to_take_over(cls, previous: "Protocol", after: Settings) -> str | None:
+    def obstacle_to_take_over(cls, previous: Protocol, after: Settings) -> str | None:
         """Return the code for why it can't continue from another protocol's disks as they are, if there's a reason."""
         return None
 
-    def take_over(self, previous: "Protocol", actors: Iterable[Actor[Any]]) -> None:
+    def take_over(self, previous: Protocol, actors: Iterable[Actor[Any]]) -> None:
         """Set up its own state after a switch, before any role exists. It must leave all records as they are."""
 
     def node_roles(self, node: Node[Any]) -> tuple[Role, ...]:

@@ -117,7 +117,7 @@ def rows(columns: Sequence[str], reads: Sequence[OperationState]) -> str:
             cells = {"name": read.key, "cake": read.value, "writetime(cake)": str(read.version.counter)}
             found.append([cells[column] for column in columns])
     widths = [max(map(len, texts)) for texts in zip(columns, *found, strict=True)]
-    head = " " + " | ".join(map(str.ljust, columns, widths)).rstrip()
+    head = " " + " | ".join(map(str.ljust, columns, widths, strict=True)).rstrip()
     rule = "+".join("-" * (width + 2) for width in widths)
-    body = [" " + " | ".join(map(str.rjust, row, widths)) for row in found]
+    body = [" " + " | ".join(map(str.rjust, row, widths, strict=True)) for row in found]
     return "\n".join([head, rule, *body, "", f"({len(found)} rows)"])

@@ -7,7 +7,7 @@ A plan is only a guess: it counts if its run breaks the guarantee, and it keeps 
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import Generic, NamedTuple, Protocol, Self, TypeVar
+from typing import NamedTuple, Protocol, Self
 
 from engine.cluster import first_settings, protocol_of
 from engine.counterexamples.trial import Counterexample
@@ -51,10 +51,7 @@ class Guess(Protocol):
     def without(self, fault: object) -> Self: ...
 
 
-_Run = TypeVar("_Run", bound=Guess)
-
-
-class PlanPlayer(Generic[_Run]):
+class PlanPlayer[Run: Guess]:
     """Plays plans in a cluster. Attempts have a ``number``, from 1. ``Attempt`` describes replicas and recipients.
 
     Attributes:
@@ -71,11 +68,11 @@ class PlanPlayer(Generic[_Run]):
     def recipients(self, number: int, plan: Plan, kind: str, operation: str) -> list[str]:
         raise NotImplementedError
 
-    def play(self, number: int, plan: Plan) -> Iterator[_Run]:
+    def play(self, number: int, plan: Plan) -> Iterator[Run]:
         """Yield the runs of a plan. There are none if it can't be played, or would only repeat an earlier run."""
         raise NotImplementedError
 
-    def best_run(self, name: Guarantee, reason: str, caveat: str | None = None) -> _Run | None:
+    def best_run(self, name: Guarantee, reason: str, caveat: str | None = None) -> Run | None:
         """Return the violation with the fewest faults, from the first attempt that has any."""
         settings = first_settings(self.cluster)
         guarantees = protocol_of(settings).guarantees
@@ -97,7 +94,7 @@ class PlanPlayer(Generic[_Run]):
                 return min(violations, key=lambda run: run.fault_count)
         return None
 
-    def _shrunk(self, run: _Run) -> _Run:
+    def _shrunk(self, run: Run) -> Run:
         """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
         untried = list(run.planned)
         needed: list[object] = []

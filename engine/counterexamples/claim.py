@@ -137,7 +137,7 @@ class CardRun(PlannedRun):
     def is_violation(self) -> bool:
         return breach(self._name, self) is not None
 
-    def without(self, fault: object) -> "CardRun":
+    def without(self, fault: object) -> CardRun:
         shorter_plan = [step for step in self.plan if step != fault]
         return CardRun(self._name, self.scenario, self.simulation.seed, shorter_plan)
 

@@ -71,7 +71,7 @@ class FittedTrial(Trial):
     def fault_count(self) -> int:
         return len(self.faults)
 
-    def without(self, fault: object) -> "FittedTrial":
+    def without(self, fault: object) -> FittedTrial:
         others = [other for other in self.planned if other != fault]
         return FittedTrial(self._space, self._program, others, self._kinds)
 

@@ -5,13 +5,10 @@ same node, and messages get lost in bursts.
 """
 
 from collections.abc import Iterator, Sequence
-from typing import TypeVar
 
 from engine.counterexamples.space import InjectedFault, Program, SearchSpace
 from engine.counterexamples.trial import Trial
 from engine.kernel.rng import Streams
-
-_T = TypeVar("_T")
 
 # The chance that a node or client is hit before an operation. Only a calm run is repeated with a burst on top.
 CALM_CHANCE = 0.3
@@ -38,7 +35,7 @@ def samples(space: SearchSpace) -> Iterator[Trial]:
             yield _shrunk(space, program, Trial(space, program, (*faults, *burst)))
 
 
-def _pick(numbers: Iterator[float], choices: Sequence[_T]) -> _T:
+def _pick[T](numbers: Iterator[float], choices: Sequence[T]) -> T:
     return choices[int(next(numbers) * len(choices))]
 
 

@@ -120,7 +120,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True, repr_omit_defaults=True):
         """Whether the cluster sends things again, so that a lost message may not stay lost."""
         return bool(self.settings.retries or self.settings.gossip_every_us or self.settings.failover_us)
 
-    def validated(self) -> "SearchSpace":
+    def validated(self) -> SearchSpace:
         """Return the space with its declared types.
 
         Raises:

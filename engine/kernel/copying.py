@@ -7,11 +7,9 @@ connects them, such as bound methods, and restore it afterward.
 import io
 import pickle
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
-
-T = TypeVar("T")
 
 
 def without(part: object, *names: str) -> dict[str, object]:
@@ -22,7 +20,7 @@ def without(part: object, *names: str) -> dict[str, object]:
     return state
 
 
-def fork(root: T, yield_control: Callable[[], None] | None = None) -> T:
+def fork[T](root: T, yield_control: Callable[[], None] | None = None) -> T:
     """Return an independent copy. Strings, bytes, and frozen Structs, most of a state, are shared: they never change.
 
     A large state takes seconds. ``yield_control`` is called every few milliseconds, and must leave it unchanged.
@@ -30,14 +28,14 @@ def fork(root: T, yield_control: Callable[[], None] | None = None) -> T:
     return forker(root, yield_control)()
 
 
-def forks(root: T, yield_control: Callable[[], None] | None = None) -> Iterator[T]:
+def forks[T](root: T, yield_control: Callable[[], None] | None = None) -> Iterator[T]:
     """Yield copies like ``fork``, without end. Those after the first are several times faster."""
     copy = forker(root, yield_control)
     while True:
         yield copy()
 
 
-def forker(root: T, yield_control: Callable[[], None] | None = None) -> Callable[[], T]:
+def forker[T](root: T, yield_control: Callable[[], None] | None = None) -> Callable[[], T]:
     """Return a function that copies a state as it is now. Several tasks can call it at the same time."""
     state = _buffer(b"", yield_control)
     pickler = _SharingPickler(state, pickle.HIGHEST_PROTOCOL)
@@ -83,13 +81,9 @@ class _SharingUnpickler(pickle.Unpickler):
     """An unpickler that takes the values that never change from ``shared``."""
 
     def __init__(self, state: io.BytesIO, shared: list[object]) -> None:
-        self._shared = shared
         super().__init__(state)
-
-    # A method would be slower, and Python 3.13.0 doesn't let us assign to this name.
-    @property
-    def persistent_load(self) -> Callable[[int], object]:  # type: ignore[override]
-        return self._shared.__getitem__
+        # A method would be slower.
+        self.persistent_load = shared.__getitem__  # type: ignore[assignment]
 
 
 class _SharingPickler(pickle.Pickler):

@@ -7,20 +7,18 @@ import pickle
 import zlib
 from collections.abc import Iterable
 from functools import lru_cache
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from msgspec import Struct
 
-T = TypeVar("T")
 
-
-class Pack(Struct, Generic[T], frozen=True, gc=False):
+class Pack[T](Struct, frozen=True, gc=False):
     """Some values, in order. The more they are, and the more alike, the less each one takes."""
 
     data: bytes
 
     @classmethod
-    def of(cls, values: Iterable[T]) -> "Pack[T]":
+    def of(cls, values: Iterable[T]) -> Pack[T]:
         return cls(zlib.compress(pickle.dumps(tuple(values), pickle.HIGHEST_PROTOCOL)))
 
     @property
@@ -28,14 +26,14 @@ class Pack(Struct, Generic[T], frozen=True, gc=False):
         return _decompress(self.data)
 
 
-class Packed(Struct, Generic[T], frozen=True, gc=False):
+class Packed[T](Struct, frozen=True, gc=False):
     """What stands in for one value of a pack. The pack is freed with the last of these."""
 
     pack: Pack[T]
     index: int
 
 
-def packed(values: Iterable[T | Packed[T]]) -> list[T | Packed[T]]:
+def packed[T](values: Iterable[T | Packed[T]]) -> list[T | Packed[T]]:
     """Return a stand-in for each value. Those that weren't packed yet share a new pack."""
     stand_ins: list[Any] = list(values)
     places = [place for place, value in enumerate(stand_ins) if type(value) is not Packed]
@@ -45,7 +43,7 @@ def packed(values: Iterable[T | Packed[T]]) -> list[T | Packed[T]]:
     return stand_ins
 
 
-def unpacked(value: T | Packed[T]) -> T:
+def unpacked[T](value: T | Packed[T]) -> T:
     """Return the value itself, whether or not it's packed."""
     return value.pack.values[value.index] if isinstance(value, Packed) else value
 

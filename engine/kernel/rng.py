@@ -76,7 +76,7 @@ class Streams:
         self._drawn = dict(self.positions())
         self._ready = {}
 
-    def _draw_block(self, name: tuple[str, ...]) -> "array[float]":
+    def _draw_block(self, name: tuple[str, ...]) -> array[float]:
         """Return the rest of a stream's current block. Its numbers are taken from the end."""
         block, taken = divmod(self._drawn.get(name, 0), _NUMBERS_PER_BLOCK)
         self._drawn[name] = (block + 1) * _NUMBERS_PER_BLOCK

@@ -8,7 +8,7 @@ the changes would grow with the square of the nodes.
 """
 
 from collections.abc import Iterable, Iterator
-from typing import ClassVar, Literal, TypeAlias, TypeVar, get_args
+from typing import ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import UNSET, Struct, UnsetType, structs
 
@@ -415,7 +415,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     vectors: Vectors | UnsetType = UNSET
 
     @property
-    def effect(self) -> "OperationState":
+    def effect(self) -> OperationState:
         """The operation as the checks see it: a compare-and-set that was not applied has only read."""
         if self.applied is not False:
             return self
@@ -452,9 +452,6 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
     ballots: tuple[Version, ...] | UnsetType = UNSET
 
 
-_Request = TypeVar("_Request", bound=OperationState | CoordinationState)
-
-
 class AnswerState(Struct, frozen=True, gc=False, tag_field="kind", tag="answer"):
     """A new answer for the operation or coordination with the same id. ``of`` says which. It isn't an entity.
 
@@ -468,7 +465,7 @@ class AnswerState(Struct, frozen=True, gc=False, tag_field="kind", tag="answer")
     needed: int
     counts: bool | UnsetType = UNSET
 
-    def added_to(self, state: _Request) -> _Request:
+    def added_to[Request: OperationState | CoordinationState](self, state: Request) -> Request:
         """Return the entity's next state."""
         state = structs.replace(state, answers=(*state.answers, self.answer), have=self.have, needed=self.needed)
         if self.counts and isinstance(state, CoordinationState):

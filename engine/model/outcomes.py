@@ -7,11 +7,10 @@ accepted the request.
 
 import re
 from collections.abc import Sequence
-from typing import Literal, TypeVar
+from typing import Literal
 
 from msgspec import Struct, ValidationError, convert
 
-T = TypeVar("T")
 Word = Literal["pending", "ok", "fail", "unknown"]
 
 
@@ -82,7 +81,7 @@ def invalid(error: ValidationError) -> Refused:
     return Refused("invalid", field, reason=reason)
 
 
-def validated(value: object, shape: type[T], *, strict: bool = True) -> T:
+def validated[T](value: object, shape: type[T], *, strict: bool = True) -> T:
     """Convert plain data to a type. Without ``strict``, numbers may be text. Raises Refused("invalid")."""
     try:
         return convert(value, shape, strict=strict)

@@ -1,20 +1,19 @@
 """Operations and faults that can run with any settings. A log can't, because it names messages by their IDs."""
 
+import builtins
 from collections.abc import Iterable
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from msgspec import Struct, structs
 
 from engine.model.commands import Command, Drop, Hold, OperationCommand, Read, Release, Wipe, Write
 from engine.model.units import MS, Us
 
-_Operation = TypeVar("_Operation", bound=OperationCommand)
-
 
 class Intercept(Struct, frozen=True):
     """From now on, hold, drop, or release the messages of this type to this target. No ``operation`` means any."""
 
-    action: type[Hold | Drop | Release]
+    action: builtins.type[Hold | Drop | Release]
     type: str
     target: str
     operation: str | None = None
@@ -43,7 +42,7 @@ READ = Read("B", "x")
 STORED = Gap(7 * MS)
 
 
-def via(operation: _Operation, node: str) -> _Operation:
+def via[Operation: OperationCommand](operation: Operation, node: str) -> Operation:
     """Return an operation that its client sends to this node."""
     return structs.replace(operation, via=node)
 

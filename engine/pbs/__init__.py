@@ -221,7 +221,7 @@ class _Samples(Struct, frozen=True):
 
     def visibility_ms(self, r: int, w: int) -> list[float]:
         """Return how long after the commit a read has to start to see the write, for all trials, sorted."""
-        return sorted(map(sub, self.seen_ms[r], self.write_ms[w]))
+        return sorted(map(sub, self.seen_ms[r], self.write_ms[w], strict=True))
 
 
 def _sample(

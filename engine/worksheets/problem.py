@@ -5,7 +5,7 @@ A problem is a picture with targets, and a tap names one of them. It has no stat
 """
 
 from collections.abc import Iterable, Sequence
-from typing import ClassVar, Literal, TypeAlias, TypeVar
+from typing import ClassVar, Literal, TypeAlias
 
 from msgspec import Struct
 
@@ -15,8 +15,6 @@ from engine.model.sentence import Sentence
 
 # The learner says that there's nothing more to tap.
 FINISH = "finish"
-
-_T = TypeVar("_T")
 
 
 class Tap(Struct, frozen=True):
@@ -136,8 +134,8 @@ class WorksheetDraft:
         """Return an integer. It can be either of the two."""
         return low + int(next(self._numbers) * (high - low + 1))
 
-    def choice(self, items: Sequence[_T]) -> _T:
+    def choice[T](self, items: Sequence[T]) -> T:
         return items[self.between(0, len(items) - 1)]
 
-    def shuffled(self, items: Iterable[_T]) -> list[_T]:
+    def shuffled[T](self, items: Iterable[T]) -> list[T]:
         return sorted(items, key=lambda _: next(self._numbers))

@@ -133,7 +133,7 @@ class Crowd:
         self.waits = 0
         self.refused: Counter[str] = Counter()
 
-    async def line(self, *, socket_factory: Callable[[Any], socket.socket] | None = None, token: str = "") -> "Line":
+    async def line(self, *, socket_factory: Callable[[Any], socket.socket] | None = None, token: str = "") -> Line:
         """Open a connection, and wait until the server accepts it. A ``token`` does what a browser's cookie does."""
         line = Line(self)
         url = self.address.replace("http://", "ws://") + "socket.io/?EIO=4&transport=websocket"
@@ -149,7 +149,7 @@ class Crowd:
             await line.is_connected.wait()
         return line
 
-    async def member(self, token: str) -> "Line":
+    async def member(self, token: str) -> Line:
         """Join a class and wait for the class cluster's keyframe."""
         line = await self.line(token=token)
         await line.come(token)
@@ -278,7 +278,6 @@ class Line(WSListener):
         self._ids += 1
         answer = self._answers[self._ids] = asyncio.get_running_loop().create_future()
         self.transport.send(WSMsgType.TEXT, f"42{self._ids}".encode() + msgspec.json.encode([event, fields]))
-        # Not wait_for: in Python 3.11, it misses a cancellation if the answer comes at the same moment.
         async with asyncio.timeout(self._crowd.answer_within_s):
             response: dict[str, Any] = await answer
             return response

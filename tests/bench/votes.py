@@ -211,7 +211,7 @@ async def _vote(student: Line, number: int, choice: int) -> bool:
     """Return True if the server accepts a vote."""
     try:
         await student.must("class", command={"type": "vote", "number": number, "choice": choice})
-    except (ConnectionError, NotAccepted, TimeoutError):
+    except ConnectionError, NotAccepted, TimeoutError:
         return False
     return True
 

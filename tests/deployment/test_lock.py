@@ -20,12 +20,8 @@ OLDEST_MACOS = "12.0"
 # build-site.txt contains run.txt and build.txt.
 # The combinations of a lock, a system, and a Python that lack a wheel.
 NEED_A_COMPILER = {
-    # PyYAML
-    *product(["build-site", "site"], [WINDOWS_ON_ARM], ["3.11"]),
     # What mutmut depends on
     *product(["test"], [WINDOWS_ON_ARM, INTEL_MAC], PYTHONS),
-    # gevent, whose wheel needs a newer macOS
-    *product(["site", "test"], [INTEL_MAC, ARM_MAC], ["3.11"]),
 }
 CASES = [
     case

@@ -139,7 +139,7 @@ class Fuzz:
                 # Whatever it was, the server still answers the next request.
                 self._count("no event")
                 self._check(sender.ask("digest", {}), counted=False)
-        except (OSError, websocket.WebSocketException):
+        except OSError, websocket.WebSocketException:
             if not packet.may_close:
                 raise
             self._count("closed")

@@ -120,7 +120,7 @@ class RequestMaker(Maker):
         if self.rng.random() < SPOILT_CHANCE:
             try:
                 return event, msgspec.json.decode(msgspec.json.encode(self.spoilt(argument)))
-            except (msgspec.DecodeError, RecursionError):
+            except msgspec.DecodeError, RecursionError:
                 pass  # It wouldn't reach a handler. The fuzzer `packets` sends those.
         return event, msgspec.json.decode(msgspec.json.encode(argument))
 

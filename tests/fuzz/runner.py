@@ -216,7 +216,7 @@ class FuzzSearch:
                 try:
                     self._end(worker, worker.pipe.recv())
                     self._idle.append(worker)
-                except (EOFError, ConnectionError):
+                except EOFError, ConnectionError:
                     worker.kill()
                     self._end(worker, ["The case has ended its process."])
             elif worker.hangs():

@@ -132,7 +132,7 @@ class Target:
             return self._request(structs.replace(step, action="POST /classes/<class_id>/commands"), value, number)
         try:
             answer = self._ask(step.action, value)
-        except (websocket.WebSocketException, OSError):
+        except websocket.WebSocketException, OSError:
             # The server closes a connection that sends too much.
             self.disconnect()
             return False

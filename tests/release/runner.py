@@ -106,7 +106,7 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
     os.killpg(process.pid, signal.SIGINT)
     try:
         process.wait(STOPS_WITHIN_S)
-    except (subprocess.TimeoutExpired, KeyboardInterrupt):
+    except subprocess.TimeoutExpired, KeyboardInterrupt:
         os.killpg(process.pid, signal.SIGKILL)
         process.wait()
 

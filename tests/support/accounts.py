@@ -80,7 +80,7 @@ class Person:
         assert answer.status_code == 200, answer.text
         return {entry["id"]: entry["token"] for entry in answer.json["classes"]}
 
-    def enter(self, name: str, account_id: str | None = None) -> "Person":
+    def enter(self, name: str, account_id: str | None = None) -> Person:
         """Create an account and its session directly, without the cost of a password."""
         row = AccountRow(account_id or new_account_id(), name, HASHED)
         self.client.application.extensions["site"][Accounts].store.add_account(row, lookalike_key(name))

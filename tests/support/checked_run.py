@@ -17,7 +17,7 @@ class CheckedRun:
         own = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**_DEFAULTS | settings))
         self.cluster = MonitoredCluster(Simulation(SCENARIOS[scenario] if scenario else own, 1))
 
-    def do(self, *commands: Command, wait_us: Us = 30 * MS) -> "CheckedRun":
+    def do(self, *commands: Command, wait_us: Us = 30 * MS) -> CheckedRun:
         """Apply each command, and wait after each."""
         simulation = self.cluster.simulation
         for command in commands:

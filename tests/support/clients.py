@@ -249,7 +249,7 @@ class Raw:
                         self.events.remove(event)
                         return event[1]
                 self._receive()
-        except (websocket.WebSocketConnectionClosedException, ConnectionError):
+        except websocket.WebSocketConnectionClosedException, ConnectionError:
             return None
 
     def _receive(self) -> None:

@@ -67,7 +67,7 @@ class _State(Struct):
             if not cluster.clients[client].driver.pending:
                 yield client, operation
 
-    def after(self, actor: str, command: Command) -> "_State":
+    def after(self, actor: str, command: Command) -> _State:
         sim, step, waiting, started = self.sim.fork(), self.step + 1, list(self.waiting), dict(self.started)
         sim.apply(command)
         if command in waiting:

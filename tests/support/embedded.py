@@ -21,7 +21,7 @@ class EmbeddedRun:
         self.changes = [change for line in lines for change in line.changes]
         self.compared = [change for line in lines for change in line.comparison or ()]
 
-    def then(self, *commands: Command, wait_us: int = 1) -> "EmbeddedRun":
+    def then(self, *commands: Command, wait_us: int = 1) -> EmbeddedRun:
         """Run each command when the player has stopped."""
         embedded = self
         for command in commands:

@@ -38,7 +38,7 @@ class Gradebook:
             self.save(*items)
             self.assign(100)
 
-    def at(self, now_ms: int) -> "Gradebook":
+    def at(self, now_ms: int) -> Gradebook:
         self.now_ms = now_ms
         return self
 

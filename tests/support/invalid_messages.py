@@ -226,6 +226,6 @@ def _is_json(text: str) -> bool:
     """Return True if the text is JSON. Otherwise the server can't know that it needs an answer."""
     try:
         msgspec.json.decode(text)
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return False
     return True

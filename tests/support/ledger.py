@@ -11,8 +11,8 @@ class Record:
 
     id: str
     name: str
-    claim: "Record | None" = None
-    into: "Record | None" = None
+    claim: Record | None = None
+    into: Record | None = None
     is_removed: bool = False
     is_erased: bool = False
     was_link_replaced: bool = False
@@ -24,7 +24,7 @@ class Record:
         self.link_id = uuid4()
 
     @property
-    def merged(self) -> "Record":
+    def merged(self) -> Record:
         return self.into.merged if self.into else self
 
 

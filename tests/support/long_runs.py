@@ -69,7 +69,7 @@ def run_to_beat(run: Run, beat: int) -> None:
 def _empty_caches() -> None:
     """These belong to the whole process, and have limits. Python's own keeps the names that unpickling looks up."""
     packing._decompress.cache_clear()
-    getattr(sys, "_clear_internal_caches", sys._clear_type_cache)()  # Python 3.13 has a new name.
+    sys._clear_internal_caches()
     gc.collect()
 
 

@@ -23,22 +23,22 @@ class TeacherPage:
         """Return the classes for which the page has this step."""
         return [fields["class_id"] for _, fields in self.forms if fields.get("step") == step]
 
-    def submit(self, step: str, /, **changes: Any) -> "TeacherPage":
+    def submit(self, step: str, /, **changes: Any) -> TeacherPage:
         """Send the first form for a step."""
         assert self.offers(step), self.text
         action, fields = next(form for form in self.forms if form[1].get("step") == step)
         return TeacherPage(self._post(action, fields | changes), self._post)
 
-    def prove(self, token: str) -> "TeacherPage":
+    def prove(self, token: str) -> TeacherPage:
         return self.submit("prove", link=token)
 
-    def connect(self, token: str) -> "TeacherPage":
+    def connect(self, token: str) -> TeacherPage:
         return self.prove(token).go_on()
 
-    def go_on(self) -> "TeacherPage":
+    def go_on(self) -> TeacherPage:
         return self.submit("use")
 
-    def new_term(self) -> "TeacherPage":
+    def new_term(self) -> TeacherPage:
         return self.submit("plan_term").submit("create")
 
     def pick(self, *chapters: str) -> str:

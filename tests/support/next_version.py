@@ -31,7 +31,7 @@ class NextVersion:
         """The environment variables that make a process, and its jobs, run this version."""
         return {"PYTHONPATH": str(self.folder)}
 
-    def replace(self, path: str, old: str, new: str) -> "NextVersion":
+    def replace(self, path: str, old: str, new: str) -> NextVersion:
         """Replace a text that a Python file or a template has exactly once."""
         file = self.folder / path
         assert file.resolve().is_relative_to(self.folder.resolve()), f"{path} is shared with the checkout"
@@ -40,7 +40,7 @@ class NextVersion:
         file.write_text(text.replace(old, new))
         return self
 
-    def with_own_scripts(self, *, can_bundle: bool) -> "NextVersion":
+    def with_own_scripts(self, *, can_bundle: bool) -> NextVersion:
         """Stop sharing the scripts and their bundles with the checkout. Without a bundler, the copy is like a wheel."""
         for name in ("dist", "static"):
             (self.folder / name).unlink()
@@ -51,6 +51,6 @@ class NextVersion:
             (self.folder / tool.relative_to(ROOT)).symlink_to(tool)
         return self
 
-    def with_new_engine(self) -> "NextVersion":
+    def with_new_engine(self) -> NextVersion:
         old, new = (f"ENGINE_VERSION = {version}\n" for version in (ENGINE_VERSION, ENGINE_VERSION + 1))
         return self.replace("engine/simulation.py", old, new)

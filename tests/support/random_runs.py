@@ -264,7 +264,7 @@ class Run(ObservedRun):
             fixed = {"read_level": "SERIAL"}
         return structs.replace(cluster, settings=structs.replace(cluster.settings, **fixed))
 
-    def _choose_moves(self, fault: str | None) -> list["Move"]:
+    def _choose_moves(self, fault: str | None) -> list[Move]:
         """Choose some of the moves that the run may make. One that is listed twice is twice as likely."""
         share = self.rng.choice((0.1, 0.2, 0.5))
         moves = []

@@ -24,7 +24,7 @@ class Running:
         self.changes: list[Change] = []
         self.do(first or Traffic("steady"))
 
-    def do(self, *steps: Command | int) -> "Running":
+    def do(self, *steps: Command | int) -> Running:
         """Apply commands. A number is a time in µs to advance to."""
         for step in steps:
             if isinstance(step, int):
@@ -35,7 +35,7 @@ class Running:
             self.changes += self._cluster.drain()
         return self
 
-    def wait(self, beats: float) -> "Running":
+    def wait(self, beats: float) -> Running:
         return self.do(self.sim.now_us + round(beats * BEAT_US))
 
     def all(self, kind: str) -> list[Any]:

@@ -2,7 +2,6 @@
 
 import os
 from collections.abc import Callable, Iterable
-from typing import TypeVar
 
 import pytest
 
@@ -10,15 +9,13 @@ VARIABLE = "TEST_FUZZ_SEED"
 # New seeds may miss a rare outcome. So a test should only demand one of its fixed seeds.
 IS_FUZZING = VARIABLE in os.environ
 
-Test = TypeVar("Test", bound=Callable[..., None])
 
-
-def with_seeds(count: int, *, fuzz: int) -> Callable[[Test], Test]:
+def with_seeds[Test: Callable[..., None]](count: int, *, fuzz: int) -> Callable[[Test], Test]:
     """Give a test ``seeds``: the first ``count``, or ``fuzz`` new ones, which should take a few seconds."""
     return _parametrize("seeds", [_range(count, fuzz)])
 
 
-def each_seed(count: int, *, fuzz: int) -> Callable[[Test], Test]:
+def each_seed[Test: Callable[..., None]](count: int, *, fuzz: int) -> Callable[[Test], Test]:
     """Like ``with_seeds``, but run the test once for each ``seed``."""
     return _parametrize("seed", _range(count, fuzz))
 
@@ -30,7 +27,7 @@ def _range(count: int, fuzz: int) -> range:
     return range(seed * fuzz, (seed + 1) * fuzz)
 
 
-def _parametrize(name: str, values: Iterable[object]) -> Callable[[Test], Test]:
+def _parametrize[Test: Callable[..., None]](name: str, values: Iterable[object]) -> Callable[[Test], Test]:
     def decorate(test: Test) -> Test:
         vars(test)["takes_new_seeds"] = True
         return pytest.mark.parametrize(name, list(values), ids=str)(test)

@@ -114,7 +114,7 @@ class Server:
             }
         )
 
-    def start(self) -> "Server":
+    def start(self) -> Server:
         assert not self.is_running, "the server runs already"
         if "DATABASE_URL" not in self._settings:
             create_database(self.data_dir)
@@ -137,7 +137,7 @@ class Server:
         self.address = found[0]
         return self
 
-    def _start(self) -> "subprocess.Popen[str] | Forked":
+    def _start(self) -> subprocess.Popen[str] | Forked:
         # These settings need other imports.
         needs_more = any(map(self.environment.get, ("DATABASE_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI")))
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
@@ -202,7 +202,7 @@ class Server:
                 pipe.close()
         return True
 
-    def __enter__(self) -> "Server":
+    def __enter__(self) -> Server:
         return self if self.is_running else self.start()
 
     def __exit__(

@@ -59,7 +59,7 @@ class StaticHost(ThreadingHTTPServer):
         self._lock = threading.Lock()
         self._free_s = 0.0
 
-    def __enter__(self) -> "StaticHost":
+    def __enter__(self) -> StaticHost:
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
         return self
 

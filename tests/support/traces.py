@@ -70,7 +70,7 @@ def hold(kind: str, nodes: str) -> StoryStep:
     return lambda cluster: cluster.faults.update({(kind, node): cluster.network.hold for node in nodes.split()})
 
 
-def release(cluster: "TracedCluster") -> None:
+def release(cluster: TracedCluster) -> None:
     """Stop losing and holding messages. The held ones continue."""
     cluster.faults.clear()
     for envelope in cluster.network.envelopes():
@@ -114,7 +114,7 @@ class TracedCluster:
         self.faults: dict[tuple[str, str], Callable[[str], None]] = {}
         self._bodies: dict[str, Message] = {}
 
-    def run(self, *steps: StoryStep) -> "TracedCluster":
+    def run(self, *steps: StoryStep) -> TracedCluster:
         for step in steps:
             if isinstance(step, int | float):
                 self._wait(self.sim.now_us + round(step * MS))

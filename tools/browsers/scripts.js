@@ -1,6 +1,6 @@
 /** List the features that scripts use, by their paths in MDN's data. TypeScript knows whose member each name is. */
-import { SyntaxKind } from "typescript/unstable/ast";
-import { API } from "typescript/unstable/sync";
+import { SyntaxKind } from "typescript/ast";
+import { API } from "typescript/sync";
 import { lacking, partsOf, scriptFeatures } from "./features.js";
 import { featuresOfSheet } from "./styles.js";
 
@@ -15,8 +15,8 @@ const GLOBAL = /^(api|api\.Window|javascript\.builtins)\.\w+$/;
  */
 export function* featuresOfScripts(config) {
   const api = new API();
-  const [{ program, checker, rootFiles }] = api.updateSnapshot({ openProjects: [config] }).getProjects();
-  for (const file of rootFiles.filter((name) => name.endsWith(".js"))) {
+  const [{ program, checker, parsedCommandLine }] = api.createSnapshot({ openProjects: [config] }).getProjects();
+  for (const file of parsedCommandLine.fileNames.filter((name) => name.endsWith(".js"))) {
     const source = program.getSourceFile(file);
     const nodes = [source];
     // The list grows while children are found.

@@ -2,7 +2,7 @@
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Self, TypeAlias, TypeVar
+from typing import Any, Self, TypeAlias
 
 import msgspec
 from msgspec import Struct
@@ -36,7 +36,6 @@ GAP_US = 10
 
 # A list names nodes. In a headline, ``value`` and ``other`` are shown as values: "plum", or "plum v2".
 Facts: TypeAlias = dict[str, str | int | list[str]]
-S = TypeVar("S")
 
 
 class ClipStep(Struct, omit_defaults=True):
@@ -78,7 +77,7 @@ class Clip:
         self._latest: dict[str, Any] = {}
         self._begin(None)
 
-    def _begin(self, parent: "Clip | None") -> None:
+    def _begin(self, parent: Clip | None) -> None:
         self.parent = parent
         self.log: list[tuple[Us, Command]] = []
         self.changes: list[Change] = []
@@ -87,7 +86,7 @@ class Clip:
         self.next: dict[str, list[Clip]] = {}
         self._caption: tuple[str, Facts] | None = None
 
-    def branch(self) -> "Clip":
+    def branch(self) -> Clip:
         """Return a clip that starts where this one ends."""
         other = object.__new__(Clip)
         vars(other).update(vars(self), run=fork(self.run), _latest=dict(self._latest))
@@ -102,7 +101,7 @@ class Clip:
 
     # What the run is like now
 
-    def states(self, kind: type[S]) -> dict[str, S]:
+    def states[S](self, kind: type[S]) -> dict[str, S]:
         return {change.id: change.fields for change in self.run.present()[0] if isinstance(change.fields, kind)}
 
     @property

@@ -20,7 +20,7 @@ PYTHON = FOLDER / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
 LOG = FOLDER / "install.log"
 TRY_LOCK_EVERY_S = 0.2
 
-_PRINT_SITE_PACKAGES = "import sys, sysconfig; sys.version_info >= (3, 11) and print(sysconfig.get_path('purelib'))"
+_PRINT_SITE_PACKAGES = "import sys, sysconfig; sys.version_info >= (3, 14) and print(sysconfig.get_path('purelib'))"
 # pip has the same exit status for every failure.
 _NO_CONNECTION = re.compile(r"from versions: none|ConnectionPool|[Cc]onnection broken|HTTP error|incomplete-download")
 
@@ -79,7 +79,7 @@ class Environment:
     def link_checkout(self) -> None:
         """Make the environment use the code in this folder, wherever the folder was before."""
         self.pip_install("--no-build-isolation", "--editable", ".")
-        # Python 3.11 reads these files in the locale's encoding, which garbles a name like José on Windows.
+        # A relative path has no name like José, which the locale's encoding could garble on Windows.
         for file in Path(self._site_packages).glob("*quorumscope.pth"):
             file.write_text(os.path.relpath(ROOT, self._site_packages), encoding="utf-8", newline="\n")
         # The script `activate` contains the folder's path. The server doesn't need it, so this may fail.

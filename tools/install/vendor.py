@@ -140,7 +140,9 @@ def bundle(work: Path, files: list[str], target: Path) -> None:
 
 def copy_font(work: Path) -> None:
     package = work / "node_modules" / FONT
-    sheet = (package / "wght.css").read_text(encoding="utf-8")
+    faces = re.findall(r"@font-face \{.+?\}\n", (package / "wght.css").read_text(encoding="utf-8"), re.S)
+    # Symbols use the system's font. Otherwise, a page would load 100 kB for one arrow.
+    sheet = "".join(face for face in faces if "inter-extra-" not in face)
     for name in re.findall(r"url\(\./files/(.+?)\)", sheet):
         shutil.copy(package / "files" / name, FOLDER)
     sheet = sheet.replace("./files/", "").replace("Inter Variable", "Inter").replace("100 900", "400 700")
@@ -149,14 +151,15 @@ def copy_font(work: Path) -> None:
 
 
 def trim_font(file: Path) -> None:
-    """Keep only the weights and features that we use. That halves a file that every page loads."""
+    """Keep only the letters, weights, and features that we use. That halves a file that every page loads."""
     # These take a second to import.
     from fontTools import subset, ttLib
     from fontTools.varLib import instancer
 
     font = ttLib.TTFont(file, recalcTimestamp=False)
     subsetter = subset.Subsetter(subset.Options(layout_features=["kern", "tnum"]))
-    subsetter.populate(unicodes=range(0x2300))
+    # Letters with two accents, as in Vietnamese, are also in other files, which a browser falls back on.
+    subsetter.populate(unicodes=[*range(0x180), *range(0x2B0, 0x300), *range(0x2000, 0x2300)])
     subsetter.subset(font)
     instancer.instantiateVariableFont(font, {"wght": (400, 700)}, inplace=True, optimize=False)
     font.save(file)

@@ -137,7 +137,7 @@ class MutationRunner:
 
     def _run(
         self, tests: list[pytest.Item], mutation: Mutation | None = None, may_hang: bool = False
-    ) -> Generator[tuple[pytest.Item, FinishedTest], None, None]:
+    ) -> Generator[tuple[pytest.Item, FinishedTest]]:
         """Run the tests in a forked process. If they ``may_hang``, a test that takes too long has failed."""
         mutated_file = self._probes.store("mutated", mutation.path, mutation.code) if mutation else None
         receiver, sender = multiprocessing.Pipe(duplex=False)

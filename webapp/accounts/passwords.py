@@ -42,7 +42,7 @@ class CheckPassword(Job, frozen=True):
             return {"matches": False, "rehashed": None}
         try:
             matches = HASHER.verify(self.hashed, self.password)
-        except (VerificationError, InvalidHashError):
+        except VerificationError, InvalidHashError:
             matches = False
         is_outdated = matches and HASHER.check_needs_rehash(self.hashed)
         return {"matches": matches, "rehashed": HASHER.hash(self.password) if is_outdated else None}

@@ -19,7 +19,7 @@ class PlayAttack(Job, frozen=True, forbid_unknown_fields=True):
     space: SearchSpace
     faults: Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
 
-    def run(self, emit: Emit) -> "AttackResult":
+    def run(self, emit: Emit) -> AttackResult:
         from webapp.challenges.rules import attack
 
         return attack(self.space, self.faults)
@@ -31,7 +31,7 @@ class AssessDesign(Job, frozen=True, forbid_unknown_fields=True):
     challenge: str
     design: dict[str, bool | int | str]
 
-    def run(self, emit: Emit) -> "DesignResult":
+    def run(self, emit: Emit) -> DesignResult:
         from webapp.challenges.catalog import BUILD
         from webapp.challenges.rules import judge_design
 

@@ -95,7 +95,7 @@ class Classes:
         on_account_removed: Called to take the class with this ID out of its account.
     """
 
-    store: "SqlClassStore"
+    store: SqlClassStore
     rooms: Rooms
     lesson: Callable[[str], Lesson]
     run_job: Callable[[Job], Answer]
@@ -223,13 +223,13 @@ class Classes:
     # Load and unload
 
     @contextmanager
-    def storage(self) -> Iterator["SqlClassStore"]:
+    def storage(self) -> Iterator[SqlClassStore]:
         """Use the store under the lock. Raises StoreFailed."""
         with self.rooms.lock:
             yield self.store
 
     @contextmanager
-    def step(self) -> Iterator["SqlClassStore"]:
+    def step(self) -> Iterator[SqlClassStore]:
         """Use the store for one short step of long work, and then let others run. Call it without the lock."""
         with self.storage() as store:
             yield store

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, nullco
 from functools import partial
 from io import BytesIO
 from itertools import islice
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 import msgspec
 import segno
@@ -82,8 +82,6 @@ from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.sql_store import SqlClassStore
-
-T = TypeVar("T")
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
 

@@ -77,7 +77,7 @@ def _exit_statuses() -> Iterator[None]:
             with suppress(BrokenPipeError):
                 if sys.stdout:  # None if the command was started without one
                     sys.stdout.flush()
-    except (click.exceptions.Exit, click.ClickException, click.Abort):
+    except click.exceptions.Exit, click.ClickException, click.Abort:
         raise
     except BrokenPipeError:
         sys.exit(Status.PIPE_CLOSED)

@@ -644,5 +644,5 @@ def unpack(packed: IO[bytes]) -> Iterator[bytes]:
     try:
         with gzip.GzipFile(fileobj=packed, mode="rb") as lines:
             yield from lines
-    except (gzip.BadGzipFile, zlib.error, ValueError):
+    except gzip.BadGzipFile, zlib.error, ValueError:
         raise OSError("it's damaged, or it isn't from `quorumscope backup`") from None

@@ -114,7 +114,7 @@ def _check_file(
     """Print the verdict on each history in a file, and yield its status. Raises Refused for a log."""
     evidence: Evidence | None = None
 
-    def keep_evidence(run: "Run", changes: list[Change]) -> None:
+    def keep_evidence(run: Run, changes: list[Change]) -> None:
         nonlocal evidence
         run.raise_if_protocol_failed()
         evidence = Evidence(run.first.simulation, changes)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
 import click
 
@@ -16,7 +16,6 @@ from webapp.cli.status import Status
 if TYPE_CHECKING:
     from webapp.settings import ServerSettings
 
-T = TypeVar("T")
 
 # Commands that take less time than this don't show a progress bar.
 QUIET_S = 1.0
@@ -64,7 +63,7 @@ old_exit_code_option = click.option(
 )
 
 
-def settings_or_fail(**options: str | int | None) -> "ServerSettings":
+def settings_or_fail(**options: str | int | None) -> ServerSettings:
     """Read the settings from their file and the environment. If one is invalid, exit with an error message.
 
     ``options`` replace variables with the same name, unless they're None.
@@ -129,7 +128,7 @@ class ProgressBar(ExitStack):
             self._is_shown = True
             self.enter_context(self._bar).update(self._done)
 
-    def over(self, items: Iterable[T]) -> Iterator[T]:
+    def over[T](self, items: Iterable[T]) -> Iterator[T]:
         """Yield the items, and count each as a step."""
         for item in items:
             yield item

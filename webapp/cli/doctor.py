@@ -428,7 +428,7 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
     except OSError as error:
         yield problem(f"No server answers at {address} ({_reason(error)}). Start it, or correct HOST and PORT.")
         return
-    except (http.client.HTTPException, ValueError, LookupError, TypeError):
+    except http.client.HTTPException, ValueError, LookupError, TypeError:
         yield problem(f"Another program answers at {address}. Set HOST and PORT to the server's address.")
         return
     problems = [problem(FAULTS.get(fault, f"The server isn't ready: {fault}.")) for fault in faults or ()]

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def _open_platforms() -> Iterator[tuple[Stores, PlatformStore, "Platforms"]]:
+def _open_platforms() -> Iterator[tuple[Stores, PlatformStore, Platforms]]:
     with open_stores() as stores:
         if not stores.settings.site and not stores.settings.lti:
             fail("a platform needs the site's address. Set QUORUMSCOPE_SITE, and restart the server.")

@@ -78,7 +78,7 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
         fail(f"cannot use the translation {error}")
 
 
-def _backend(settings: ServerSettings) -> "Backend":
+def _backend(settings: ServerSettings) -> Backend:
     """Start eventlet or gevent, which no other command needs."""
     if not any((settings.database_url, settings.oidc_issuer, settings.offers_lti)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.

@@ -17,12 +17,12 @@ class Status(IntEnum):
     PIPE_CLOSED = 141
 
     @classmethod
-    def of(cls, verdict: str) -> "Status":
+    def of(cls, verdict: str) -> Status:
         """Return the status for ok, violated, unknown, or cannot_run."""
         return cls[verdict.upper()]
 
     @classmethod
-    def of_refusal(cls, code: str) -> "Status":
+    def of_refusal(cls, code: str) -> Status:
         """Return the status for the code of a Refused."""
         return cls.CANNOT_RUN if code == "protocol_failed" else cls.BAD_INPUT
 

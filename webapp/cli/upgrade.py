@@ -95,7 +95,7 @@ def _still_works(item: Item, library: Library) -> bool:
     """Return True if the editor would accept the item today."""
     try:
         checked_item(item, library.get, lambda job: msgspec.to_builtins(job.run(lambda _progress: None)))
-    except (Refused, ValidationError):
+    except Refused, ValidationError:
         return False
     return True
 

@@ -5,7 +5,6 @@
 
 import random
 from collections.abc import Collection, Iterable, Sequence
-from typing import TypeVar
 
 from msgspec.structs import replace
 
@@ -29,8 +28,6 @@ DATACENTERS = lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3})
 # The distance between them, as in the lesson.
 FAR_US = 40 * MS
 
-_Variant = TypeVar("_Variant")
-
 
 class QuestionDraft(random.Random):
     """The random numbers, the two values, and the script of a question."""
@@ -41,7 +38,7 @@ class QuestionDraft(random.Random):
         self._script: list[tuple[float, Command]] = []
         self.old, self.new = self.sample(FRUIT, 2)
 
-    def variant(self, *variants: _Variant) -> _Variant:
+    def variant[Variant](self, *variants: Variant) -> Variant:
         """Return one of the variants. The next seed has another, so a second try never repeats the question."""
         return variants[self._seed % len(variants)]
 

@@ -72,7 +72,7 @@ def _cluster_of(query: ClusterArguments) -> ClusterState:
     fields = {name: value for name, value in structs.asdict(query).items() if name in Settings.__struct_fields__}
     try:
         datacenters = json.loads(query.datacenters)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Refused("invalid", "datacenters", reason="Expected JSON") from None
     changes = named(validated(fields | {"datacenters": datacenters}, Configure))
     node_count = query.nodes or query.n

@@ -20,7 +20,7 @@ class BreakGuarantee(Job, frozen=True):
     caveat: str | None = None
     scenario: str = ""
 
-    def run(self, emit: Emit[SearchProgress]) -> "Demonstration":
+    def run(self, emit: Emit[SearchProgress]) -> Demonstration:
         # Without a server, every import delays the first picture.
         from webapp.guarantees.counterexamples import break_guarantee
         from webapp.guarantees.remedies import database_of

@@ -82,7 +82,7 @@ def read_file(
             return
         for line, history in read_histories(stream, name, initial):
             yield line, history
-    except (EOFError, gzip.BadGzipFile, zlib.error):
+    except EOFError, gzip.BadGzipFile, zlib.error:
         yield line + 1, HistoryError("damaged_gzip", "")
 
 

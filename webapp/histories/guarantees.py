@@ -18,7 +18,7 @@ GUARANTEES: tuple[JudgedGuarantee, ...] = get_args(JudgedGuarantee)
 class Evidence(NamedTuple):
     """A simulation as it is now, and those of its changes that the judge needs."""
 
-    simulation: "Simulation"
+    simulation: Simulation
     changes: Sequence[Change]
 
 

@@ -14,7 +14,7 @@ class CheckHistories(Job, frozen=True):
     text: str
     initial: str = ""
 
-    def run(self, emit: Emit) -> "CheckedText":
+    def run(self, emit: Emit) -> CheckedText:
         # Only one page needs this, so the others don't wait for the import.
         from engine.checks.formats import parse_value
         from webapp.histories.charts import CheckedText, charts_of

@@ -216,4 +216,5 @@ def aligned(rows: Sequence[Sequence[str]]) -> list[str]:
     if not rows:
         return []
     first, *widths = (max(map(len, column)) for column in zip(*rows, strict=True))
-    return ["  ".join((when.rjust(first), *map(str.ljust, cells, widths))).rstrip() for when, *cells in rows]
+    padded = ((when.rjust(first), *map(str.ljust, cells, widths, strict=True)) for when, *cells in rows)
+    return ["  ".join(cells).rstrip() for cells in padded]

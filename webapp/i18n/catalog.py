@@ -158,7 +158,7 @@ def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
         texts.setdefault("count", str(count))
     try:
         return _filled(_choose_text(f"note.{code}", facts, count, language), texts)
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return _plain_note(code, facts, language)
 
 

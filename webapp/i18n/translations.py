@@ -204,7 +204,7 @@ def _read(path: Path, tag: str) -> Translation:
         entries = _cached(path.read_bytes().removeprefix(BOM_UTF8), tag)
         known = {(context, english): translated for context, english, translated in entries.usable}
         words = _words(known, locale, gettext.c2py(entries.plural_rule))
-    except (IndexError, ZeroDivisionError):
+    except IndexError, ZeroDivisionError:
         raise BadTranslation(f"{path}: Plural-Forms doesn't choose one of the forms for each number") from None
     except (OSError, ValueError, PoFileError) as error:
         raise BadTranslation(f"{path}: {error}") from None

@@ -35,7 +35,7 @@ class Exercise(Struct, frozen=True):
         )
         return f"{HEADER}{self.name}\n#\n{text}\n\n{code}"
 
-    def translated(self, translate: Callable[[str], str]) -> "Exercise":
+    def translated(self, translate: Callable[[str], str]) -> Exercise:
         """Return the exercise with its title, its text, and the comments in its code in another language."""
         text = "\n\n".join(translate(" ".join(paragraph.split())) for paragraph in self.text.split("\n\n"))
         start = _COMMENT.sub(lambda comment: translate(comment[0]), self.start)
@@ -51,7 +51,7 @@ def read_exercise(file: str, name: str = "") -> Exercise:
     except SyntaxError as error:
         advice = "If the code in START has docstrings, put it between three single quotes."
         raise ValueError(f"Python can’t read line {error.lineno or 1} of the exercise: {error.msg}. {advice}") from None
-    except (ValueError, RecursionError, MemoryError):
+    except ValueError, RecursionError, MemoryError:
         raise ValueError("Python can’t read this exercise.") from None
     values = {}
     for statement in tree.body:

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 from itertools import groupby, product
 from pathlib import Path
-from typing import Annotated, Any, Literal, TypeAlias, TypeVar
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 from msgspec import UNSET, Meta, Struct, UnsetType, field, structs
@@ -18,8 +18,6 @@ from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX, Count
 from engine.model.values import ClientId
 from webapp.runs.commands import SPEED_DEFAULT, Speed, Stop
-
-_S = TypeVar("_S")
 
 
 class LessonProblem(Struct, frozen=True, order=True):
@@ -74,7 +72,7 @@ _UNKNOWN = re.compile(r"unknown field `([^`]+)`")
 
 
 class _Loader(CBaseLoader):
-    def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> str:
+    def resolve(self, kind: type[Any], value: Any, implicit: Any) -> str:
         """Return the tag of a node that has none. By default, PyYAML follows YAML 1.1."""
         # For a scalar, the first flag says that it has no quotes.
         if kind is ScalarNode and implicit[0]:
@@ -93,7 +91,7 @@ class YamlFile(Struct, frozen=True):
         root: Any = self._parse()
         return None if root is None else self._value(root, iter(range(VALUES_MAX)), 1)
 
-    def convert(self, content: object, kind: type[_S], path: str = "$") -> _S:
+    def convert[S](self, content: object, kind: type[S], path: str = "$") -> S:
         """Return a part of the content, which is at ``path``, as a type. Raises BrokenLesson."""
         try:
             return msgspec.convert(content, kind)
@@ -423,7 +421,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
                 return place
         raise Refused("unknown_step", "step")
 
-    def part_of(self, step: str) -> tuple["Experiment", int]:
+    def part_of(self, step: str) -> tuple[Experiment, int]:
         """Return the puzzle or the story, whichever has a step, and its position there. Raises like ``place``."""
         if self.has_puzzle and step == self.steps[-1].id:
             return self.puzzle, 0
@@ -473,7 +471,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
         return self.steps[-1].kind in ("puzzle", "by_hand")
 
     @property
-    def story(self) -> "Experiment":
+    def story(self) -> Experiment:
         """The lesson without what happens in its puzzle. The steps stay the same."""
         steps = (
             structs.replace(step, tasks=(), near=(), situation=(), script=(), lasts_ms=0)
@@ -484,7 +482,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
         return structs.replace(self, steps=tuple(steps))
 
     @property
-    def puzzle(self) -> "Experiment":
+    def puzzle(self) -> Experiment:
         """An experiment whose only step is the puzzle."""
         step = self.steps[-1]
         scenario = step.scenario or self.scenario
@@ -524,7 +522,7 @@ def read_text(path: Path) -> str:
         raise BrokenLesson(LessonProblem(path.name, line, f"is not UTF-8: {error.reason}")) from None
 
 
-def read_yaml(path: Path, kind: type[_S]) -> tuple[_S, YamlFile]:
+def read_yaml[S](path: Path, kind: type[S]) -> tuple[S, YamlFile]:
     """Read an experiment or an incident, and return it with its file. Raises BrokenLesson."""
     file = YamlFile(path.name, read_text(path))
     return file.convert(file.load(), kind), file

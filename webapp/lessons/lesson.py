@@ -124,7 +124,7 @@ class ScriptRun(Struct, frozen=True):
     results: tuple[StepResults, ...]
     changes: tuple[Change, ...]
     digest: str
-    comparison: "ScriptRun | None" = None
+    comparison: ScriptRun | None = None
 
 
 def preparation(setup: LessonCluster) -> tuple[tuple[Scripted, ...], Us]:

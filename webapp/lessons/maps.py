@@ -76,7 +76,7 @@ def saved_hints(lesson: Lesson) -> HintFile | None:
     try:
         file = lesson.hints_file
         hints = msgspec.json.decode(file.read_bytes().removeprefix(BOM_UTF8), type=HintFile) if file else None
-    except (OSError, msgspec.DecodeError):
+    except OSError, msgspec.DecodeError:
         return None
     return hints if hints and hints.fingerprint == fingerprint(lesson) else None
 

@@ -9,7 +9,7 @@ import math
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
-from typing import Literal, TypeAlias, TypeVar
+from typing import Literal, TypeAlias
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -57,8 +57,6 @@ DEPENDS = "depends"
 
 # The replay ends this long after the answer is clear.
 MARGIN_US = MS // 5
-
-_State = TypeVar("_State")
 
 
 class FinishedRun:
@@ -445,7 +443,7 @@ def _read_choices(snapshot: list[Change], settings: ClusterState, key: str, resu
     return [*choices, "fail"]
 
 
-def _states(snapshot: list[Change], kind: type[_State]) -> list[_State]:
+def _states[State](snapshot: list[Change], kind: type[State]) -> list[State]:
     return [entity.fields for entity in snapshot if isinstance(entity.fields, kind)]
 
 

@@ -86,7 +86,7 @@ class GradeCell(Struct, frozen=True):
     def found(self) -> float | None:
         return self.result.score if self.result else None
 
-    def as_in(self, reading: Reading) -> "GradeCell":
+    def as_in(self, reading: Reading) -> GradeCell:
         return structs.replace(
             self,
             is_readable=self.column in reading.results,

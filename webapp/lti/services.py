@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cached_property
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 import requests
 from msgspec import Struct, ValidationError, convert
@@ -27,8 +27,6 @@ _MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
 _COLUMN_TYPE = "application/vnd.ims.lis.v2.lineitem+json"
 
 _RETRY_AFTER_MAX_S = 3_600
-
-T = TypeVar("T")
 
 
 class Unavailable(Exception):
@@ -210,17 +208,17 @@ class CourseServices:
         endpoint: Any = {"scope": self._scopes, "lineitems": self._offered.line_items}
         return AssignmentsGradesService(connector, endpoint)
 
-    def _read(self, fetch: Callable[[], T]) -> T | None:
+    def _read[T](self, fetch: Callable[[], T]) -> T | None:
         try:
             return self._request(fetch)
         except LtiServiceException as error:
             if error.response.status_code == 500:
                 raise _outage(error.response) from None
             return None
-        except (LtiException, ValidationError):
+        except LtiException, ValidationError:
             return None
 
-    def _request(self, request: Callable[[], T]) -> T:
+    def _request[T](self, request: Callable[[], T]) -> T:
         """Make a request, with a new access token if necessary. Raises LtiServiceException if only it is refused."""
         try:
             answer = request()

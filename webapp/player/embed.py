@@ -161,7 +161,7 @@ def _pairs(option: str, words: Iterable[str]) -> dict[str, Any]:
             raise Refused("invalid", option, reason=f"expected name=value without spaces, not “{word}”")
         try:
             pairs[name] = msgspec.json.decode(value)
-        except (msgspec.DecodeError, UnicodeEncodeError):
+        except msgspec.DecodeError, UnicodeEncodeError:
             pairs[name] = value
     return pairs
 

@@ -132,7 +132,7 @@ class _HiddenBrowser:
                 self._process.communicate(b"\n", timeout=_CLOSE_TIMEOUT_S)
             self._kill()
 
-    def _start(self) -> "subprocess.Popen[bytes]":
+    def _start(self) -> subprocess.Popen[bytes]:
         # A notebook's Python is often not the one in PATH.
         python = subprocess.list2cmdline([sys.executable])
         if not find_spec("playwright"):

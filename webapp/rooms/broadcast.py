@@ -119,7 +119,7 @@ class Broadcaster:
         # Offsets that spread out the questions to viewers who joined at the same moment.
         self._offsets = cycle(range(0, POLL_FRAMES, 7))
 
-    def prepare(self, keyframe: Frame) -> "EncodedEvent":
+    def prepare(self, keyframe: Frame) -> EncodedEvent:
         """Encode a keyframe, which may yield. ``join`` doesn't if it comes next. Raises like ``encoded``."""
         if self._last_keyframe is None or self._last_keyframe[0] is not keyframe:
             self._last_keyframe = keyframe, EncodedEvent("frame", self.encoded(keyframe))
@@ -208,7 +208,7 @@ class Broadcaster:
         comparison = frame.comparison and in_pieces(frame.comparison)
         return Raw(msgspec.json.encode(structs.replace(frame, changes=changes, comparison=comparison)))
 
-    def _count(self, message: "EncodedEvent", viewers: int) -> None:
+    def _count(self, message: EncodedEvent, viewers: int) -> None:
         self._frames.inc(viewers)
         self._bytes.inc(message.size * viewers)
 

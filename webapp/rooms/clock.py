@@ -123,7 +123,7 @@ class RoomTicker:
                 return
             try:
                 room.stop_traffic(wall_s)
-            except (Refused, SeqTaken):
+            except Refused, SeqTaken:
                 self._wait_for_memory(room, wall_s)
                 room.idle_until_s = wall_s + RETRY_PAUSE_S
                 return

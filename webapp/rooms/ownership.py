@@ -7,7 +7,6 @@ refuses new entries from the previous owner, which notices within about a second
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, suppress
-from typing import TypeVar
 
 from webapp.server.memory import Reservation
 from webapp.store.log_store import OwnerStore, StoreFailed
@@ -39,10 +38,7 @@ class Loaded(ABC):
         """Whether no one is in it."""
 
 
-T = TypeVar("T", bound=Loaded)
-
-
-class Owned(dict[str, T]):
+class Owned[T: Loaded](dict[str, T]):
     """The loaded rooms, or the loaded classes, by ID. ``lock`` guards them and the store."""
 
     def __init__(self, store: OwnerStore, lock: AbstractContextManager[object]) -> None:

@@ -4,7 +4,6 @@ from collections.abc import Callable, Hashable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Generic, TypeVar
 
 from webapp.server.memory import CLASS_ROOM, ROOM, Memory, Reservation, memory_full
 
@@ -14,8 +13,6 @@ NEW_ROOM_BYTES = 250_000
 MEMORY_WAIT_S = 30
 
 CACHED_RUNS_MAX = 20
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -78,7 +75,7 @@ class Quotas:
             raise memory_full()
 
 
-class RunCache(Generic[T]):
+class RunCache[T]:
     """The latest things that save a replay. Each counts for the network that has last used it, and is evictable."""
 
     def __init__(self, quotas: Quotas) -> None:

@@ -6,7 +6,7 @@ The browser's types (static/js/wire.d.ts) are generated from these types.
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from functools import partial
-from typing import Annotated, Generic, TypeAlias, TypeVar
+from typing import Annotated, TypeAlias
 
 from msgspec import Meta, Struct, structs
 
@@ -193,10 +193,7 @@ class Requester:
     replaceable: str | None = None
 
 
-V = TypeVar("V", bound=Requester)
-
-
-class RoomRequests(ABC, Generic[V]):
+class RoomRequests[V: Requester](ABC):
     """The answers to requests about rooms. The server and the browser's worker each add a way to send events.
 
     Args:
@@ -223,7 +220,7 @@ class RoomRequests(ABC, Generic[V]):
             self.rooms.leave(previous_room)
         return _titled(joined, viewer.language)
 
-    def count_created(self, viewer: V) -> None:
+    def count_created(self, viewer: V) -> None:  # noqa: B027
         """Count another room toward the viewer's limit, if there is one. Raises Refused."""
 
     def begin(self, viewer: V, start: Callable[[], RoomStart], *, replaces: bool) -> Joined:

@@ -87,7 +87,7 @@ class Pace(Struct, frozen=True):
     speed: Speed = SPEED_DEFAULT
     stops_left: int = 0
 
-    def after(self, command: PaceCommand) -> "Pace":
+    def after(self, command: PaceCommand) -> Pace:
         match command:
             case RunClock():
                 return structs.replace(self, running=True)

@@ -296,7 +296,7 @@ def _steps(run: Run, room: RoomRow, entries: Iterable[Entry], until_us: Us | Non
             break
         try:
             yield from run.play(entry, present_only=present_only)
-        except (Refused, msgspec.ValidationError):
+        except Refused, msgspec.ValidationError:
             if not is_from_other_engine(room):
                 raise
             until_us = cutoff_us = entry.at_us
@@ -399,7 +399,7 @@ def _plain(text: str, decoder: msgspec.json.Decoder[Any]) -> str:
     try:
         value = msgspec.to_builtins(decoder.decode(text))
         return msgspec.json.encode(each_text(value, lambda typed, _: mark_hidden(typed))).decode()
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return text
 
 

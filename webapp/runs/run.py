@@ -11,7 +11,6 @@ import sys
 import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import TypeVar
 
 import msgspec
 from msgspec import structs
@@ -74,7 +73,6 @@ SPREAD = 0.4
 # At the usual speed, a beat of the traffic lasts this many seconds.
 BEAT_S = 5
 
-T = TypeVar("T")
 
 # A message's type, source, target, and operation. Its ID can mean another message in a comparison cluster.
 Route = tuple[str, str, str, str | None]
@@ -142,7 +140,7 @@ class GuardedSimulation(Simulation):
     def _execute(self, command: Command) -> None:
         self._guard(super()._execute, command)
 
-    def _guard(self, step: Callable[[T], None], subject: T) -> None:
+    def _guard[T](self, step: Callable[[T], None], subject: T) -> None:
         """Run a step. If it fails, replace what it has shown with a note, and drop everything that's scheduled."""
         lines = self._journal.lines
         length_before = len(lines)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from enum import Flag, auto
-from typing import IO, Any, Generic, TypeVar
+from typing import IO, Any
 
 import msgspec
 from msgspec import Raw, Struct
@@ -17,11 +17,6 @@ NDJSON = "application/x-ndjson"
 
 JSON_BYTES_MAX = 4_000
 
-A = TypeVar("A", bound=Struct)
-J = TypeVar("J", bound=Job)
-T = TypeVar("T")
-F = TypeVar("F", bound=Callable[..., object])
-
 
 class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
     """Query parameters. Times are in microseconds of virtual time."""
@@ -33,11 +28,11 @@ class Parts:
     def __init__(self) -> None:
         self._parts: dict[type, Any] = {}
 
-    def add(self, part: T) -> T:
+    def add[T](self, part: T) -> T:
         self._parts[type(part)] = part
         return part
 
-    def __getitem__(self, kind: type[T]) -> T:
+    def __getitem__[T](self, kind: type[T]) -> T:
         return self._parts[kind]
 
     def __contains__(self, kind: type) -> bool:
@@ -50,7 +45,7 @@ class Cost(Flag):
     LONG = auto()  # It can keep the server's own process busy, so visitors take turns.
 
 
-def costs(cost: Cost) -> Callable[[F], F]:
+def costs[F: Callable[..., object]](cost: Cost) -> Callable[[F], F]:
     """Return a decorator that marks a view, or the handler of an endpoint."""
 
     def mark(view: F) -> F:
@@ -60,7 +55,7 @@ def costs(cost: Cost) -> Callable[[F], F]:
     return mark
 
 
-class JobStream(Struct, Generic[J], frozen=True):
+class JobStream[J: Job](Struct, frozen=True):
     """A job's output as lines of JSON. If the client stops reading, the job stops.
 
     ``make_job`` is called when the job can start, so that waiting jobs need no memory. It may raise Refused. If a job
@@ -128,7 +123,7 @@ class Endpoints:
     def __init__(self) -> None:
         self.routes: list[Route] = []
 
-    def route(
+    def route[F: Callable[..., object]](
         self, method: str, path: str, arguments: type[Struct] = Arguments, *, json: type[Struct] | None = None
     ) -> Callable[[F], F]:
         """Return a decorator that adds an endpoint.
@@ -145,18 +140,18 @@ class Endpoints:
         return add
 
 
-def parse_query(query: Mapping[str, str], form: type[A]) -> A:
+def parse_query[A: Struct](query: Mapping[str, str], form: type[A]) -> A:
     """Parse URL parameters, except for the language. Raises Refused("invalid") with the invalid one."""
     return validated({name: value for name, value in query.items() if name != LANG}, form, strict=False)
 
 
-def parse_json(content: bytes, form: type[A]) -> A:
+def parse_json[A: Struct](content: bytes, form: type[A]) -> A:
     """Parse a request's body. Raises Refused("invalid")."""
     try:
         return msgspec.json.decode(content, type=form)
     except msgspec.ValidationError as error:
         raise invalid(error) from None
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+    except (msgspec.DecodeError, RecursionError) as error:
         raise Refused("invalid", reason=str(error)) from None
 
 

@@ -26,7 +26,8 @@ from webapp.server.jobs import Answer
 from webapp.server.limits.usage import visitor
 from webapp.server.policy import Policy
 from webapp.server.requests import SocketRequest
-from webapp.server.site import C, Site, bearer_token, site
+from webapp.server.site import Site, bearer_token, site
+from webapp.server.transport.sockets import Connection
 from webapp.settings import ServerSettings
 
 # ``webapp.app.create_app``, which gets the settings and Socket.IO's async mode.
@@ -88,7 +89,7 @@ class Application(Flask):
 
     jinja_environment = _Templates
 
-    def __init__(
+    def __init__[C: Connection](
         self,
         features: Iterable[Feature],
         policy: Callable[[Site], Policy[C]],

@@ -1,12 +1,9 @@
 """An event that several parts of the application can listen to."""
 
 from collections.abc import Callable
-from typing import Generic, ParamSpec
-
-P = ParamSpec("P")
 
 
-class Listeners(list[Callable[P, None]], Generic[P]):
+class Listeners[**P](list[Callable[P, None]]):
     """A list of functions. Calling it calls them all, in order. If one raises an error, the rest are not called."""
 
     def __call__(self, *args: P.args, **options: P.kwargs) -> None:

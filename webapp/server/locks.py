@@ -11,5 +11,5 @@ class LocksByKey:
     def __init__(self) -> None:
         self._locks: WeakValueDictionary[Hashable, threading.Lock] = WeakValueDictionary()
 
-    def __getitem__(self, key: Hashable) -> "threading.Lock":
+    def __getitem__(self, key: Hashable) -> threading.Lock:
         return self._locks.get(key) or self._locks.setdefault(key, threading.Lock())

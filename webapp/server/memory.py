@@ -88,7 +88,7 @@ class _MemoryAccount(Struct):
     in_use: int = 0
     evictable: int = 0
     idle_rooms: int = 0
-    oldest_first: "OrderedDict[Reservation, None]" = field(default_factory=OrderedDict)
+    oldest_first: OrderedDict[Reservation, None] = field(default_factory=OrderedDict)
 
 
 class Memory:
@@ -137,7 +137,7 @@ class Memory:
     def _account(self, network: str) -> _MemoryAccount:
         return self._accounts.get(network) or _MemoryAccount()
 
-    def _fits_allowance(self, reservation: "Reservation", size: int, margin: float = 0.0) -> bool:
+    def _fits_allowance(self, reservation: Reservation, size: int, margin: float = 0.0) -> bool:
         if not reservation.principal or not reservation.purpose.allowance:
             return False
         purpose = reservation.purpose
@@ -151,7 +151,7 @@ class Memory:
         of_group = self._allowances_used[reservation.group, purpose] + growth
         return of_group <= (ceiling - margin) * purpose.of_group * self._limit
 
-    def _book(self, reservation: "Reservation", sign: int) -> None:
+    def _book(self, reservation: Reservation, sign: int) -> None:
         """Add a reservation to all totals (1), or take it out (-1)."""
         change = sign * reservation.size
         if change == 0:
@@ -164,7 +164,7 @@ class Memory:
         else:
             self._book_share(reservation, change)
 
-    def _book_allowance(self, reservation: "Reservation", change: int) -> None:
+    def _book_allowance(self, reservation: Reservation, change: int) -> None:
         self._in_allowances += change
         for name in {reservation.principal, reservation.group}:
             allowance = name, reservation.purpose
@@ -172,7 +172,7 @@ class Memory:
             if self._allowances_used[allowance] == 0:
                 del self._allowances_used[allowance]
 
-    def _book_share(self, reservation: "Reservation", change: int) -> None:
+    def _book_share(self, reservation: Reservation, change: int) -> None:
         account = self._accounts[reservation.network] = self._account(reservation.network)
         account.held += change
         if reservation.is_in_use:
@@ -189,7 +189,7 @@ class Memory:
         if account.held == 0:
             del self._accounts[reservation.network]
 
-    def _evict_for(self, newcomer: "Reservation") -> None:
+    def _evict_for(self, newcomer: Reservation) -> None:
         """Evict what no longer fits into the share of the newcomer's network, or into the server."""
         account = self._account(newcomer.network)
         while newcomer.purpose is ROOM and account.idle_rooms > IDLE_ROOMS_MAX * self.full_share:
@@ -234,7 +234,7 @@ class Memory:
         self._next_trim_s = time.monotonic() + _TRIMS_APART * took_s
 
 
-def _evict_oldest(account: _MemoryAccount, spared: "Reservation", only: Purpose | None = None) -> bool:
+def _evict_oldest(account: _MemoryAccount, spared: Reservation, only: Purpose | None = None) -> bool:
     """Evict one of a network's reservations. Return False if there's none."""
     for reservation in account.oldest_first:
         if reservation is not spared and only in (None, reservation.purpose):

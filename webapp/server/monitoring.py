@@ -7,7 +7,7 @@ import logging
 import time
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, Literal, ParamSpec, TypeAlias, TypeVar, cast
+from typing import Any, Literal, TypeAlias, cast
 
 import prometheus_client as prometheus
 from itsdangerous import TimestampSigner
@@ -42,8 +42,6 @@ LOGGED = frozenset({"cross_site", "other_host", "unknown_host"})
 
 _APPEND_S = (0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0)
 
-P = ParamSpec("P")
-T = TypeVar("T")
 
 # The methods that run for each command, and for each event of a class.
 APPENDS = ("append", "append_to_class")
@@ -171,7 +169,7 @@ class StoreMonitor:
         self._failures = metrics.counter("store_failures", "Failed database operations.")
         self._failed_s: float | None = None
 
-    def __call__(self, method: Callable[P, T]) -> Callable[P, T]:
+    def __call__[**P, T](self, method: Callable[P, T]) -> Callable[P, T]:
         @wraps(method)
         def call(*args: P.args, **options: P.kwargs) -> T:
             began_s = time.monotonic()
@@ -193,7 +191,7 @@ class StoreMonitor:
         return call
 
 
-def decorated(store: T, decorator: Callable[[Any], Any]) -> T:
+def decorated[T](store: T, decorator: Callable[[Any], Any]) -> T:
     """Return a proxy for a store that applies a decorator to each of its methods."""
 
     class Proxy:

@@ -4,11 +4,9 @@ import time
 import zlib
 from collections.abc import Iterable, Iterator
 from struct import pack
-from typing import TypeVar, cast
+from typing import cast
 
 from msgspec import Struct, json, structs
-
-T = TypeVar("T")
 
 # From the ZIP format's specification (PKWARE's APPNOTE.TXT).
 _VERSION = 20
@@ -21,7 +19,7 @@ _FILES_MAX = 0xFFFF
 _RECORDS_AT_ONCE = 500
 
 
-def lazy(values: Iterable[T | None]) -> list[T]:
+def lazy[T](values: Iterable[T | None]) -> list[T]:
     """Return a stand-in for a list, whose values are only computed when ``json_pieces`` needs them. Skip None."""
     return cast(list[T], filter(None, values))
 

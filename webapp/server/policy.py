@@ -5,7 +5,7 @@ are open to anyone who knows their ID.
 """
 
 from collections.abc import Callable
-from typing import Any, Protocol, TypeAlias, TypeVar
+from typing import Any, Protocol, TypeAlias
 
 from msgspec import Struct
 
@@ -14,17 +14,15 @@ from webapp.store.log_store import RoomRow
 # Gets a connection and its request, and returns the answer. Raises Refused.
 Handler: TypeAlias = Callable[[Any, Any], Struct]
 
-C_contra = TypeVar("C_contra", contravariant=True)
 
-
-class Policy(Protocol[C_contra]):
+class Policy[C](Protocol):
     """The rules for realms, for a type of connection. A method raises Refused to forbid something."""
 
-    def answer(self, viewer: C_contra, event: str, request: Struct, handle: Handler) -> Struct:
+    def answer(self, viewer: C, event: str, request: Struct, handle: Handler) -> Struct:
         """Answer a socket event of a connection in a realm, if it is allowed."""
         return handle(viewer, request)
 
-    def check_watch(self, viewer: C_contra, row: RoomRow) -> None:
+    def check_watch(self, viewer: C, row: RoomRow) -> None:
         """Check that a viewer may watch a room. One of them, or both, are in a realm."""
         return
 

@@ -3,7 +3,7 @@
 A socket event has one object. Its acknowledgment is an answer such as ``Accepted``, or ``Rejected``.
 """
 
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec import Struct
@@ -85,10 +85,7 @@ class Done(Struct, frozen=True):
     accepted: bool = True
 
 
-R = TypeVar("R", bound=SocketRequest)
-
-
-def parse(request: type[R], args: tuple[Any, ...]) -> R:
+def parse[R: SocketRequest](request: type[R], args: tuple[Any, ...]) -> R:
     """Parse the arguments of an event, with each text on one line.
 
     Raises Refused with the field: invalid, or hidden_text if others couldn't see what someone typed.

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import Flask, current_app, request
 from msgspec import Struct
@@ -40,9 +40,6 @@ _LATE_S = (0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5)
 # How long to wait before starting the child processes. If one is needed earlier, it starts then.
 WARM_AFTER_S = 30.0
 
-A = TypeVar("A", bound=Struct)
-C = TypeVar("C", bound=Connection)
-T = TypeVar("T")
 
 _log = logging.getLogger(__name__)
 
@@ -77,10 +74,10 @@ class Site(Parts):
         moved: The paths that no longer have a page, and where they redirect to, both without the first slash.
     """
 
-    def __init__(
+    def __init__[C: Connection](
         self,
         app: Flask,
-        policy: Callable[["Site"], Policy[C]],
+        policy: Callable[[Site], Policy[C]],
         connection: type[C],
         settings: ServerSettings,
         async_mode: str,
@@ -141,7 +138,7 @@ class Site(Parts):
         self.unlinked_pages: list[str] = []
         self.moved: dict[str, str] = {}
 
-    def monitored(self, store: T) -> T:
+    def monitored[T](self, store: T) -> T:
         """Return a store of the site's database with monitoring."""
         return decorated(store, self._store_monitor)
 
@@ -208,7 +205,7 @@ def bearer_token() -> str:
     return token if scheme == "Bearer" else ""
 
 
-def body(form: type[A]) -> A:
+def body[A: Struct](form: type[A]) -> A:
     """Parse the request's JSON body. Raises Refused: invalid or memory_full."""
     if request.mimetype != "application/json":
         # Browsers don't let other sites send this type without permission, which prevents cross-site requests.
@@ -218,6 +215,6 @@ def body(form: type[A]) -> A:
     return parse_json(request.get_data(), form)
 
 
-def arguments(form: type[A]) -> A:
+def arguments[A: Struct](form: type[A]) -> A:
     """Parse the URL parameters, except for the language. Raises Refused("invalid") with the invalid one."""
     return parse_query(request.args, form)

@@ -19,8 +19,8 @@ from webapp.static_site import CannotBuild, Files
 # These belong together: a wheel fits one version of Python and one of Emscripten.
 PYODIDE_VERSION = "314.0.8"
 PYODIDE = ("pyodide", PYODIDE_VERSION, "sha256-mlJwTgrlsHqqy45P7Z8WWOgCRpSgeGlepFrHne5M78s=")
-MSGSPEC = ("msgspec==0.22.0", "--python-version=3.14", "--platform=pyemscripten_2026_0_wasm32")
-MSGSPEC_INTEGRITY = "sha256-pmsXZjEeQjceUJyZbDkzsWHHrg6r3zYa9TFt7Bl+ECI="
+MSGSPEC = ("msgspec==0.23.0", "--python-version=3.14", "--platform=pyemscripten_2026_0_wasm32")
+MSGSPEC_INTEGRITY = "sha256-GDb1Cth+fFZgC2SKG3XDu8zmKDXLH0iUNfxf7o0GiDE="
 
 
 def npm_package(name: str, version: str, integrity: str) -> Files:

@@ -33,7 +33,7 @@ def download(name: str, version: str) -> bytes:
             request.add_unredirected_header("Authorization", authorization)
         try:
             return _fetch(request, settings)
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             # One lost connection among dozens shouldn't end the setup.
             return _fetch(request, settings)
     except (OSError, HTTPException, ValueError) as error:

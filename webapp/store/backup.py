@@ -104,7 +104,7 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
         return _restore(connection, reader, TABLES[header.schema])
 
 
-def _restore(connection: Connection, reader: "_BackupReader", tables: Iterable[Table]) -> dict[str, int]:
+def _restore(connection: Connection, reader: _BackupReader, tables: Iterable[Table]) -> dict[str, int]:
     """Read all tables into the database, and compare their sizes with the last line. Return those sizes."""
     counts: dict[str, int] = {}
     for table in tables:
@@ -137,7 +137,7 @@ def _insert_rows(connection: Connection, table: Table, rows: Iterator[dict[str, 
     return count
 
 
-def _rows(reader: "_BackupReader", table: Table) -> Iterator[dict[str, Any]]:
+def _rows(reader: _BackupReader, table: Table) -> Iterator[dict[str, Any]]:
     """Read the rows of a table, up to the header of the next one."""
     columns = list(table.columns)
     while reader.next_line.startswith(b"["):
@@ -147,14 +147,14 @@ def _rows(reader: "_BackupReader", table: Table) -> Iterator[dict[str, Any]]:
         yield {column.name: _decode(value, column, reader) for column, value in zip(columns, row, strict=True)}
 
 
-def _decode(value: Any, column: Any, reader: "_BackupReader") -> Any:
+def _decode(value: Any, column: Any, reader: _BackupReader) -> Any:
     """Return a value from the file as its column stores it. Raises BackupError if it has another type."""
     if value is None and column.nullable:
         return None
     if isinstance(column.type, LargeBinary):
         try:
             return base64.b64decode(value, validate=True)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise reader.error(f"{column.name} must be base64") from None
     if isinstance(column.type, SafeText):
         if not isinstance(value, str):
@@ -189,7 +189,7 @@ class _BackupReader:
             raise self.error("the file is incomplete")
         try:
             value = msgspec.json.decode(self.next_line, type=kind)
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        except (msgspec.DecodeError, RecursionError) as error:
             raise self.error(f"{problem}: {error}") from None
         self.next_line = self._read()
         return value

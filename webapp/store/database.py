@@ -65,7 +65,7 @@ class Database:
         """
         try:
             self.url = make_url(url)
-        except (SQLAlchemyError, ValueError):
+        except SQLAlchemyError, ValueError:
             # Don't show the URL, because it may contain a password.
             raise StoreFailed("the database's address cannot be read") from None
         self.is_sqlite = self.url.drivername == "sqlite"

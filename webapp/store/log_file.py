@@ -2,7 +2,7 @@
 
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Iterator
-from typing import IO, Annotated, TypeAlias, TypeVar
+from typing import IO, Annotated, TypeAlias
 
 import msgspec
 from msgspec import Meta, Struct
@@ -22,8 +22,6 @@ class LogFileError(Exception):
         self.line = line
         self.reason = reason
 
-
-T = TypeVar("T")
 
 _Time: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 
@@ -72,7 +70,7 @@ def read_log(file: IO[bytes], name: str) -> tuple[RoomRow, list[Entry]]:
     return RoomRow(name, header.engine_version, header.scenario, header.seed, header.clock_us), entries
 
 
-def _decode(text: bytes, kind: type[T], name: str, number: int, about: str = "") -> T:
+def _decode[T](text: bytes, kind: type[T], name: str, number: int, about: str = "") -> T:
     try:
         # Invalid UTF-8 would otherwise only cause an error when the command is read.
         text.decode()

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from datetime import UTC, datetime
 from functools import partial
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from msgspec import Struct, structs, to_builtins
 from sqlalchemy import Connection, bindparam, case, cast, delete, func, insert, inspect, or_, select, update
@@ -62,8 +62,6 @@ _PICTURES_AT_ONCE = 10
 _CHARACTERS_AT_ONCE = 1_000_000
 _REWRITES_AT_ONCE = 100
 
-T = TypeVar("T")
-E = TypeVar("E", Entry, ClassEntry)
 _Query: TypeAlias = Select[*tuple[Any, ...]]
 
 _LAST_US = select(log.c.at_us).where(log.c.room == rooms.c.id).order_by(log.c.seq.desc()).limit(1).scalar_subquery()
@@ -488,7 +486,7 @@ class SqlClassStore(SqlOwnership):
 
         self._in_pieces(drop, range(length, 0, -1), BATCH, step)
 
-    def _in_pieces(
+    def _in_pieces[T](
         self, drop: Callable[[Connection, list[T]], None], items: Sequence[T], most: int, step: Step
     ) -> None:
         """Delete up to ``most`` items in each transaction, and fewer if the disk has no room for that."""
@@ -537,7 +535,9 @@ def _lock(class_id: str) -> Select[Any]:
     return select(classes.c.owner).where(classes.c.id == class_id).with_for_update(key_share=True)
 
 
-def _replace_entries(connection: Connection, column: Column[str], name: str, before: list[E], after: list[E]) -> None:
+def _replace_entries[E: (Entry, ClassEntry)](
+    connection: Connection, column: Column[str], name: str, before: list[E], after: list[E]
+) -> None:
     """Store the entries of a log that are new or different. Its ``name`` is in this ``column`` of the table."""
     table = column.table
     unchanged = set(before)
@@ -565,7 +565,7 @@ def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
     return table.c.owner.is_not(None) & (table.c.used_ms >= now_ms - _OWNER_GONE_MS)
 
 
-def _batches(items: Iterable[T]) -> Iterator[list[T]]:
+def _batches[T](items: Iterable[T]) -> Iterator[list[T]]:
     all_items = list(items)
     for start in range(0, len(all_items), BATCH):
         yield all_items[start : start + BATCH]

@@ -188,7 +188,7 @@ def _set_limit(kind: int, most: int, *, is_hard: bool = False) -> bool:
     hard = most if is_hard else resource.getrlimit(kind)[1]
     try:
         resource.setrlimit(kind, (most, hard))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         # The limit is lower already, or the system refuses it, as macOS does for memory.
         return 0 <= resource.getrlimit(kind)[0] <= most
     return True
@@ -254,14 +254,14 @@ def _end_with_parent(lifeline: int) -> None:
 # Child processes
 
 
-def start_python(arguments: Sequence[str], environment: Mapping[str, str], **options: Any) -> "subprocess.Popen[bytes]":
+def start_python(arguments: Sequence[str], environment: Mapping[str, str], **options: Any) -> subprocess.Popen[bytes]:
     """Start this Python with ``Popen``'s options. It only gets these variables, and those that the system needs."""
     return subprocess.Popen([sys.executable, *arguments], env=environment, **options)
 
 
 def start_worker(
     arguments: Sequence[str], environment: Mapping[str, str], **options: Any
-) -> "tuple[subprocess.Popen[bytes], Callable[[], None]]":
+) -> tuple[subprocess.Popen[bytes], Callable[[], None]]:
     """Start a Python that ends with this process, even if that's killed.
 
     It gets one more argument at the end, the ``lifeline`` for ``become_worker``.
@@ -282,7 +282,7 @@ def start_worker(
 @contextmanager
 def process_group(
     arguments: Sequence[str], environment: Mapping[str, str], **options: Any
-) -> "Iterator[subprocess.Popen[bytes]]":
+) -> Iterator[subprocess.Popen[bytes]]:
     """Start a Python. When this context ends, kill it and all processes that it has started."""
     with start_python(arguments, environment, start_new_session=True, **options) as process:
         try:

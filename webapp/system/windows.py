@@ -292,7 +292,7 @@ _ACCESS_FOR_JOBS = 0x101
 _kernel32.OpenProcess.restype = wintypes.HANDLE
 
 
-def start_python(arguments: Sequence[str], environment: Mapping[str, str], **options: Any) -> "subprocess.Popen[bytes]":
+def start_python(arguments: Sequence[str], environment: Mapping[str, str], **options: Any) -> subprocess.Popen[bytes]:
     needed = {name: os.environ[name] for name in _NEEDED_VARIABLES if name in os.environ}
     # A virtual environment's python.exe only starts the real one, which ``kill`` wouldn't reach. So skip it, as
     # multiprocessing does.
@@ -304,7 +304,7 @@ def start_python(arguments: Sequence[str], environment: Mapping[str, str], **opt
 
 def start_worker(
     arguments: Sequence[str], environment: Mapping[str, str], **options: Any
-) -> "tuple[subprocess.Popen[bytes], Callable[[], None]]":
+) -> tuple[subprocess.Popen[bytes], Callable[[], None]]:
     # The job object is the lifeline, so the child needs none.
     process = start_python([*arguments, "0"], environment, **options)
     return process, _killing_job(process.pid).close
@@ -313,7 +313,7 @@ def start_worker(
 @contextmanager
 def process_group(
     arguments: Sequence[str], environment: Mapping[str, str], **options: Any
-) -> "Iterator[subprocess.Popen[bytes]]":
+) -> Iterator[subprocess.Popen[bytes]]:
     with start_python(arguments, environment, **options) as process, closing(_killing_job(process.pid)):
         try:
             yield process

@@ -210,7 +210,7 @@ def _decoded(part: bytes) -> object:
         return msgspec.json.decode(part)
     except msgspec.ValidationError:
         return HistoryError("too_many_digits", "JSON", max=DIGITS_MAX)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+    except (msgspec.DecodeError, RecursionError) as error:
         return json_error(error)
 
 

@@ -20,7 +20,6 @@ _NUMBER_LIMIT = 10**DIGITS_MAX
 # Most events are *flat maps*, such as {:type :ok, :value "a"}, where commas only separate the fields, and no field can
 # be an error. Reading them field by field is faster than atom by atom.
 _FLAT_FIELD = r""":[a-z-]++ [ ] (?: [a-zA-Z0-9:-]++ | "[^"\\,]*+" )"""
-# Before Python 3.11.5, a possessive repeat would keep a part of a field that doesn't match (gh-106052).
 _FLAT_MAP = rf"\{{ {_FLAT_FIELD} (?: ,[ ] {_FLAT_FIELD} ){{0,20}} \}}"
 # After white space and comments: a flat map, #_ or #{, a string, an atom, a bracket or a lone quote, or the end.
 _TOKEN = re.compile(

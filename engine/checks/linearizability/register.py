@@ -90,7 +90,7 @@ class _History:
 
     def unpacked(self) -> dict[str, Operation]:
         """Return all operations, by ID."""
-        old = (operation for pack in self._packs for operation in map(Operation, *pack.values))
+        old = (operation for pack in self._packs for operation in map(Operation, *pack.values, strict=True))
         return {operation.id: operation for operation in old} | self.recent
 
 

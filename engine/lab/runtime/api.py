@@ -110,7 +110,7 @@ class _Replies:
     def __init__(self, call: Any) -> None:
         self._call = call
 
-    def __aiter__(self) -> "_Replies":
+    def __aiter__(self) -> _Replies:
         return self
 
     def __anext__(self) -> Any:

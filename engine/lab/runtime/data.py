@@ -60,7 +60,7 @@ def packed(value: Any) -> bytes:
 class Payload(str):
     """The text of some data, which also keeps a private copy of it. So processes never share an object."""
 
-    def __new__(cls, value: object) -> "Payload":
+    def __new__(cls, value: object) -> Payload:
         return super().__new__(cls, text_of(value))
 
     def __init__(self, value: object) -> None:
@@ -112,7 +112,7 @@ def shown(value: object, ancestor_ids: tuple[int, ...] = ()) -> str:
             return f"{type(value).__name__}({text if value else ''})"
         return text
     # Even repr can fail, as it does for a huge number.
-    except (Mistake, Exception):
+    except Mistake, Exception:
         return "…"
 
 

@@ -8,7 +8,7 @@ from functools import lru_cache
 from inspect import iscoroutinefunction, isgeneratorfunction
 from traceback import walk_tb
 from types import FunctionType
-from typing import Any, Literal, TypeAlias, TypeVar, get_args
+from typing import Any, Literal, TypeAlias, get_args
 
 from msgspec import Struct, structs
 
@@ -28,7 +28,6 @@ _TYPO_SIMILARITY = 0.85
 _KNOWN_NAMES = ("CHECKS", "GOAL", "HINTS", "INVARIANTS", "SOLUTION", "START")
 _OPERATION = re.compile(r"[A-H] (read \w{1,20}|(write|propose) \w{1,20} \w{1,20})", re.ASCII)
 
-T = TypeVar("T")
 Goal: TypeAlias = Literal["linearizability", "agreement", "convergence"]
 Overlap: TypeAlias = Literal["none", "writes", "all"]
 Fault: TypeAlias = Literal["duplicate", "restart", "timeout", "crash", "loss"]
@@ -257,7 +256,7 @@ class Rubric:
         """The methods that a client needs for this goal. The first one takes a value."""
         return {"linearizability": ("write", "read"), "agreement": ("propose",), "convergence": ("write",)}[self.goal]
 
-    def run(self, function: Callable[..., T], *arguments: object) -> T:
+    def run[T](self, function: Callable[..., T], *arguments: object) -> T:
         """Call a function of the exercise. Whatever goes wrong becomes a Mistake that names the exercise's line."""
         try:
             return function(*arguments)

@@ -72,7 +72,7 @@ class Call:
         self.task: Task | None = None
         self.is_open = True
 
-    def __await__(self) -> Generator["Call", Any, Any]:
+    def __await__(self) -> Generator[Call, Any, Any]:
         return (yield self)
 
     @property
@@ -306,7 +306,7 @@ class Process:
         try:
             text = text_of(memory)
             mutables = list(mutables_in(memory))
-        except (Mistake, RecursionError):
+        except Mistake, RecursionError:
             raise Opaque from None
 
         # IDs differ between replays, so number the objects in the order in which they first appear.

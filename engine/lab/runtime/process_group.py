@@ -44,7 +44,7 @@ class RunView:
         notes: A dict that lasts for the run.
     """
 
-    def __init__(self, group: "ProcessGroup") -> None:
+    def __init__(self, group: ProcessGroup) -> None:
         self._group = group
         self.notes: dict[Any, Any] = {}
 

@@ -13,7 +13,7 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from traceback import walk_tb
 from types import BuiltinMethodType, CellType, CodeType, FunctionType, MethodType
-from typing import Any, TypeVar
+from typing import Any
 
 from engine.lab.runtime import api, syntax
 from engine.lab.runtime.data import COLLECTIONS, LEARNER_MODULE, Mistake, Opaque, Payload, encodable, is_plain, packed
@@ -38,8 +38,6 @@ CHARACTERS_MAX = 300
 _BUILTINS_REFUSED = ("breakpoint", "hash", "id", "input", "open")
 # These keep other objects inside, which can change.
 _HOLDERS = (BuiltinMethodType, CellType, MethodType, classmethod, partial, property, staticmethod)
-
-T = TypeVar("T")
 
 
 @contextmanager
@@ -137,7 +135,7 @@ class Program:
     def has_timer(self) -> bool:
         return hasattr(self.node, "on_timer")
 
-    def _last_subclass(self, base: type[T]) -> type[T]:
+    def _last_subclass[T](self, base: type[T]) -> type[T]:
         subclasses = [cls for cls in self._classes if issubclass(cls, base)]
         if not subclasses:
             raise Mistake("no_class", name=base.__name__)
@@ -169,7 +167,7 @@ class Program:
             self._reported_work = self.work
             self.on_work()
 
-    def run(self, function: Callable[..., T], *arguments: object) -> T:
+    def run[T](self, function: Callable[..., T], *arguments: object) -> T:
         """Run one step of the learner's code. Whatever goes wrong becomes a Mistake with a line."""
         turns_of_previous_step = FUEL - self._fuel
         self.spend(1 + turns_of_previous_step // TURNS_PER_STEP)
@@ -179,7 +177,7 @@ class Program:
 
         try:
             return function(*arguments)
-        except (KeyboardInterrupt, Opaque):
+        except KeyboardInterrupt, Opaque:
             raise
         except Mistake as mistake:
             mistake.line = mistake.line or self.line_of(mistake)
@@ -203,7 +201,7 @@ class Program:
             raise Mistake("endless_loop", line, turns=FUEL)
         return True
 
-    def _note_return(self, line: int, value: T) -> T:
+    def _note_return[T](self, line: int, value: T) -> T:
         self.returned_at = line
         return value
 

@@ -22,7 +22,7 @@ class CancelledError(BaseException):
 class AnyOf(set[Any]):
     """Awaiting this waits until the process calls ``wake_waiters`` for one of these: a task that is done, or a lock."""
 
-    def __await__(self) -> Generator["AnyOf", None, None]:
+    def __await__(self) -> Generator[AnyOf]:
         yield self
 
 

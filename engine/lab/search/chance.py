@@ -1,11 +1,8 @@
 """The search's source of randomness."""
 
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from engine.kernel.rng import Streams
-
-T = TypeVar("T")
 
 
 class Chance:
@@ -14,8 +11,8 @@ class Chance:
     def __init__(self, seed: int, name: str) -> None:
         self.random = Streams(seed).endless(("lab", name)).__next__
 
-    def pick(self, options: Sequence[T]) -> T:
+    def pick[T](self, options: Sequence[T]) -> T:
         return options[int(self.random() * len(options))]
 
-    def shuffled(self, items: Iterable[T]) -> list[T]:
+    def shuffled[T](self, items: Iterable[T]) -> list[T]:
         return sorted(items, key=lambda _: self.random())

@@ -27,7 +27,7 @@ class OutOfSteps(Exception):
 class Transition(NamedTuple):
     """The state of a process after an event, and what it outputs on the way."""
 
-    state: "ProcessState"
+    state: ProcessState
     outputs: list[Event]
 
 

@@ -39,12 +39,12 @@ class Action(NamedTuple):
     def call_id(self) -> tuple[int, int]:
         return self.root, self.call
 
-    def is_like(self, other: "Action") -> bool:
+    def is_like(self, other: Action) -> bool:
         """Return whether two actions have the same kind, source, target, and type of message."""
         has_same_route = self.source == other.source and self.target == other.target
         return has_same_route and self.kind == other.kind and self.message == other.message
 
-    def as_loss(self) -> "Action":
+    def as_loss(self) -> Action:
         """Return the action that loses this request, instead of delivering it."""
         return self._replace(kind="loss")
 
@@ -73,7 +73,7 @@ class ScheduledRun(ProcessGroup):
         self._call_names: dict[tuple[str, int], tuple[int, int, str]] = {}
         self._sent_at: dict[tuple[int, int], int] = {}
 
-    def fresh(self, check: Check | None = None) -> "ScheduledRun":
+    def fresh(self, check: Check | None = None) -> ScheduledRun:
         """Return a run with the same code and seed, in which nothing has happened yet."""
         return ScheduledRun(self.program, self.rubric, check or self.check, self.seed)
 
@@ -230,7 +230,7 @@ class ScheduledRun(ProcessGroup):
                 return True
         return False
 
-    def play(self, actions: Sequence[Action]) -> "ScheduledRun":
+    def play(self, actions: Sequence[Action]) -> ScheduledRun:
         """Take the actions that are possible, up to a problem, and return this run. It raises what ``take`` does.
 
         The list can be an edited one. If it has a message that wasn't sent in this run, a similar one takes its place.

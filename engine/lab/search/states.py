@@ -49,7 +49,7 @@ class Move(NamedTuple):
     process_index: int
     events: tuple[Event, ...]
     fault: Fault | None
-    after: "ProcessWithInbox"
+    after: ProcessWithInbox
     effects: tuple[tuple[int, int], ...] = ()
     history_ids: tuple[int, ...] = ()
     read_only_call: CallId | None = None
@@ -85,7 +85,7 @@ class ProcessWithInbox:
     # These are caches, which StateSpace fills. Their keys are IDs.
     moves: Moves | None = None
     invoke_moves: dict[int, Move] = field(default_factory=dict)
-    after_effect: dict[int, "ProcessWithInbox"] = field(default_factory=dict)
+    after_effect: dict[int, ProcessWithInbox] = field(default_factory=dict)
 
 
 @dataclass(eq=False, slots=True)
@@ -109,7 +109,7 @@ class HistoryState:
     is_complete: bool
     is_wrong: bool = False
     needs_fault: bool = False
-    after_event: dict[int, "HistoryState"] = field(default_factory=dict)
+    after_event: dict[int, HistoryState] = field(default_factory=dict)
 
 
 def appended(events: tuple[Event, ...], event: Event) -> tuple[Event, ...]:

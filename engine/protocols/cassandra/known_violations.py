@@ -7,7 +7,7 @@ next seed unless it breaks the guarantee.
 
 from collections.abc import Iterator, Sequence
 from itertools import product
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from msgspec import structs
 
@@ -32,8 +32,6 @@ from engine.protocols.quorum.known_violations import (
 )
 from engine.protocols.quorum.messages import PutRequest, RepairRequest
 from engine.protocols.tally import Quorum
-
-T = TypeVar("T")
 
 READ_ALL = structs.replace(READ, level="ALL")
 
@@ -222,7 +220,7 @@ def _cut_off(attempt: Attempt, nodes: list[str]) -> Plan:
 # Choosing nodes
 
 
-def _in_turn(attempt: Attempt, choices: Sequence[T]) -> T:
+def _in_turn[T](attempt: Attempt, choices: Sequence[T]) -> T:
     """Return the first choice for seed 1, the second for seed 2, and so on, in a cycle."""
     return choices[(attempt.seed - 1) % len(choices)]
 

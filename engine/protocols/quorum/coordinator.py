@@ -5,11 +5,11 @@ from typing import Any, ClassVar
 
 from engine.cluster import ClientRequest, handles
 from engine.protocols.quorum.operation import QuorumOperation
-from engine.protocols.quorum.request import Op, QuorumRequest
+from engine.protocols.quorum.request import QuorumRequest
 from engine.protocols.quorum.storage import Replica
 
 
-class Coordinator(QuorumRequest[Op]):
+class Coordinator[Op: QuorumOperation](QuorumRequest[Op]):
     """The coordinator of a node. It stores its outcomes and versions, so that a retry gets the same ones."""
 
     host: Replica

@@ -13,7 +13,6 @@ replicas change, there's an old and a new one. A *note* is a line of the narrati
 
 from bisect import insort
 from collections.abc import Collection
-from typing import Generic, TypeVar
 
 from engine.cluster import Actor, Invocation, Timer, handles, handles_refusal
 from engine.model.changes import Fact
@@ -32,8 +31,6 @@ from engine.protocols.tally import Quorum, Tally
 # An operation is kept after its outcome, to show late answers. Those may never come, so there's a limit.
 OPERATIONS_KEPT = 100
 
-Op = TypeVar("Op", bound=QuorumOperation)
-
 
 class AttemptTimeout(Timer, frozen=True, gc=False):
     operation: str
@@ -48,7 +45,7 @@ class SuspectDue(Timer, frozen=True, gc=False):
     nodes: tuple[str, ...]
 
 
-class QuorumRequest(MergingRole, Generic[Op]):
+class QuorumRequest[Op: QuorumOperation](MergingRole):
     """Run operations on the replicas. Subclasses decide who hears about the outcome.
 
     Attributes:

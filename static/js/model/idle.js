@@ -23,7 +23,7 @@ const STEADY_FRAME_MS = { usual: 80, rushing: 1000 };
 export function framesOf(timeline, to_us) {
   /** @type {AnimationFrame[]} */
   const frames = [];
-  for (let at_us = Math.floor(to_us); at_us >= timeline.from_us; ) {
+  for (let at_us = Math.floor(to_us); at_us >= timeline.from_us;) {
     const flights_us = movingAt(timeline, at_us).map(({ sent_us, due_us }) => due_us - sent_us);
     const steadySpeed = steadySpeedAt(timeline, at_us, null);
     const isStill = flights_us.length === 0 && steadySpeed === null;

@@ -72,7 +72,7 @@ export function pacingOf(timelines, to_us, speed) {
  */
 export function durationOf(pacing, from_us, to_us) {
   let total_ms = 0;
-  for (let at_us = from_us; at_us < to_us; ) {
+  for (let at_us = from_us; at_us < to_us;) {
     const { until_us, speed } = pacing(at_us);
     total_ms += (Math.min(until_us, to_us) - at_us) / (1000 * speed);
     at_us = until_us;

@@ -338,7 +338,7 @@ def test_optional_fields_are_validated(extra: str, field: str) -> None:
         pytest.param(line(READ_1, rest=f', "initial": {"9" * 5000}'), "too_many_digits initial max=20", id="huge"),
         (line(READ_1, rest=', "linearizable": 1'), "not_true_or_false linearizable"),
         (line(READ_1 + ', "expires": 0'), "not_an_expiry ops[0].expires"),
-        pytest.param(b'{"ops": ' + b"[" * 100_000, "too_deep", id="deep"),
+        pytest.param(b'{"ops": ' + b"[" * 1_000_000, "too_deep", id="deep"),
     ],
 )
 def test_an_error_has_its_field_and_its_facts(text: bytes, error: str) -> None:

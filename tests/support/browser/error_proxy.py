@@ -36,7 +36,7 @@ class ErrorProxy(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.errors: list[str] = []
 
-    def __enter__(self) -> "ErrorProxy":
+    def __enter__(self) -> ErrorProxy:
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
         return self
 

@@ -266,7 +266,7 @@ class Eavesdropper(socketserver.ThreadingTCPServer):
         self.address = f"http://127.0.0.1:{self.server_address[1]}/"
         self.connections = 0
 
-    def __enter__(self) -> "Eavesdropper":
+    def __enter__(self) -> Eavesdropper:
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
         return self
 

@@ -68,7 +68,7 @@ function isCut(element, bounds, size) {
 /** Return the visible texts, each with its size and the boxes of its lines. */
 function textsIn(root) {
   const texts = [];
-  for (const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT); walker.nextNode(); ) {
+  for (const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT); walker.nextNode();) {
     const element = walker.currentNode.parentElement;
     const words = short(walker.currentNode.data);
     if (!words || !isShown(element)) continue;
@@ -205,7 +205,7 @@ export function momentsInFlight(selector, count, from_us) {
   const { timeline, playhead } = appOf(root);
   const end_us = playhead.present();
   const moments = [];
-  for (let at_us = Math.max(from_us, timeline.from_us); at_us < end_us; ) {
+  for (let at_us = Math.max(from_us, timeline.from_us); at_us < end_us;) {
     const next_us = Math.min(timeline.momentAfter(at_us) ?? end_us, end_us);
     const between_us = Math.round((at_us + next_us) / 2);
     if (timeline.inFlight(between_us).length) moments.push(between_us);

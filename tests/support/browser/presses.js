@@ -147,7 +147,7 @@
       const named = () => controlsIn(place.scope).find((control) => nameOf(control) === name);
       // A row that was closed still has the entries of the run before, until it's drawn again.
       if (place.thing || place.opens.length > 0 || !named()) await still();
-      for (const late_ms = performance.now() + WITHIN_MS; isNewRun && !named() && performance.now() < late_ms; )
+      for (const late_ms = performance.now() + WITHIN_MS; isNewRun && !named() && performance.now() < late_ms;)
         await still();
       return named() ?? null;
     },

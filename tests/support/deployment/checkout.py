@@ -23,7 +23,7 @@ def copy_project(folder: Path) -> Path:
 class Terminal:
     """A running command, and the lines that have been read from it so far."""
 
-    def __init__(self, process: "subprocess.Popen[str]") -> None:
+    def __init__(self, process: subprocess.Popen[str]) -> None:
         self.process = process
         self.lines: list[str] = []
 

@@ -56,7 +56,7 @@ class Machine:
     def __init__(self, root: Path) -> None:
         self.root = root
 
-    def __enter__(self) -> "Machine":
+    def __enter__(self) -> Machine:
         with (self.root.parent / "boot.log").open("wb") as log:
             boots = [*NSPAWN, "--boot", "--private-network", f"--directory={self.root}"]
             self._process = subprocess.Popen(boots, stdin=subprocess.DEVNULL, stdout=log, stderr=log)

@@ -85,7 +85,7 @@ class PublicSite:
 
 class OneProcess(PublicSite):
     @contextlib.contextmanager
-    def running(self, proxy: str) -> Iterator["OneProcess"]:
+    def running(self, proxy: str) -> Iterator[OneProcess]:
         given = settings({"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"})
         with ExitStack() as stack:
             self.server = stack.enter_context(Server(self.folder / "data", **given | {"QUORUMSCOPE_METRICS": "on"}))
@@ -111,7 +111,7 @@ class TwoWorkers(PublicSite):
     proxy: Caddy
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["TwoWorkers"]:
+    def running(self) -> Iterator[TwoWorkers]:
         with ExitStack() as stack:
             self.postgres = stack.enter_context(Postgres(self.folder / "postgres"))
             instead = {"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"}

@@ -106,7 +106,7 @@ class Visitor(threading.Thread):
                 in_s, at = anew.in_s, anew.at or self._home
             except Closed:
                 in_s = CLOSED_S
-            except (websocket.WebSocketException, OSError):
+            except websocket.WebSocketException, OSError:
                 in_s = DELAYS_S[min(tries, len(DELAYS_S) - 1)] * self._rng.uniform(1 - SPREAD, 1 + SPREAD)
                 tries += 1
             except Exception as fault:

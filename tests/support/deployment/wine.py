@@ -8,7 +8,7 @@ from pathlib import Path
 from tests.support import ROOT
 from tools.programs import program, windows_python
 
-PYTHON_VERSION = "3.12"
+PYTHON_VERSION = "3.14"
 WITHIN_S = 1_800
 
 

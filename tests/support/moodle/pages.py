@@ -89,7 +89,7 @@ def content_selected() -> str:
     token = request.form["JWT"]
     try:
         moodle().content_items(moodle().tools[request.args["id"]], token)
-    except (JoseError, LookupError):
+    except JoseError, LookupError:
         abort(400)
     # Outside the frame, this reports success, too.
     script = f'<script>parent.processContentItemReturnData?.("{token}")</script>'

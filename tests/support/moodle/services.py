@@ -39,7 +39,7 @@ COLUMN = f"{COLUMNS}/<column_id>/lineitem"
 services = Blueprint("services", __name__, url_prefix="/mod/lti")
 
 
-def moodle() -> "Moodle":
+def moodle() -> Moodle:
     return current_app.extensions["moodle"]
 
 
@@ -135,7 +135,7 @@ def access_token() -> Response:
         return _answer({"error": "unsupported_grant_type"}, "text/html", 400)
     try:
         tool, _ = moodle().verify(request.form["client_assertion"], client_claim="sub")
-    except (JoseError, LookupError, OSError):
+    except JoseError, LookupError, OSError:
         return _answer({"error": "invalid_client"}, "text/html", 400)
     scopes = [scope for scope in request.form["scope"].split() if scope in tool.scopes]
     if not scopes:

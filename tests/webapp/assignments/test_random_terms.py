@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from copy import deepcopy
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 from flask import Flask
@@ -36,8 +36,6 @@ from webapp.lessons import outline
 from webapp.settings import from_environment
 from webapp.store.backup import read_backup, write_backup
 from webapp.store.opening import open_file
-
-T = TypeVar("T")
 
 # Few of each, so that the steps of a history affect each other.
 NAMES = st.sampled_from(["Cam", "Dev", "Eli"])
@@ -76,7 +74,7 @@ class RandomTerm(RuleBasedStateMachine):
         with self.app.test_client().open(path, method=method, json=body, headers=headers) as answer:
             return Answer(answer.status_code, {}, answer.data)
 
-    def pick(self, choices: Iterable[T]) -> T:
+    def pick[T](self, choices: Iterable[T]) -> T:
         """Draw a position, because tokens and receipts differ when a history is repeated."""
         listed = list(choices)
         return listed[self.data.draw(st.integers(0, len(listed) - 1))]

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 from functools import cache
-from typing import Literal, TypeVar
+from typing import Literal
 from unittest.mock import patch
 
 import pytest
@@ -33,8 +33,6 @@ from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle.model import Activity, Column, Course, Json, Tool, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
 
-T = TypeVar("T")
-
 QUARTER_S = 900
 HOUR_S = 3_600
 DAY_S = 24 * HOUR_S
@@ -52,7 +50,7 @@ Choice = Literal["new_term", "go_on"]
 CHOICES = st.sampled_from(["new_term", "go_on"])
 
 
-def pick(items: Iterable[T], place: int) -> T:
+def pick[T](items: Iterable[T], place: int) -> T:
     listed = list(items)
     return listed[place % len(listed)]
 

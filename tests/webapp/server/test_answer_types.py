@@ -4,6 +4,7 @@ For a new one, return ``JsonResponse[SomeStruct]`` or ``JobStream[SomeJob]``, an
 """
 
 import re
+from annotationlib import get_annotations
 from pathlib import Path
 
 from flask import Flask
@@ -52,6 +53,6 @@ def test_every_request_returns_a_page_a_file_or_a_generated_type(tmp_path: Path)
 
     generated = re.findall(r"Request extends `([A-Z]+) (.*)` \?", (ROOT / "static" / "js" / "wire.d.ts").read_text())
     typed = {f"{method} /{path}" for method, path in generated}
-    not_pages = {request for request, view in views.items() if view.__annotations__.get("return") is not str}
+    not_pages = {request for request, view in views.items() if get_annotations(view).get("return") is not str}
     untyped = {request for request in not_pages if re.sub(r"<[\w:]+>", "${string}", request) not in typed}
     assert untyped == FILES | PAGES_OR_REDIRECTS | FOR_OTHER_PROGRAMS

@@ -31,7 +31,7 @@ ROOMS = ("one", "two", "three")
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
-def place(request: pytest.FixtureRequest, tmp_path: Path) -> "Place":
+def place(request: pytest.FixtureRequest, tmp_path: Path) -> Place:
     if request.param == "sqlite":
         return Place(tmp_path / "site", None)
     server: Postgres = request.getfixturevalue("postgres")
@@ -48,7 +48,7 @@ class Place:
         # Run this checkout, even if another one is installed.
         self.environment["PYTHONPATH"] = os.environ.get("PYTHONPATH", "")
 
-    def call(self, *arguments: str, given: bytes | None = None) -> "subprocess.CompletedProcess[bytes]":
+    def call(self, *arguments: str, given: bytes | None = None) -> subprocess.CompletedProcess[bytes]:
         return subprocess.run(
             [str(CONSOLE), *arguments], env=self.environment, input=given, capture_output=True, timeout=60, check=False
         )

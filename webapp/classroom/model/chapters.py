@@ -226,7 +226,7 @@ class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
     title: str
     items: Annotated[tuple[Item, ...], Meta(max_length=ITEMS_MAX)]
 
-    def with_ids(self) -> "ClassChapter":
+    def with_ids(self) -> ClassChapter:
         """Return the chapter with an ID for each of the teacher's own items. Those from version 2.0 have none."""
         items = (structs.replace(item, id=item.id or item.content_hash) for item in self.items)
         return structs.replace(self, items=tuple(items))

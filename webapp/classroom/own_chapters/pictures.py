@@ -9,7 +9,7 @@ import hmac
 import re
 from collections.abc import Callable
 from functools import partial
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from msgspec import structs
 
@@ -18,7 +18,6 @@ from webapp.classroom.model.chapters import ClassChapter, Item, LessonItem, Ques
 ReadPicture: TypeAlias = Callable[[str], str | None]
 """Returns the URL for a digest, if the class has that picture."""
 
-AnyItem = TypeVar("AnyItem", bound=Item)
 
 _REFERENCE = re.compile(r"picture:(?P<digest>[0-9a-f]{64}):(?P<size>[0-9]{1,6});")
 # Smaller ones stay where they are. Otherwise, one save could add thousands of rows.
@@ -43,7 +42,7 @@ def chapter_with_pictures(chapter: ClassChapter, read: ReadPicture) -> ClassChap
     return structs.replace(chapter, items=tuple(item_with_pictures(item, read) for item in chapter.items))
 
 
-def item_with_pictures(item: AnyItem, read: ReadPicture) -> AnyItem:
+def item_with_pictures[AnyItem: Item](item: AnyItem, read: ReadPicture) -> AnyItem:
     return _changed(item, partial(text_with_pictures, read=read))
 
 
@@ -57,7 +56,7 @@ def picture_sizes(text: str) -> dict[str, int]:
     return {digest: int(size) for digest, size in _REFERENCE.findall(text)}
 
 
-def _changed(item: AnyItem, change: Callable[[str], str]) -> AnyItem:
+def _changed[AnyItem: Item](item: AnyItem, change: Callable[[str], str]) -> AnyItem:
     """Change the part of an item that can have pictures."""
     if isinstance(item, QuestionItem) and item.picture:
         return structs.replace(item, picture=structs.replace(item.picture, url=change(item.picture.url)))

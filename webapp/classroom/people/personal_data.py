@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
 from functools import partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from msgspec import Struct, structs
@@ -35,7 +35,6 @@ VALUE_MAX = 64
 # How many of a student's writes an erasure keeps in memory. Each takes up to 600 bytes.
 WRITES_AT_ONCE = 5_000
 
-E = TypeVar("E", Entry, ClassEntry)
 
 # The fields that contain what people typed, at any depth of an event. A value must still fit into a command afterward.
 _TYPED: dict[str, int | None] = {
@@ -51,7 +50,7 @@ _KEPT = events.MemberRemoved | events.MemberRestored | events.MemberLinkReplaced
 _NAMING = events.MemberJoined | events.MemberEdited
 
 
-def read_log(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -> Iterator[ClassEntry]:
+def read_log(store: SqlClassStore, class_id: str, step: Step = nullcontext) -> Iterator[ClassEntry]:
     """Yield a class's log, and read it in batches."""
     return chain.from_iterable(_batches(partial(store.class_entries, class_id), step))
 
@@ -60,7 +59,7 @@ def read_room_log(logs: LogStore, room_id: str, step: Step = nullcontext) -> Ite
     return chain.from_iterable(_batches(partial(logs.entries, room_id), step))
 
 
-def log_lines(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -> Iterator[bytes]:
+def log_lines(store: SqlClassStore, class_id: str, step: Step = nullcontext) -> Iterator[bytes]:
     """Yield each entry of a class's log as JSON. While an export waits, texts could take four times the memory."""
     for entries in _batches(partial(store.class_entries, class_id), step):
         lines = [msgspec.json.encode(log_line(entry)) for entry in entries]
@@ -68,7 +67,7 @@ def log_lines(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -
         yield from lines
 
 
-def _batches(read: Callable[[int, int], list[E]], step: Step) -> Iterator[list[E]]:
+def _batches[E: (Entry, ClassEntry)](read: Callable[[int, int], list[E]], step: Step) -> Iterator[list[E]]:
     """Yield the batches of a log. ``read`` returns the entries after a seq, up to a count."""
     seq = 0
     while True:
@@ -302,7 +301,7 @@ def _pause(step: Step) -> None:
 
 
 def erase_student(
-    store: "SqlClassStore", logs: "SqlLogStore", class_id: str, state: ClassState, member: str, step: Step = nullcontext
+    store: SqlClassStore, logs: SqlLogStore, class_id: str, state: ClassState, member: str, step: Step = nullcontext
 ) -> None:
     """Erase a student's data in small steps. If it's interrupted, start again.
 

@@ -7,7 +7,7 @@ from bisect import bisect_left
 from collections.abc import Generator, Iterable, Iterator, Mapping
 from functools import partial
 from itertools import chain
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 import msgspec
 from flask import Response, copy_current_request_context, render_template, request, url_for
@@ -41,10 +41,8 @@ CHUNK_BYTES = 200_000
 _COMPRESSOR_BYTES = 200_000
 _PIECES_BYTES = 1_000_000
 
-T = TypeVar("T")
 
-
-class JsonResponse(Response, Generic[T]):
+class JsonResponse[T](Response):
     """A response with a value as JSON. The page's types are generated from the views that return one."""
 
     default_mimetype = "application/json"
@@ -212,7 +210,7 @@ def retry_after(refused: Refused) -> dict[str, str]:
     return {"Retry-After": str(refused.facts["retry_s"])} if "retry_s" in refused.facts else {}
 
 
-def large_json(value: T) -> JsonResponse[T]:
+def large_json[T](value: T) -> JsonResponse[T]:
     """Return JSON like ``large``. Its long lists should be ``lazy``."""
     return cast(JsonResponse[T], large(json_pieces(value), "application/json"))
 
@@ -265,7 +263,7 @@ def no_store(response: Response) -> Response:
     return response
 
 
-def stream(lines: Generator[bytes, None, None]) -> Response:
+def stream(lines: Generator[bytes]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
     language = current_language()
     connection = request.environ.get(CONNECTION)

@@ -37,7 +37,7 @@ def refusal_in(line: bytes) -> Refused | None:
     return Refused(error.code, error.field, **error.facts)
 
 
-def first(lines: Generator[bytes, None, None]) -> bytes:
+def first(lines: Generator[bytes]) -> bytes:
     """Return the first line of a job's output. Raises Refused if it's an error."""
     line = next(lines)
     if refused := refusal_in(line):

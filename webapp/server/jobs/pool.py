@@ -157,7 +157,7 @@ class Pool:
 
     def run(
         self, make_job: Callable[[], Job], visitor: Sender | None = None, *, is_short: bool = False
-    ) -> Generator[bytes, None, None]:
+    ) -> Generator[bytes]:
         """Run a job, and yield its output as lines of JSON. The first field of the last line is ``done`` or ``error``.
 
         If the generator is closed early, or the visitor leaves, the job stops.

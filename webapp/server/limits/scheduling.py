@@ -135,7 +135,7 @@ class FairQueue:
             raise Refused("busy", retry_s=RETRY_S)
         return turn
 
-    def _wait_unless_left(self, turn: Turn, decided: "threading.Lock") -> None:
+    def _wait_unless_left(self, turn: Turn, decided: threading.Lock) -> None:
         wake = partial(self.end, turn)
         turn.visitor.on_close.append(wake)
         while not decided.acquire(timeout=CHECK_EVERY_S) and not turn.visitor.has_left():
@@ -182,7 +182,7 @@ class FairQueue:
             return self._server, self._classes, self._others
         return self._server, self._others, self._classes
 
-    def _add(self, turn: Turn) -> "threading.Lock":
+    def _add(self, turn: Turn) -> threading.Lock:
         """Put a turn into the queue, and return the lock to wait for."""
         decided = turn.decided = threading.Lock()
         decided.acquire()

@@ -141,7 +141,7 @@ class _Listener:
         while True:
             try:
                 return self._listener.accept()
-            except (ConnectionAbortedError, ConnectionResetError):
+            except ConnectionAbortedError, ConnectionResetError:
                 # The client has left already. Linux doesn't report that here, but macOS and Windows do.
                 continue
             except OSError as error:

@@ -63,7 +63,7 @@ class _WebSocket:
     Engine.IO's own, simple-websocket, has the same parser. But it reads ahead and inflates messages without a limit.
     """
 
-    def __init__(self, handler: Callable[["_WebSocket"], list[bytes]], _server: object) -> None:
+    def __init__(self, handler: Callable[[_WebSocket], list[bytes]], _server: object) -> None:
         self._handler = handler
         self._connection = Connection(SERVER)
         self._sending = threading.Lock()

@@ -88,7 +88,7 @@ function contoursOf({ data, width, height }) {
   const contours = [];
   for (const first of crossings.values()) {
     const contour = [];
-    for (let crossing = /** @type {[Point, string] | undefined} */ (first); crossing; ) {
+    for (let crossing = /** @type {[Point, string] | undefined} */ (first); crossing;) {
       const [point, next] = crossing;
       contour.push(point);
       crossing = crossings.get(next);

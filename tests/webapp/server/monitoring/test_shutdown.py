@@ -48,7 +48,7 @@ class Proxy(threading.Thread):
                     connection.request("GET", path)
                     answer = connection.getresponse()
                     self.heard.append((path, answer.status, answer.read()))
-                except (OSError, http.client.HTTPException):
+                except OSError, http.client.HTTPException:
                     return  # The server has stopped.
                 finally:
                     connection.close()

@@ -36,7 +36,7 @@ def left_to_collections() -> Iterator[list[int]]:
     gc.callbacks.remove(heed)
 
 
-def test_garbage_collection_is_paused_inside_nested_json(left_to_collections: list[int]) -> None:
+def test_garbage_collection_does_not_start_inside_nested_json(left_to_collections: list[int]) -> None:
     here = depth_left()
     read = Json.loads("[" * DEEP + "]" * DEEP)
     gc.collect()
@@ -45,24 +45,14 @@ def test_garbage_collection_is_paused_inside_nested_json(left_to_collections: li
     assert min(left_to_collections) > here - 50
 
 
-def test_deeply_nested_json_is_refused_and_garbage_collection_resumes() -> None:
+def test_deeply_nested_json_is_refused() -> None:
     with pytest.raises(ValueError, match="nested"):
-        # From Python 3.14 on, the limit is the size of the stack.
+        # The limit is the size of the stack.
         Json.loads("[" * 1_000_000)
     with pytest.raises(ValueError, match=r"nested|truncated"):
         Json.loads("[" * 100_000)
-    assert gc.isenabled()
 
 
 def test_a_packet_cannot_have_any_number_of_lists() -> None:
     with pytest.raises(ValueError, match="too many"):
         Json.loads(f"[{'[],' * 200_000}[]]")
-
-
-def test_garbage_collection_stays_off_if_it_was_off() -> None:
-    gc.disable()
-    try:
-        assert Json.loads("[1]") == [1]
-        assert not gc.isenabled()
-    finally:
-        gc.enable()

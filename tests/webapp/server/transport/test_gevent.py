@@ -43,7 +43,7 @@ def _is_ended(raw: Raw) -> bool:
             pass
     except websocket.WebSocketTimeoutException:
         return False
-    except (websocket.WebSocketException, OSError):
+    except websocket.WebSocketException, OSError:
         return True
     return True
 

@@ -394,7 +394,7 @@ def test_sigterm_works_under_load(library: str, tmp_path: Path) -> None:
                 socket.ask("open", {})
                 for timeout_us in range(100_000, 200_000):
                     socket.ask("command", {"command": {"type": "configure", "timeout_us": timeout_us}})
-        except (websocket.WebSocketException, OSError):
+        except websocket.WebSocketException, OSError:
             return
 
     for attempt in range(ATTEMPTS[library]):
