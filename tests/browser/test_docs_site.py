@@ -73,7 +73,7 @@ def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width
 def test_the_open_search_is_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     page.goto(f"{server.address}docs/")
-    page.locator(".md-search__button, header [for=__search]").filter(visible=True).click()
+    page.get_by_role("banner").get_by_role("button", name="Search").click()
     # The second search replaces the results of the first.
     for words, title in (("backup", "Back up and restore"), ("packet loss", "Simulate packet loss")):
         page.get_by_role("combobox").fill(words)

@@ -143,6 +143,8 @@ def copy_font(work: Path) -> None:
     faces = re.findall(r"@font-face \{.+?\}\n", (package / "wght.css").read_text(encoding="utf-8"), re.S)
     # Symbols use the system's font. Otherwise, a page would load 100 kB for one arrow.
     sheet = "".join(face for face in faces if "inter-extra-" not in face)
+    # Every alphabet has spaces, but only the Latin file should be loaded for them.
+    sheet = sheet.replace("U+0, U+20, U+A0, ", "")
     for name in re.findall(r"url\(\./files/(.+?)\)", sheet):
         shutil.copy(package / "files" / name, FOLDER)
     sheet = sheet.replace("./files/", "").replace("Inter Variable", "Inter").replace("100 900", "400 700")

@@ -106,16 +106,14 @@ export class Page extends Elements {
     this.localStorage = profile?.localStorage ?? new Storage();
     this.sessionStorage = new Storage();
     // Prepare each document before its scripts run, also if the page itself goes to another address.
-    const frame = /** @type {any} */ (this.tab.mainFrame);
-    const goto = frame.goto.bind(frame);
-    frame.goto = async (/** @type {string} */ url, /** @type {object} */ options) => {
-      const { href } = this.window.location;
-      if (!url.includes("#") || new URL(url, href).href.split("#")[0] !== href.split("#")[0]) {
-        this.hangUp();
-        // The script that leaves the page still runs to its end.
-        await new Promise((done) => setTimeout(done));
-      }
-      return goto(url, { ...options, beforeContentCallback: (/** @type {object} */ window) => this.prepare(window) });
+    const navigator = /** @type {any} */ (this.tab.mainFrame)[PropertySymbol.navigator];
+    const navigate = navigator.navigateDocument.bind(navigator);
+    navigator.navigateDocument = async (/** @type {object} */ entry, /** @type {object} */ options) => {
+      this.hangUp();
+      // The script that leaves the page still runs to its end.
+      await new Promise((done) => setTimeout(done));
+      const beforeContentCallback = (/** @type {object} */ window) => this.prepare(window);
+      return navigate(entry, { ...options, beforeContentCallback });
     };
   }
 

@@ -49,7 +49,7 @@ _NO_PAGE = {"default-src": "'none'", "form-action": "'none'", "base-uri": "'none
 # static/js/lab/sandbox.js. A frame with its own URL and policy wouldn't load offline.
 LAB_SCRIPTS = "'wasm-unsafe-eval' blob: 'sha256-LDMofkMy2IHBJJaFKviR2oct8p3GS6coKtCZgRKTSEo='"
 # The search of the docs adds a style element. Its hash changes with the version of Zensical.
-DOCS_STYLES = "'sha256-0MOMOGzZ//TBN590Lumlu3crn6cfvZkHnskzDX1Rj90='"
+DOCS_STYLES = "'sha256-zV3MQ6fgtrLsb57hODGckspIoXP1cxpLFmTHZ7TV13k='"
 
 _HEADERS = {
     "X-Content-Type-Options": "nosniff",

@@ -104,6 +104,8 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
             self.rfile: Any = LimitedReader(self.rfile, self._tracked)
 
         def get_environ(self) -> WSGIEnvironment:
+            # For HTTP/0.9, Python sets an empty dict, but eventlet needs a message.
+            self.headers: Any = self.headers or self.MessageClass()
             # eventlet calls every request HTTP/1.0.
             return super().get_environ() | {CONNECTION: self._tracked, "SERVER_PROTOCOL": self.request_version}
 

@@ -92,6 +92,15 @@ def test_a_connection_without_a_complete_request_is_closed(serve: Serving) -> No
 
 @pytest.mark.slow
 @needs_linux
+def test_a_request_without_a_version_is_answered(serve: Serving) -> None:
+    """That's HTTP/0.9, which has no headers. Port scanners send it."""
+    server = serve()
+    with connect(server) as line:
+        line.sendall(b"GET /healthz\r\n\r\n")
+        assert line.recv(65_536)
+    assert "Traceback" not in server.errors
+
+
 def test_a_connection_that_does_not_read_its_answer_is_closed(serve: Serving) -> None:
     server = serve(QUORUMSCOPE_REQUEST_TIMEOUT=str(TIMEOUT_S))
     process = psutil.Process(server.pid)
