@@ -195,6 +195,12 @@ def windows_python(version: str) -> Path:
     return home
 
 
+def linux_python(version: str, root: Path, home: Path) -> None:
+    """Install a Python in the folder ``home`` of another system, whose files are in ``root``. Or skip the test."""
+    options = ("--relocate-prefix", str(home), "--always-copy")
+    _create_from_conda_forge(root / home.relative_to("/"), "Python for a container", *options, f"python={version}")
+
+
 def _conda() -> str | None:
     return find("micromamba") or find("mamba") or find("conda")
 

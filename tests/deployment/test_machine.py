@@ -42,7 +42,7 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     for name in GROUPS["containers"]:
         program(name)
     root = tmp_path_factory.mktemp("machine") / "root"
-    debian(root, "forky", "dbus", "systemd-sysv")
+    debian(root, "bookworm", "dbus", "systemd-sysv")
     run("git", "clone", "--quiet", RECIPES.parents[1], root / "srv" / "quorumscope")
     (root / "etc" / "hosts").write_text(f"127.0.0.1 localhost {DOMAIN} quorumscope\n")
     with Machine(root) as machine:
@@ -165,8 +165,7 @@ def build(recipes: Path, work: Path) -> Image:
     """Build the image from the files that the ignore file leaves."""
     dockerfile = (recipes / "Dockerfile").read_text()
     base, source = work / "base", work / "source"
-    debian(base, "forky", "python3-venv")
-    (base / "usr" / "local" / "bin" / "python").symlink_to("/usr/bin/python3")
+    debian(base, "trixie")
     version = run("chroot", base, "python", "--version").split()[1].rpartition(".")[0]
     assert set(re.findall(r"^FROM (\S+)", dockerfile, re.M)) == {f"python:{version}-slim", "base"}
     source.mkdir()

@@ -8,13 +8,15 @@ import time
 from collections.abc import Mapping
 from pathlib import Path
 
+from tests.support import ROOT
 from tests.support.services import START_WITHIN_S, STOP_WITHIN_S
-from tools.programs import program
+from tools.programs import linux_python, program
 
 # How this machine reaches the package registries. A new machine has to do the same.
 NETWORK_FILES = (
     "etc/resolv.conf", "etc/pip.conf", "root/.npmrc", "etc/ssl/certs/ca-certificates.crt",
 )  # fmt: skip
+PYTHON_HOME = Path("/opt/python")
 NSPAWN = ["systemd-nspawn", "--quiet", "--register=no", "--console=pipe"]
 if not Path("/run/systemd/system").exists():
     # Without systemd, no one can create a unit for the container.
@@ -28,13 +30,18 @@ ENVIRONMENT = {
 
 
 def debian(root: Path, suite: str, *packages: str) -> None:
-    """Install a minimal Debian into the folder."""
+    """Install a minimal Debian into the folder. Its own Python is too old, so add a newer one."""
     included = ",".join(("ca-certificates", *packages))
     run("mmdebstrap", "--quiet", "--variant=minbase", f"--include={included}", suite, str(root))
     for name in NETWORK_FILES:
         if Path("/", name).exists():
             shutil.copy(Path("/", name), root / name)
     (root / "etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
+
+    linux_python((ROOT / ".python-version").read_text().strip(), root, PYTHON_HOME)
+    for name in ("python", "python3"):
+        (root / "usr/local/bin" / name).symlink_to(PYTHON_HOME / "bin" / name)
+    shutil.copy(root / "etc/ssl/certs/ca-certificates.crt", root / PYTHON_HOME.relative_to("/") / "ssl/cacert.pem")
 
 
 def run(*command: str | Path) -> str:
