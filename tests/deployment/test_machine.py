@@ -86,7 +86,8 @@ def arrive(machine: Machine, invite: Callable[[], str]) -> str:
                 "tests.support.deployment.arrival",
                 f"https://{DOMAIN}/",
                 f"{machine.root}{AUTHORITY}",
-                invite().strip(),
+                # A warning of systemd-nspawn may follow the link.
+                invite().split()[0],
             )
             return machine.visitor(*command).strip()
         except AssertionError as error:

@@ -10,6 +10,8 @@ from tools.programs import program, windows_python
 
 PYTHON_VERSION = "3.14"
 WITHIN_S = 1_800
+# Wine 8 has no CopyFile2. Without it, shutil copies files itself.
+CREATE_VENV = "import _winapi, sys, venv; del _winapi.CopyFile2; venv.create(sys.argv[1])"
 
 
 def windows_path(path: Path) -> str:
@@ -39,7 +41,7 @@ class Wine:
         home = self._folder / "Zoë Ruiz" / "venv"
         python = home / "Scripts" / "python.exe"
         self.run("winecfg", "-v", "win10")
-        self.run(self._python / "python.exe", "-m", "venv", "--without-pip", home)
+        self.run(self._python / "python.exe", "-c", CREATE_VENV, home)
         # uv is much faster, but only pip creates quorumscope.exe.
         platform = ("--python-platform", "x86_64-pc-windows-msvc", "--python-version", PYTHON_VERSION)
         locked = ("--only-binary", ":all:", "--require-hashes", "--requirement", ROOT / "requirements" / "site.txt")
