@@ -21,7 +21,7 @@ from webapp.server.http.responses import JsonResponse
 from webapp.server.jobs import Job
 from webapp.settings import ServerSettings
 
-# Jobs only import these when they run, so their annotations can't be read without help.
+# Jobs only import these when they run, so get_type_hints wouldn't find them.
 _LATE_IMPORTS = {struct.__name__: struct for struct in (AttackResult, DesignResult, CheckedText, Demonstration)}
 
 # These need optional libraries, so the application here doesn't have them.

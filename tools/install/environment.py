@@ -79,7 +79,7 @@ class Environment:
     def link_checkout(self) -> None:
         """Make the environment use the code in this folder, wherever the folder was before."""
         self.pip_install("--no-build-isolation", "--editable", ".")
-        # A relative path has no name like José, which the locale's encoding could garble on Windows.
+        # Use a relative path, so that a folder name like José can't be read in the wrong encoding.
         for file in Path(self._site_packages).glob("*quorumscope.pth"):
             file.write_text(os.path.relpath(ROOT, self._site_packages), encoding="utf-8", newline="\n")
         # The script `activate` contains the folder's path. The server doesn't need it, so this may fail.
