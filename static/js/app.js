@@ -12,7 +12,7 @@
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
  * @import { Timeline } from "./model/timeline.js"
- * @import { Joined, RoomCommand } from "./wire.js"
+ * @import { Joined, OverlayContent, RoomCommand, SharedOverlay } from "./wire.js"
  *
  * @typedef {object} Boot what the server sends with the page (webapp/rooms/views.py)
  * @property {string | null} room
@@ -84,6 +84,7 @@
  *
  * @typedef {object} Side a comparison cluster
  * @property {[here: string, other: string]} [branchNames] if it's another branch
+ * @property {string} [room] that branch's
  * @property {Timeline} timeline
  *
  * @typedef {object} View what to show now
@@ -113,6 +114,16 @@
  * @property {(view: View) => void} [draw] called when anything except messages in flight has changed
  * @property {(view: View) => void} [move] called in every frame, so it must be fast. There are no frames while nothing
  *   moves: a part that waits for something else calls `wake` or `loop.requestIn`
+ * @property {Overlay | null} [overlay] what it has opened. In a live class, that's the only way to the projector: anything
+ *   else that a teacher opens stays in their private column (classroom/shared_view.js)
+ *
+ * @typedef {object} Overlay something that covers or explains the stage
+ * @property {HTMLElement} element
+ * @property {SharedOverlay} shown what another page needs in order to show the same (classroom/overlay_view.js)
+ * @property {OverlayContent["content"]} [content] its data, if that isn't in the run. It's the same object until it changes
+ * @property {() => void} close
+ * @property {{ label: string, go: () => void }} [next] its next step, if it has one
+ * @property {() => void} [back]
  *
  * @typedef {"operate" | "break" | "arrange"} Permission operate: read and write; break: change nodes and the network;
  *   arrange: change the cluster or its clock, or create another cluster
@@ -286,6 +297,10 @@ export class App {
     this.isRevisiting = false;
     /** The right end of the strip, while it's held for a look at the past. @type {number | null} */
     this.heldStrip_us = null;
+    /** The middle of the space-time diagram, while the user has scrolled it away. @type {number | null} */
+    this.scrolled_us = null;
+    /** The same for the teacher that the page follows. @type {number | null} */
+    this.teachersScroll_us = null;
     /** The still on the stage, since when it's shown, and what the moment on screen was then. */
     this.still = { at_us: 0, wall_ms: -Infinity, chosen_us: 0 };
     playhead.speedupAt = (at_us) => speedupAt(this.run.at(at_us).timeline, at_us);
@@ -572,6 +587,8 @@ export class App {
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;
     this.isFresh = true;
+    // Once the teacher lets time run, the answer is on screen anyway.
+    const interruptsVote = this.classroom?.classView?.interrupts_vote && !playhead.pace.running;
     this.view = {
       at_us,
       isLive,
@@ -581,11 +598,11 @@ export class App {
       other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
       hidesHolds: Boolean(this.classroom?.classView?.activity),
-      hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote,
+      hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote || interruptsVote,
       question: this.question,
       describe: this.describe,
-      hidesRule: this.hidesRule,
-      hidesEffect: this.hidesEffect,
+      hidesRule: this.hidesRule || interruptsVote,
+      hidesEffect: this.hidesEffect || interruptsVote,
       isLesson: this.boot.lesson !== undefined,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       hasGossip: this.boot.lesson?.has_gossip,

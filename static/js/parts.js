@@ -75,6 +75,8 @@ const ON_DEMAND = [
 export function parts(app) {
   startRows(() => app.redraw());
   startPops();
+  // A lesson's text is about one key.
+  app.followsKey = !app.boot.lesson;
   const travel = new Travel(app);
   const clients = new ClientControls(app);
   startKeys(app, travel, clients);

@@ -536,6 +536,7 @@ export type Change =
  *     items: What the live class goes through. Those that are `assigned` can differ.
  *     extras: The items that a teacher can add to the assignment.
  *     saved_ms: When each version of a teacher's own chapter was saved.
+ *     left: The places of the items that the live class has left. They continue as they were.
  *     due_ms: The deadline, or null if it isn't assigned.
  */
 export interface ChapterSummary {
@@ -548,7 +549,21 @@ export interface ChapterSummary {
   readonly saved_ms: number[];
   readonly is_live: boolean;
   readonly progress: Bookmark | null;
+  readonly left: number[];
   readonly due_ms: number | null;
+}
+
+/**
+ * How stale a cluster's reads are. The prediction's `curve` is null until it has been computed.
+ */
+export interface ChartContent {
+  readonly kind: "chart";
+  readonly cluster: ClusterState;
+  readonly curve: StalenessCurve | null;
+  readonly cells: QuorumStaleness[];
+  readonly bins: MeasuredBin[];
+  readonly reads: number;
+  readonly fresh_reads: number;
 }
 
 /**
@@ -668,6 +683,7 @@ export interface ClassToken {
  * - `stage`: The room of the class cluster.
  * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
  * - `members` and `here`: The number of students, and how many of them are connected.
+ * - `interrupts_vote`: Whether the class has left an open vote for “What if?”, so nothing should give its answer away.
  * - `has_tried`: Whether students have had their turn in this step.
  * - `scores`: How many students have solved the goal or challenge with each score, the best first.
  * - `run`: Which run the class cluster replays, as in the command `show_run`.
@@ -690,6 +706,7 @@ export interface ClassView {
   readonly members: number;
   readonly here: number;
   readonly poll: PollView | null;
+  readonly interrupts_vote: boolean;
   readonly has_tried: boolean;
   readonly scores: (readonly [number, number])[];
   readonly activity: ActivityView | null;
@@ -838,6 +855,14 @@ export interface CompareAndSetCommand {
 export interface CompareCommand {
   readonly type: "compare";
   readonly settings?: ConfigureCommand | null;
+}
+
+/**
+ * A branch that is next to the class cluster, and the `names` of both.
+ */
+export interface ComparedBranch {
+  readonly room: string;
+  readonly names: readonly [string, string];
 }
 
 /**
@@ -1491,7 +1516,10 @@ export interface GetDigestRequest {
 }
 
 /**
- * Start an item of a chapter, counted from 0. A lesson can begin at a later `step`.
+ * Go to an item of a chapter, counted from 0. A lesson can begin at a later `step`.
+ *
+ * An item that this live class has left continues with its cluster and its votes, unless it `starts_over`, or was at
+ * another `step`. The current item always starts over.
  *
  * After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
  * still the `started` of the current item. So two teachers who press together move on once.
@@ -1505,6 +1533,7 @@ export interface GoToItem {
   readonly step?: string | null;
   readonly is_detour?: boolean;
   readonly after?: number | null;
+  readonly starts_over?: boolean;
 }
 
 /**
@@ -1830,8 +1859,9 @@ export interface ItemSummary {
 /**
  * The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
  *
- * `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
+ * `started` changes whenever an item begins or starts over. After a detour, the class continues where it stopped.
  * If a question `is_by_hand`, it's the worksheet with its `name`, and `started` is its seed.
+ * “What if?” is a sandbox at the `place` of the item that it has interrupted.
  */
 export interface ItemView {
   readonly started: number;
@@ -1842,6 +1872,7 @@ export interface ItemView {
   readonly has_picture: boolean;
   readonly is_detour: boolean;
   readonly is_by_hand: boolean;
+  readonly is_what_if: boolean;
 }
 
 /**
@@ -2181,6 +2212,17 @@ export interface MeasureState {
 }
 
 /**
+ * The `count` reads at about `ms` after a write, the `share` of fresh ones, and its margin of error.
+ */
+export interface MeasuredBin {
+  readonly ms: number;
+  readonly count: number;
+  readonly share: number;
+  readonly low: number;
+  readonly high: number;
+}
+
+/**
  * A room's `read`, which began `since_us` after a write was acknowledged.
  */
 export interface MeasuredRead {
@@ -2483,6 +2525,13 @@ export interface OperationType {
   readonly permission: "arrange" | "break" | "operate";
   readonly datatype: "counter" | "register" | "set" | null;
   readonly sign: "" | "+" | "-";
+}
+
+/**
+ * What an overlay shows.
+ */
+export interface OverlayContent {
+  readonly content: ChartContent | ShowMeContent;
 }
 
 /**
@@ -3160,7 +3209,7 @@ export interface SandboxItem {
 }
 
 /**
- * The ID of the chapter that was saved, or of the class that was added to an account.
+ * The ID of the chapter or the overlay that was saved, or of the class that was added to an account.
  */
 export interface Saved {
   readonly id: string;
@@ -3324,6 +3373,19 @@ export interface SetStudentId {
 }
 
 /**
+ * Go to a sandbox with a branch of the class cluster, from `at_us` or now. Or return to where the class was.
+ *
+ * The item waits with its cluster and its votes. If a vote is open, the branch begins paused.
+ *
+ * Refusals: `not_live`, `not_now`.
+ */
+export interface SetWhatIf {
+  readonly type: "set_what_if";
+  readonly is_on: boolean;
+  readonly at_us?: number | null;
+}
+
+/**
  * Event `share`: share a recording of the current room, up to `at_us` or until now.
  */
 export interface ShareRequest {
@@ -3337,10 +3399,13 @@ export interface ShareRequest {
  * - `speed`: The playback speed from there. 0 is paused.
  * - `kind` and `id`: The selected item.
  * - `is_other`: Whether that's an operation of the comparison cluster.
+ * - `paired_with`: The operation that it is compared with.
  * - `strip_us`: Where the strip ends, if it's held for a look at the past.
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
- * - `shows_code`: Whether the join code fills the projector.
+ * - `scrolled_us`: The moment in the middle of the space-time diagram, unless that follows the playhead.
+ * - `compared` and `overlay`: What is next to the cluster, and what covers it.
+ * - `shows_code` and `is_blank`: Whether the join code fills the projector, or it shows nothing.
  * - `figure`: How a lesson's figure is arranged, or the name of a worksheet and its taps.
  *
  * Refusals: only the common ones.
@@ -3352,11 +3417,16 @@ export interface ShareView {
   readonly kind?: "client" | "link" | "message" | "node" | "operation" | null;
   readonly id?: string | null;
   readonly key?: string;
-  readonly view?: "spacetime" | "stage";
+  readonly view?: "ring" | "spacetime" | "stage";
   readonly shows_code?: boolean;
   readonly figure?: string;
   readonly is_other?: boolean;
   readonly strip_us?: number | null;
+  readonly paired_with?: string | null;
+  readonly scrolled_us?: number | null;
+  readonly compared?: ComparedBranch | null;
+  readonly overlay?: SharedOverlay | null;
+  readonly is_blank?: boolean;
 }
 
 /**
@@ -3378,6 +3448,37 @@ export interface Shared {
  */
 export interface SharedOrigin {
   readonly origin: string | null;
+}
+
+/**
+ * What covers the teacher's stage: the selected thing's `card`, the `verdict`, the `chart`, or `show_me`.
+ *
+ * - `content`: The ID of a chart's numbers, or of the runs of Show me. Get them with HTTP.
+ * - `sections`: The parts of a card or a chart that are in sight.
+ * - `place`: The marked point of a chart, or the step of Show me, counted from 0.
+ * - `at_us`, `is_playing`, and `view`: Where Show me is in that step, and how it is drawn.
+ */
+export interface SharedOverlay {
+  readonly kind: "card" | "chart" | "show_me" | "verdict";
+  readonly content?: string;
+  readonly sections?: readonly string[];
+  readonly place?: number;
+  readonly at_us?: number;
+  readonly is_playing?: boolean;
+  readonly view?: "ring" | "spacetime" | "stage";
+}
+
+/**
+ * A run that breaks a `row` of the guarantees, or shows its `caveat`, with its changes and those of its fix.
+ */
+export interface ShowMeContent {
+  readonly kind: "show_me";
+  readonly row: CardRow;
+  readonly cluster: ClusterState;
+  readonly caveat: string;
+  readonly demonstration: Demonstration;
+  readonly broken_changes: Change[];
+  readonly fixed_changes: Change[];
 }
 
 /**
@@ -4137,6 +4238,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `DELETE classes/${string}/members/${string}` ? Deleted :
   Request extends `GET classes/${string}/chapters/${string}` ? ClassChapter :
   Request extends `GET classes/${string}/lectures/${string}` ? LectureSummary :
+  Request extends `GET classes/${string}/overlays/${string}` ? OverlayContent :
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
   Request extends `POST classes/${string}/solutions/${string}` ? JudgedSolution :
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :
@@ -4154,6 +4256,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `POST classes/${string}/gradebook` ? GradebookReport :
   Request extends `POST classes/${string}/lesson` ? CheckedLesson :
   Request extends `POST classes/${string}/members` ? Admitted | AwaitingAdmission :
+  Request extends `POST classes/${string}/overlays` ? Saved :
   Request extends `POST classes/${string}/question` ? AnswerKey :
   Request extends `POST classes/${string}/sandbox` ? PackedSandbox :
   Request extends `GET account/classes` ? AccountClasses :
@@ -4259,4 +4362,5 @@ export type ClassCommand =
   AnswerMessage |
   HandInGoal |
   ConfirmClaims |
-  DisconnectPlatform;
+  DisconnectPlatform |
+  SetWhatIf;

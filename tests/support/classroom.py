@@ -14,6 +14,17 @@ from tests.support.clients import Client
 from tests.support.http_client import Answer
 from tests.support.server import ANSWER_WITHIN_S, Server
 
+# The content of a teacher's overlay, before anything has been computed.
+CHART: dict[str, Any] = {
+    "kind": "chart",
+    "cluster": {"kind": "cluster", "nodes": 3, "overlap": True, "n": 3, "w": 2, "r": 2},
+    "curve": None,
+    "cells": [],
+    "bins": [],
+    "reads": 0,
+    "fresh_reads": 0,
+}
+
 
 class Class(Struct):
     """A class with its code and its teachers' access token."""

@@ -13,6 +13,7 @@ from webapp.app import FEATURES
 from webapp.assignments.hand_ins import TicketWork, WorksheetWork
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
+from webapp.classroom.lecture.overlays import OverlayContent
 from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.people.cookies import WantedCookies
 from webapp.classroom.requests import InClass
@@ -85,6 +86,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("post", "/lesson", LessonFiles),
     _in_class("post", "/question", views.OwnQuestion),
     _in_class("post", "/sandbox", views.Sandbox),
+    _in_class("post", "/overlays", OverlayContent),
     _in_class("get", "/assignments"),
     _in_class("get", "/assignments/<chapter>/<key>"),
     _in_class("post", "/assignments/<chapter>/<key>", HandIn),

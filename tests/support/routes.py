@@ -24,7 +24,7 @@ from tests.support.assignments import (
     TICKETS_ITEM,
     now_ms,
 )
-from tests.support.classroom import Class, chapter_of
+from tests.support.classroom import CHART, Class, chapter_of
 from tests.support.lti_teacher import TeacherPage
 from tests.support.oidc_provider import rsa_key
 from tests.support.server import UNLIMITED, Server
@@ -54,6 +54,7 @@ _FIELDS: dict[str, Any] = {
     "title": "Mine", "door": "closed", "numbers": [100], "member": "m2", "into": "m3", "members": ["m4"], "name": "Eve",
     "student_id": "1", "chapter": CHAPTER, "due_ms": 1, "place": 0, "mode": "watch", "room": "nosuchroom",
     "phase": "running", "number": 1, "choice": 0, "up": True, "reply": "correct", "is_same": True, "receipts": [],
+    "is_on": False,
 }  # fmt: skip
 
 # The routes and commands that only students may use.
@@ -175,6 +176,7 @@ class FullClass:
         known.add_chapter(*ITEMS, TICKETS_ITEM, OWN_LESSON)
         known.do("assign", chapter=CHAPTER, due_ms=now_ms() + 86_400_000)
         known.go_live()
+        self.overlay = known.ask("POST", "overlays", {"content": CHART})["id"]
         self.student = known.join("Annabel")
         self.stage = known.ask("GET", "export")["log"][-1]["room"]
         self.slug = known.ask("GET", f"chapters/{CHAPTER}")["items"][-1]["name"]
@@ -198,6 +200,7 @@ class FullClass:
             "member": member,
             "slug": self.slug,
             "lecture": "1",
+            "content_id": self.overlay,
             "key": TICKETS if "/tickets/" in rule else key,
             **dict.fromkeys(("chapter", "chapter_id"), CHAPTER),
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),
@@ -223,6 +226,7 @@ class FullClass:
                 "packed": pack(row_of("five-nodes", 1), []),
                 "operation": {"type": "read", "client": "B", "key": "x"},
             },
+            "overlays": {"content": CHART},
             "sandbox": {"room": self.stage},
             "<key>": {"proof": BEST_ATTACK},
         }

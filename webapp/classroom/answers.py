@@ -64,6 +64,7 @@ class ChapterSummary(Struct, frozen=True):
         items: What the live class goes through. Those that are ``assigned`` can differ.
         extras: The items that a teacher can add to the assignment.
         saved_ms: When each version of a teacher's own chapter was saved.
+        left: The places of the items that the live class has left. They continue as they were.
         due_ms: The deadline, or null if it isn't assigned.
     """
 
@@ -76,6 +77,7 @@ class ChapterSummary(Struct, frozen=True):
     saved_ms: list[int]
     is_live: bool
     progress: Bookmark | None
+    left: list[int]
     due_ms: int | None
 
 
@@ -153,7 +155,7 @@ class AwaitingAdmission(Struct, frozen=True):
 
 
 class Saved(Struct, frozen=True):
-    """The ID of the chapter that was saved, or of the class that was added to an account."""
+    """The ID of the chapter or the overlay that was saved, or of the class that was added to an account."""
 
     id: str
 

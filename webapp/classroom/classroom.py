@@ -6,10 +6,11 @@ from typing import TypeAlias
 
 from msgspec import Struct, structs
 
+from webapp.classroom.lecture.overlays import EncodedContent
 from webapp.classroom.lecture.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.model.commands import ShareView
 from webapp.classroom.model.events import LECTURE_MS, AnswerShown, Attended, ChapterSaved, Event, LiveChanged
-from webapp.classroom.model.memory import EMPTY_CLASS_BYTES, GROUP_BYTES, PICTURE_BYTES, added_bytes
+from webapp.classroom.model.memory import EMPTY_CLASS_BYTES, PICTURE_BYTES, added_bytes, live_bytes
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import picture_sizes
 from webapp.classroom.people.access import Access
@@ -44,6 +45,7 @@ class Classroom(Loaded):
         teacher_bytes: The size of teachers' events in the log or in memory, whichever is larger, and of each picture.
         teaching_bytes: The memory for their events that don't save a chapter.
         gradebook_bytes: The memory for the latest reading of its platform's gradebook.
+        overlay: The content of the latest overlay on the teacher's stage. That isn't stored.
         here: Each connection's access.
         raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
@@ -67,6 +69,7 @@ class Classroom(Loaded):
         self.teacher_bytes = 0
         self.teaching_bytes = 0
         self.gradebook_bytes = 0
+        self.overlay: EncodedContent | None = None
         self._state_bytes = EMPTY_CLASS_BYTES
         self._picture_digests: set[str] = set()
         self.here: dict[str, Access] = {}
@@ -93,10 +96,10 @@ class Classroom(Loaded):
     @property
     def memory_bytes(self) -> int:
         """About how much memory the class takes, without its connections and rooms. It errs on the high side."""
-        activity = self.state.live.activity
-        groups = len(activity.groups) + 1 if activity else 0
         picture_bytes = PICTURE_BYTES * len(self._picture_digests)
-        return self._state_bytes + GROUP_BYTES * groups + picture_bytes + self.gradebook_bytes
+        overlay_bytes = len(self.overlay.text) if self.overlay else 0
+        lecture_bytes = live_bytes(self.state.lectures) + overlay_bytes
+        return self._state_bytes + lecture_bytes + picture_bytes + self.gradebook_bytes
 
     @property
     def members_here(self) -> set[str]:
@@ -137,6 +140,7 @@ class Classroom(Loaded):
             self.state.apply(event, entry.wall_ms)
             if isinstance(event, LiveChanged):
                 self.raised_hands.clear()
+                self.overlay = None
         self._has_changed = self._has_roster_changed = True
 
     def _count(self, entry: ClassEntry, event: Event) -> None:

@@ -22,6 +22,7 @@ from engine.model.outcomes import Refused
 from webapp.classroom import handlers
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.lecture.live import LiveClasses
+from webapp.classroom.lecture.overlays import EncodedContent
 from webapp.classroom.model import commands, events
 from webapp.classroom.model.chapters import ClassChapter, LessonItem
 from webapp.classroom.model.commands import TITLE_MAX, ClassCommand
@@ -510,6 +511,12 @@ class Classes:
                 self.live_classes.do(access, command)
                 self.record(access.class_id, "class", classroom.newly_shown())
         return None
+
+    def share_overlay(self, access: Access, content: EncodedContent) -> None:
+        """Hold the content of the teacher's overlay for the class, in place of the last one. Raises Refused."""
+        with self.rooms.lock:
+            self.allow(access, "share_overlay")
+            self._own(access.class_id).overlay = content
 
     def _replace_link(self, access: Access, command: commands.ReplaceLink) -> str:
         """Revoke the teachers' link, and return a new token. A ``next_token`` from the summary keeps working."""

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, nullco
 from functools import partial
 from io import BytesIO
 from itertools import islice
-from typing import Annotated, Any
+from typing import Annotated, Any, cast
 
 import msgspec
 import segno
@@ -21,6 +21,7 @@ from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, signed_in, with_account
 from webapp.classroom import answers
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
+from webapp.classroom.lecture import overlays
 from webapp.classroom.model import chapters, commands
 from webapp.classroom.model.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
 from webapp.classroom.model.choices import CHOICE_MAX, CHOICES_MAX
@@ -328,6 +329,8 @@ def item_title(item: Item) -> str:
     match item:
         case _ if item.title:
             return item.title
+        case chapters.WHAT_IF:
+            return language.words["what_if.title"]
         case chapters.LessonItem(name=slug) if any(lesson.slug == slug for lesson in site()[Library]):
             return f"{NUMBERS.get(slug, '')} {lesson_summary(site()[Library].get(slug))['title']}".strip()
         case chapters.SandboxItem(name=name, packed="") if name in SCENARIOS:
@@ -595,6 +598,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         saved_ms=[version.saved_ms for version in state.coursework.versions.get(chapter_id, ())],
         is_live=state.live.chapter == chapter_id,
         progress=state.lectures.progress.get(chapter_id),
+        left=state.lectures.places_left(chapter_id),
         due_ms=assignment.due_ms if assignment else None,
     )
 
@@ -619,6 +623,26 @@ def live_item(class_id: str) -> JsonResponse[answers.LiveItem]:
     read_picture = site()[Classes].pictures(class_id)
     picture = item_with_pictures(item, read_picture).picture if isinstance(item, chapters.QuestionItem) else None
     return JsonResponse(answers.LiveItem(item.key, item_title(item), item.path, picture, challenge))
+
+
+@feature.post("/classes/<class_id>/overlays")
+@costs(Cost.LONG)
+def share_overlay(class_id: str) -> JsonResponse[answers.Saved]:
+    """Pass on what an overlay on the teacher's stage shows. Return its ID, for the command ``share_view``."""
+    access = allowed(class_id, "share_overlay")
+    content = overlays.encoded(body(overlays.OverlayContent))
+    site()[Classes].share_overlay(access, content)
+    return JsonResponse(answers.Saved(content.id))
+
+
+@feature.get("/classes/<class_id>/overlays/<content_id>")
+def overlay(class_id: str, content_id: str) -> JsonResponse[overlays.OverlayContent]:
+    """Return what the latest overlay on the teacher's stage shows. Raises Refused("unknown_overlay")."""
+    allowed(class_id, "item")
+    content = site()[Classes].read(class_id).overlay
+    if content is None or content.id != content_id:
+        raise Refused("unknown_overlay", "content")
+    return cast(JsonResponse[overlays.OverlayContent], JsonResponse(msgspec.Raw(content.text)))
 
 
 # Students

@@ -261,7 +261,8 @@ class ClassPage {
     if (!hardest?.wrong) return null;
     // Until the deadline, the answers to a teacher's own questions are secret.
     const mayAsk = number !== null || (due_ms ?? 0) < this.summary.now_ms;
-    const askLive = () => this.goLive({ type: "go_to_item", chapter: id, place: hardest.place, is_detour: true });
+    const askLive = () =>
+      this.goLive({ type: "go_to_item", chapter: id, place: hardest.place, is_detour: true, starts_over: true });
     return html`<b>${hardest.title}</b><small>${t("results.wrong_of", hardest)}</small>
       ${mayAsk ? button(t("results.ask_live"), askLive, "link-button") : nothing}`;
   }

@@ -19,6 +19,7 @@ import { labelOf } from "../lessons/moves.js";
 import { Sizes } from "../lessons/sizes.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { isInOtherLesson } from "./classroom.js";
 import { labelTasks, solvedCount } from "./cover.js";
 import { forgetHandIn, handIn as handInWorksheet, nextMoveIn } from "./live_worksheet.js";
 import { sendSolution } from "./send_solution.js";
@@ -93,7 +94,9 @@ class ClassCard extends Card {
 
   /** @override A student's copy and the class cluster are the only rooms in which a step may begin again. */
   get mayBegin() {
-    const { classView, ownView } = this.app.classroom ?? {};
+    const { classroom } = this.app;
+    if (!classroom || isInOtherLesson(this.app, classroom)) return false;
+    const { classView, ownView } = classroom;
     return ownView?.role === "teacher" ? this.app.connection.room === classView?.stage : ownView?.mode === "solo";
   }
 }

@@ -3,14 +3,18 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { SpaceTime } from "../rooms/time/spacetime.js"
+ * @import { ClusterState } from "../wire.js"
  */
+import { html } from "lit";
 import { ELSEWHERE } from "../connection.js";
 import { byId, onClick, setText } from "../lib/dom.js";
+import { hasLevels, sizesOf } from "../lib/protocols.js";
 import { ScreenLock } from "../lib/screen_lock.js";
-import { loadStyles } from "../lib/styles.js";
-import { milliseconds, t } from "../lib/words.js";
+import { show } from "../lib/templates.js";
+import { milliseconds, t, textOr } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
+import { FURTHER_VIEWS, loadView } from "../rooms/views.js";
+import { OverlayView } from "./overlay_view.js";
 import { Following } from "./shared_view.js";
 
 /** Explain why the projector has nothing to show. @param {string} why */
@@ -48,6 +52,8 @@ async function toggleFullScreen() {
 /** Draw at this size in pixels, then scale up. In a narrow frame, nodes and cards are narrow too. */
 const DRAWN = { width: 630, narrow: 440, height: 400, aboveStrip: 290 };
 const ZOOM_MAX = 4;
+/** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
+const FITTING = [1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
 /** The projector shows what the teacher looks at, in every mode. */
 class AlwaysFollowing extends Following {
@@ -75,17 +81,24 @@ export class ProjectorStage {
     this.classroom = classroom;
     this.section = byId("projector-stage");
     this.past = byId("projector-past");
-    this.frames = { stages: byId("frame-stages"), spacetime: byId("frame-spacetime") };
-    this.following = new AlwaysFollowing(app, classroom);
+    /** Each view's frame. @type {Record<string, HTMLElement>} */
+    this.frames = { stage: byId("frame-stages"), spacetime: byId("frame-spacetime"), ring: byId("frame-ring") };
+    this.overlayView = new OverlayView(app, classroom, {
+      // Only the teacher closes it.
+      onClose: () => this.overlayView.followShowMe(),
+      onDraw: () => this.overlayView.box.hidden || fitText(this.overlayView.box),
+    });
+    this.following = new AlwaysFollowing(app, classroom, this.overlayView);
     // The teacher chooses what it shows.
     app.element("strip").inert = true;
     this.isGoing = false;
-    this.isLoading = false;
-    /** @type {SpaceTime | null} */
-    this.diagram = null;
+    /** The views whose code was requested. @type {Set<string>} */
+    this.loaded = new Set();
+    this.sizes = "";
     for (const frame of [...Object.values(this.frames), byId("frame-figure")]) enlarge(frame);
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail));
     classroom.on(["class"], () => void this.go());
+    classroom.on(["teacher_view"], () => (byId("projector-blank").hidden = !classroom.teacherView?.view.is_blank));
   }
 
   /** Go to the class cluster's room. */
@@ -104,7 +117,6 @@ export class ProjectorStage {
   /** @param {View} view */
   draw(view) {
     drawCaption(byId("caption"), captionIn(view));
-    if (!this.frames.spacetime.hidden) this.diagram?.draw(view);
   }
 
   /** @param {View} view */
@@ -113,25 +125,57 @@ export class ProjectorStage {
     this.following.move();
     this.past.hidden = playhead.isLive;
     if (!playhead.isLive) setText(this.past, t("projector.past", { ms: milliseconds(Math.max(0, view.at_us)) }));
-    if (this.frames.spacetime.hidden || !this.diagram) return;
-    // No one scrolls here, but resizing a box can count as scrolling.
-    if (!this.diagram.scroll.following) this.diagram.scroll.setFollowing(true);
-    this.diagram.move(view);
+    this.showSizes(view);
   }
 
-  /** @param {"stage" | "spacetime"} view */
+  /** Show n, w, and r of what's on screen: Show me, the class cluster, or both clusters of a comparison. @param {View} view */
+  showSizes({ scene, other, side }) {
+    const { followed, showMe } = this.overlayView;
+    const shownRun = followed && showMe?.player.playback.app.view;
+    const sides = other ? [scene, other.scene] : [scene];
+    const scenes = shownRun ? [shownRun.scene] : sides.filter((_, place) => (side ?? place) === place);
+    const sizes = mergedSizes(scenes.map(({ cluster }) => cluster));
+    if (JSON.stringify(sizes) === this.sizes) return;
+    this.sizes = JSON.stringify(sizes);
+    const item = (/** @type {string[]} */ [name, size]) =>
+      html`<span>${name ? `${name} = ` : ""}<b>${size}</b></span> `;
+    show(sizes.map(item), byId("projector-sizes"));
+  }
+
+  /** @param {string} view */
   show(view) {
     this.section.dataset.view = view;
-    this.frames.stages.hidden = view === "spacetime";
-    this.frames.spacetime.hidden = view === "stage";
-    if (view !== "stage" && !this.isLoading) void this.load();
+    for (const [name, frame] of Object.entries(this.frames)) frame.hidden = name !== view;
+    for (const name in FURTHER_VIEWS) this.app.element(name).hidden = name !== view;
+    if (!(view in FURTHER_VIEWS) || this.loaded.has(view)) return this.app.redraw();
+    this.loaded.add(view);
+    void loadView(this.app, view);
   }
+}
 
-  async load() {
-    this.isLoading = true;
-    const [{ SpaceTime }] = await Promise.all([import("../rooms/time/spacetime.js"), loadStyles("spacetime")]);
-    this.diagram = new SpaceTime(this.app);
-    this.app.redraw();
+/** Return each of n, w, and r with its size, or with both if two clusters differ. @param {ClusterState[]} clusters */
+function mergedSizes(clusters) {
+  const byCluster = clusters.map(sizesIn);
+  const names = new Set(byCluster.flatMap((sizes) => [...sizes.keys()]));
+  return [...names].map((name) => [name, [...new Set(byCluster.map((sizes) => sizes.get(name) ?? "–"))].join(" | ")]);
+}
+
+/**
+ * Return those of n, w, and r that a cluster uses. Without any, it has only its strategy, under the name "".
+ * @param {ClusterState} cluster @returns {Map<string, string | number>}
+ */
+function sizesIn(cluster) {
+  const { n, write_level: w, read_level: r, strategy } = cluster;
+  /** @type {(readonly [string, string | number])[]} */
+  const sizes = hasLevels(cluster) ? Object.entries({ n, w, r }) : sizesOf(cluster);
+  return new Map(sizes.length ? sizes : [["", textOr(`strategy.${strategy}`, strategy)]]);
+}
+
+/** Make a box's letters smaller until its text fits. @param {HTMLElement} box */
+export function fitText(box) {
+  for (const size of FITTING) {
+    box.style.setProperty("--fits", String(size));
+    if (box.scrollHeight <= box.clientHeight) return;
   }
 }
 

@@ -18,12 +18,8 @@ startPops();
 const opened = await openClass(boot, "viewer");
 if (opened) {
   const { app, classroom } = opened;
-  app.start([
-    new Stages(app),
-    new UnusedKey(app),
-    new ProjectorStage(app, classroom),
-    new ProjectorText(app, classroom),
-  ]);
+  const stage = new ProjectorStage(app, classroom);
+  app.start([new Stages(app), new UnusedKey(app), stage, stage.overlayView, new ProjectorText(app, classroom)]);
   app.permissions = new Set();
   for (const part of [CONSOLE, STRIPS]) app.add(onFirstView(app, part));
   startScreen();

@@ -21,10 +21,7 @@ import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine
 import { codeLine } from "./door.js";
 import { questionWorksheet } from "./live_worksheet.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
-import { showWhyEmpty } from "./projector.js";
-
-/** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
-const FITTING = [1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
+import { fitText, showWhyEmpty } from "./projector.js";
 
 /** @implements {Part} */
 export class ProjectorText {
@@ -45,7 +42,7 @@ export class ProjectorText {
     this.lessonStep = undefined;
     /** That step's worksheet, which takes the stage's place, too. @type {Worksheet | undefined} */
     this.worksheet = undefined;
-    new ResizeObserver(() => this.fit()).observe(this.side);
+    new ResizeObserver(() => fitText(this.side)).observe(this.side);
     classroom.on(["class", "item", "teacher_view"], () => this.show());
     document.addEventListener("network", () => this.show());
     classroom.on(["access_ended"], () => {
@@ -74,7 +71,7 @@ export class ProjectorText {
     Object.assign(document.body.dataset, { mode: view.mode, poll: view.poll?.phase ?? "" });
     this.side.hidden = showsCode || !(results || classroom.lesson);
     this.draw();
-    this.fit();
+    fitText(this.side);
   }
 
   /** Give the app the plan of the class's lesson, which comes with its prose. */
@@ -188,7 +185,7 @@ export class ProjectorText {
     if (this.worksheet)
       step.querySelector(".frame-story")?.insertBefore(this.worksheet.text, step.querySelector(".won"));
     labelTasks(step);
-    this.fit();
+    fitText(this.side);
   }
 
   /** Return the current lesson's prose, if it's loaded. The page doesn't reload for it, so it stays in full screen. */
@@ -208,14 +205,6 @@ export class ProjectorText {
     } catch {
       // Try again with the next update of the class.
       this.fetched.delete(slug);
-    }
-  }
-
-  fit() {
-    const { side } = this;
-    for (const size of FITTING) {
-      side.style.setProperty("--fits", String(size));
-      if (side.scrollHeight <= side.clientHeight) return;
     }
   }
 }

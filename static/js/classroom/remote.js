@@ -1,6 +1,6 @@
 /**
- * The bar at the bottom of the teacher's screen: the outline, one large button for whatever comes next, and a question
- * to the class.
+ * The bar at the bottom of the teacher's screen: one large button for whatever comes next, “What if?”, the outline,
+ * and a question to the class.
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
@@ -8,21 +8,23 @@
  * @import { TeacherAction } from "./classroom.js"
  * @import { LiveLesson } from "./lesson.js"
  * @import { TeacherScreen } from "./teacher_screen.js"
+ *
+ * @typedef {Partial<Record<"next" | "other" | "back" | "whatIf" | "blank", TeacherAction>>} Moves what the large button,
+ *   the one next to it, Page Up, “What if?”, and B do. One that's missing does nothing
  */
 import { html, nothing, render } from "lit";
 import { nextQuestions } from "../course/story.js";
 import { chapterName, isTaught } from "../lib/class_requests.js";
 import { closePops } from "../lib/dialogs.js";
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
-import { isBusy, usedBy } from "../lib/keyboard.js";
-import { readStored, writeStored } from "../lib/storage.js";
+import { isTyping, usedBy } from "../lib/keyboard.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { isInOtherLesson } from "./classroom.js";
 import { hasNoCluster, isBeforeStart } from "./cover.js";
 import { nextMoveIn, questionWorksheet } from "./live_worksheet.js";
 import { isVoting } from "./poll.js";
-import { KEYS, onProjectorKey } from "./presenter_keys.js";
+import { meaningOf, onProjectorKey } from "./presenter_keys.js";
 import { QuestionForm } from "./question_form.js";
 
 /**
@@ -38,7 +40,7 @@ export class Remote {
     this.classroom = classroom;
     this.screen = screen;
     this.lesson = lesson;
-    this.buttons = { next: byId("live-next"), other: byId("live-other") };
+    this.buttons = { next: byId("live-next"), other: byId("live-other"), whatIf: byId("live-what-if") };
     this.ask = byId("live-ask", HTMLDetailsElement);
     this.questionForm = new QuestionForm(app.boot.limits ?? {}, (command) => this.askOwn(command));
     /** How many presses are in progress or were made a moment ago. */
@@ -52,7 +54,7 @@ export class Remote {
      *  @type {Element | null}
      */
     this.clicked = null;
-    for (const name of /** @type {const} */ (["next", "other"])) {
+    for (const name of /** @type {const} */ (["next", "other", "whatIf"])) {
       this.buttons[name].addEventListener("click", ({ detail }) => {
         // Ignore the second click of a double click.
         if (detail < 2) void this.press(name);
@@ -76,15 +78,19 @@ export class Remote {
     if (key === "Tab") this.clicked = null;
     // Browsers press a button repeatedly while Enter is held down.
     if (key === "Enter" && repeat && target instanceof HTMLButtonElement) event.preventDefault();
-    if (hasModifier(event) || event.shiftKey || isBusy(target)) return;
-    const name = KEYS[key];
+    const name = meaningOf(event);
+    if (isTyping(target)) return;
+    // The remote steps through a dialog that the class sees. Its other keys work there as they do anywhere.
+    const dialog = document.querySelector("dialog[open]");
+    const isForShared = key.startsWith("Page") && dialog?.hasAttribute("data-shared");
+    if (dialog && !isForShared && name !== "blank") return;
     // In the picture, the arrow steps through the run. In a toolbar, it leads to the next control.
     const isArrowTaken =
       key === "ArrowRight" && target instanceof Element && target.closest(".world, [data-tab-stop]") !== null;
     const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isArrowTaken);
     // Page Up couldn't take back this slip on a presenter's remote.
     const isRisky = name === "next" && key !== " " && this.moves.next?.isFinal;
-    if (key === "q" && !this.ask.hidden) this.ask.open = !this.ask.open;
+    if (key === "q" && !hasModifier(event) && !this.ask.hidden) this.ask.open = !this.ask.open;
     else if (!name || !isFree) return;
     else if (isRisky) toast(t("live.end_needs_button"));
     else if (!repeat) void this.press(name);
@@ -92,9 +98,11 @@ export class Remote {
     event.stopPropagation();
   }
 
-  /** @param {"back" | "next" | "other"} name */
+  /** @param {keyof Moves} name */
   async press(name) {
     const go = this.moves[name]?.go;
+    // It doesn't change what the next press means, so it needs no rest.
+    if (name === "blank") return void go?.();
     if (!go || this.resting) return;
     closePops();
     this.buttons.next.focus();
@@ -110,11 +118,45 @@ export class Remote {
     }
   }
 
-  /**
-   * What the large button, the one next to it, and Page Up do now. One that's missing does nothing.
-   * @returns {{ next?: TeacherAction, other?: TeacherAction, back?: TeacherAction }}
-   */
+  /** What the class has in front of it comes first: a blank projector, then an overlay. @returns {Moves} */
   get moves() {
+    const { screen } = this;
+    const { isBlank, overlays } = screen.view;
+    const blank = { label: t(isBlank ? "live.unblank" : "live.blank"), go: () => screen.blank(!isBlank) };
+    if (isBlank) return { blank, next: blank, back: blank };
+    if (!overlays.current) return { blank, whatIf: this.whatIf, ...this.itemMoves };
+
+    const { shown, next, back, close } = overlays.current;
+    const closing = { label: t(`live.close.${shown.kind}`), go: close };
+    const backward = back ? { label: t("live.back"), go: back } : closing;
+    return { blank, whatIf: this.whatIf, next: next ?? closing, other: next && closing, back: backward };
+  }
+
+  /** The way to a branch of the class cluster, or back. A sandbox is free already. @returns {TeacherAction | undefined} */
+  get whatIf() {
+    const { app, classroom, screen } = this;
+    const { classView: view } = classroom;
+    if (!view?.item || view.item.kind === "sandbox" || hasNoCluster(view)) return undefined;
+    if (screen.isVisiting || isInOtherLesson(app, classroom)) return undefined;
+    const go = () => {
+      const at_us = app.playhead.isLive ? null : Math.max(0, Math.floor(app.playhead.now()));
+      return classroom.do({ type: "set_what_if", is_on: true, at_us });
+    };
+    return { label: t("what_if.title"), go };
+  }
+
+  /** Return the buttons of “What if?”. The way back is always one of them. @param {ClassView} view @returns {Moves} */
+  inWhatIf(view) {
+    const item = this.screen.interruptedItem;
+    const label = item ? t("what_if.back_to", { title: titleOf(item) }) : t("what_if.back");
+    const back = this.command(label, { type: "set_what_if", is_on: false });
+    if (view.poll) return this.inQuestion(view.poll, view, back);
+    if (this.app.playhead.pace.running) return { next: back };
+    return { next: { label: t("time.play"), go: () => byId("run").click() }, other: back };
+  }
+
+  /** @returns {Moves} */
+  get itemMoves() {
     const { app, classroom, screen, lesson } = this;
     const { classView: view } = classroom;
     if (!view || !screen.summary || isInOtherLesson(app, classroom))
@@ -136,12 +178,13 @@ export class Remote {
     }
     if (isBeforeStart(view)) return this.beginning();
     if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
+    if (view.item?.is_what_if) return this.inWhatIf(view);
     const place = view.item?.place ?? -1;
     const resume = view.item?.is_detour ? this.afterDetour() : undefined;
     const onward = resume ?? this.toItem(place + 1) ?? this.ending();
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
-    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.backToItem(place - 1));
+    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
     if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
     const move = nextMoveIn(lesson?.worksheet ?? questionWorksheet(classroom));
     if (move) return { back, next: move, other: lesson?.other ?? onward };
@@ -217,22 +260,15 @@ export class Remote {
     return this.command(t(`activity.next.${code}`), { type: "advance_activity", step });
   }
 
-  /** Return to an item, and in a lesson to the step where the class left it. @param {number} place */
-  backToItem(place) {
-    const item = this.screen.chapter?.items[place];
-    return item && this.toItem(place, "live.next", readStored(this.stepName(item.key), true));
-  }
-
-  /** @param {number} place @param {string} code @param {string | null} step @returns {TeacherAction | undefined} */
-  toItem(place, code = "live.next", step = null) {
+  /** @param {number} place @param {string} code @returns {TeacherAction | undefined} */
+  toItem(place, code = "live.next") {
     const { chapter } = this.screen;
     const item = chapter?.items[place];
     if (!chapter || !item || !isTaught(item)) return undefined;
-    return this.command(t(code, { title: titleOf(item) }), {
+    return this.command(t(chapter.left.includes(place) ? "live.continue" : code, { title: titleOf(item) }), {
       type: "go_to_item",
       chapter: chapter.id,
       place,
-      step,
       after: this.classroom.classView?.item?.started,
     });
   }
@@ -246,10 +282,13 @@ export class Remote {
     const { moves, buttons, classroom } = this;
     const { classView } = classroom;
     setText(byId("live-label"), moves.next?.label ?? "");
-    setText(buttons.other, moves.other?.label ?? "");
-    buttons.other.toggleAttribute("hidden", !moves.other);
-    const hasRoom = !moves.other || (this.lesson && !classView?.poll && !this.screen.isVisiting);
-    const canAsk = hasRoom && classView && !isBeforeStart(classView) && !classroom.isAsking;
+    for (const name of /** @type {const} */ (["other", "whatIf"])) {
+      setText(buttons[name], moves[name]?.label ?? "");
+      buttons[name].toggleAttribute("hidden", !moves[name]);
+    }
+    const hasOpenQuestion = classView?.poll && classView.poll.phase !== "answered" && this.itemMoves.other;
+    const isBusy = hasOpenQuestion || this.screen.isVisiting;
+    const canAsk = !isBusy && classView && !isBeforeStart(classView) && !classroom.isAsking;
     this.ask.toggleAttribute("hidden", !canAsk);
     const isOff = String(this.resting > 0 || !moves.next?.go);
     if (buttons.next.getAttribute("aria-disabled") !== isOff) buttons.next.setAttribute("aria-disabled", isOff);
@@ -279,28 +318,20 @@ export class Remote {
       @click=${choose}>${title} <small>${about}</small></button>`;
   }
 
-  /** Return the name under which this tab stores a lesson's last step. @param {string} key */
-  stepName(key) {
-    return `quorumscope.step.${this.classroom.id}.${key}`;
-  }
-
   /** Return a menu entry for each item of a chapter. @param {ChapterSummary} chapter */
-  chapterEntries({ id, items }) {
+  chapterEntries({ id, items, left }) {
     return items.map((item, place) => {
       const isCurrent = item === this.screen.item;
-      // The class returns to a lesson at the step where it left, unless it's already in it.
-      const step = isCurrent ? null : readStored(this.stepName(item.key), true);
-      const go = () => this.classroom.do({ type: "go_to_item", chapter: id, place, step, is_detour: !isTaught(item) });
-      return this.entry(titleOf(item), isCurrent ? t("live.restart") : noteOn(item), go, isCurrent);
+      const go = () => this.classroom.do({ type: "go_to_item", chapter: id, place, is_detour: !isTaught(item) });
+      const about = left.includes(place) ? t("live.as_left") : noteOn(item);
+      return this.entry(titleOf(item), isCurrent ? t("live.restart") : about, go, isCurrent);
     });
   }
 
   showOutline() {
-    const { classroom, screen } = this;
+    const { screen } = this;
     const { chapter } = screen;
     if (!screen.summary) return;
-    const { item, step } = classroom.classView ?? {};
-    if (item && step) writeStored(this.stepName(item.key), step, true);
     const back = this.moves.back && this.entry(t("live.back"), t("live.page_up"), () => this.press("back"));
     const others = screen.summary.chapters.filter((other) => other !== chapter);
     render(
@@ -317,12 +348,14 @@ export class Remote {
 
   /** Label the outline's button with the current item, and its number in the chapter. */
   showPosition() {
-    const { chapter, item: current } = this.screen;
+    const { chapter, interruptedItem } = this.screen;
+    const current = interruptedItem ?? this.screen.item;
     const count = chapter?.items.filter(isTaught).length ?? 0;
     const number = current ? (chapter?.items.indexOf(current) ?? 0) + 1 : 0;
     const kind = t(`item.${current?.kind ?? "sandbox"}`);
     const position = number > count ? kind : t("live.place", { number, count, kind });
-    setText(byId("live-place"), number ? position : t("live.outline"));
+    if (interruptedItem) setText(byId("live-place"), t("what_if.title"));
+    else setText(byId("live-place"), number ? position : t("live.outline"));
     setText(byId("live-title"), current?.title ?? (chapter ? chapterName(chapter) : kind));
   }
 

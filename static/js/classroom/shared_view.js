@@ -1,12 +1,17 @@
 /**
- * What the teacher sees, the class sees: the moment, the selection, the key, the view, and the strip. The teacher's page reports
- * it, and the students' and the projector's pages follow.
+ * What the teacher sees, the class sees: the moment, the selection, the key, the view, the strip, a second branch, and
+ * what covers them. The teacher's page reports it, and the students' and the projector's pages follow.
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { Joined, ShareView, TeacherView } from "../wire.js"
+ * @import { ClassRequests } from "../lib/class_requests.js"
+ * @import { ComparedBranch, Joined, ShareView, TeacherView } from "../wire.js"
+ * @import { OverlayView } from "./overlay_view.js"
  */
+import { history } from "../model/history.js";
 import { FIRST_KEY } from "../model/scene.js";
+import { isInOtherLesson } from "./classroom.js";
+import { OverlaySharing } from "./overlay_sharing.js";
 
 /** Shortest time between two reports of what the teacher looks at. */
 const REPORT_EVERY_MS = 100;
@@ -16,6 +21,9 @@ const PLAYING_EVERY_MS = 2000;
 const OFF_MS = 400;
 
 const viewOf = (/** @type {ShareView | null} */ shared) => shared?.view ?? "stage";
+
+const selectionIn = (/** @type {ShareView} */ { kind, id, is_other, paired_with }) =>
+  JSON.stringify([kind, id, is_other, paired_with]);
 
 /** The event `view` requests a view (rooms/views.js). @param {ShareView} shared */
 function requestView(shared) {
@@ -38,11 +46,13 @@ function applyView(app, shared, before) {
     playhead.seek(at_us);
     if (speed > 0) playhead.play(speed);
   }
-  if (!before || shared.kind !== before.kind || shared.id !== before.id || shared.is_other !== before.is_other) {
-    const isSelected = kind && id && selection.is(kind, id) && Boolean(selection.thing?.isOther) === isOther;
+  if (!before || selectionIn(shared) !== selectionIn(before)) {
+    const pairedWith = shared.paired_with ?? undefined;
+    const { thing } = selection;
+    const isSame = thing?.id === id && Boolean(thing.isOther) === isOther && thing.pairedWith === pairedWith;
     if (kind === null || id === null) selection.clear();
-    // It's only offered, so its card doesn't cover the stage.
-    else if (!isSelected) selection.change({ kind, id, isOther, isOffered: true });
+    // It's only offered, so the page's own card stays closed. The teacher's is an overlay.
+    else if (!isSame) selection.change({ kind, id, isOther, pairedWith, isOffered: true });
   }
   app.heldStrip_us = shared.strip_us ?? null;
   app.showKey(shared.key ?? FIRST_KEY);
@@ -55,25 +65,40 @@ function applyView(app, shared, before) {
  * @implements {Part}
  */
 export class ViewSharing {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
+  /** @param {App} app @param {Classroom} classroom @param {ClassRequests} requests */
+  constructor(app, classroom, requests) {
     this.app = app;
     this.classroom = classroom;
+    this.overlays = new OverlaySharing(app, requests);
     this.world = /** @type {HTMLElement | null} */ (document.querySelector(".world"));
     this.stage = "";
     this.showsCode = false;
+    this.isBlank = false;
     this.hasCopies = false;
+    /** The class's item, step, and question at the last update. */
+    this.position = "";
     /** The report sent last, and the visit to the room that it was sent in. Each new visit needs a new report. */
     this.reported = "";
     /** @type {Joined | null} */
     this.reported_in = null;
     this.reported_ms = -Infinity;
     classroom.on(["class"], () => this.follow());
+    classroom.on(["teacher_view"], () => {
+      // The next lesson is another page, and the projector stays blank for it.
+      if (!this.reported) this.isBlank = classroom.teacherView?.view.is_blank === true;
+    });
   }
 
   /** Follow the class cluster to another room, and return to it when students stop trying. */
   follow() {
     const { classView } = this.classroom;
+    // The page is about to be replaced. A lesson's would take another item's room for its own.
+    if (isInOtherLesson(this.app, this.classroom)) return;
+    const position = `${classView?.item?.started} ${classView?.step} ${classView?.poll?.number}`;
+    // They would hide the next text or question from the class.
+    if (position !== this.position) this.overlays.closeAll();
+    this.position = position;
+
     const stage = classView?.stage ?? "";
     const hasCopies = classView?.mode === "solo";
     const hasMoved = stage !== this.stage;
@@ -101,6 +126,7 @@ export class ViewSharing {
   move() {
     const { app, classroom } = this;
     const since_ms = app.playhead.wall_ms() - this.reported_ms;
+    this.overlays.update(this.isOnStage && document.body.dataset.stage === "cluster");
     if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.accessError) return;
     const known = classroom.teacherView;
     if (!this.reported && known?.room === this.stage) {
@@ -120,10 +146,11 @@ export class ViewSharing {
 
   /** @returns {ShareView} */
   currentView() {
-    const { playhead, selection, key, heldStrip_us } = this.app;
+    const { playhead, selection, key, heldStrip_us, scrolled_us, comparedBranch } = this.app;
     const { past } = playhead;
     const thing = selection.thing;
-    const view = this.world?.dataset.view === "spacetime" ? "spacetime" : "stage";
+    const view = /** @type {ShareView["view"]} */ (this.world?.dataset.view ?? "stage");
+    const { room, branchNames: names } = comparedBranch ?? {};
     return {
       type: "share_view",
       at_us: past && Math.max(0, Math.floor(past.at_us)),
@@ -132,8 +159,13 @@ export class ViewSharing {
       id: thing?.id ?? null,
       is_other: thing?.isOther === true,
       strip_us: past && heldStrip_us !== null ? Math.floor(heldStrip_us) : null,
+      paired_with: thing?.pairedWith ?? null,
       key,
       view,
+      scrolled_us: view === "spacetime" && scrolled_us !== null ? Math.max(0, Math.floor(scrolled_us)) : null,
+      compared: room && names ? { room, names } : null,
+      overlay: this.overlays.shared,
+      is_blank: this.isBlank,
       shows_code: this.showsCode,
       figure: this.world?.querySelector("figure:not([hidden]) > [data-position]")?.getAttribute("data-position") ?? "",
     };
@@ -149,11 +181,15 @@ export class Following {
   /**
    * @param {App} app
    * @param {Classroom} classroom
+   * @param {OverlayView} overlayView
    * @param {() => void} [onChange] called when the student starts or stops exploring on their own
    */
-  constructor(app, classroom, onChange = () => {}) {
+  constructor(app, classroom, overlayView, onChange = () => {}) {
     this.app = app;
     this.classroom = classroom;
+    this.overlayView = overlayView;
+    /** The room of the teacher's second branch; "": there's none. */
+    this.compared = "";
     this.onChange = onChange;
     this.isExploring = false;
     /** What the page followed last: the teacher's view, in a room and a mode. @type {TeacherView | null} */
@@ -199,6 +235,7 @@ export class Following {
   explore(on) {
     if (this.isExploring === on) return;
     this.isExploring = on;
+    if (on) this.clearView();
     this.onChange();
   }
 
@@ -216,8 +253,32 @@ export class Following {
     this.lastSituation = situation;
     this.explore(false);
     if (this.isOn) this.follow(true);
-    else if (wasOn) this.app.playhead.goLive();
+    else if (wasOn) {
+      this.app.playhead.goLive();
+      this.clearView();
+      void this.compareWith(null);
+    }
     this.past = this.app.playhead.past;
+  }
+
+  /** Take away what would be in the way of a student who acts on their own. */
+  clearView() {
+    this.overlayView.follow(null);
+    this.app.teachersScroll_us = null;
+  }
+
+  /** @param {ComparedBranch | null} branch */
+  async compareWith(branch) {
+    const { app } = this;
+    const room = branch?.room ?? "";
+    if (room === this.compared) return;
+    this.compared = room;
+    const loaded = branch && (await history(`r/${room}/history`).catch(() => null));
+    if (room !== this.compared) return;
+    // If it didn't load, the teacher's next report is another try.
+    if (!loaded) this.compared = "";
+    app.comparedBranch = loaded && { branchNames: [...branch.names], timeline: loaded.timeline };
+    app.redraw();
   }
 
   /**
@@ -254,10 +315,13 @@ export class Following {
     const before = isFresh ? null : (this.followed?.view ?? null);
     this.followed = teacherView;
     // The teacher may not have looked at this room yet.
-    const shared =
-      teacherView && teacherView.room === app.run.room && this.canShow(teacherView.view)
-        ? teacherView.view
-        : { type: /** @type {const} */ ("share_view") };
+    const reported = teacherView?.room === app.run.room ? teacherView.view : null;
+    /** @type {ShareView} */
+    const shared = reported && this.canShow(reported) ? reported : { type: "share_view" };
+    // An overlay with its own content doesn't depend on the moment.
+    this.overlayView.follow((reported?.overlay?.content ? reported : shared).overlay ?? null);
+    void this.compareWith(shared.compared ?? null);
+    app.teachersScroll_us = shared.scrolled_us ?? null;
     this.isApplying = true;
     applyView(app, shared, before);
     this.past = app.playhead.past;

@@ -32,9 +32,14 @@ if (opened) {
       if (error) toast(error.sentence);
     },
   });
+  const roomParts = parts(app).map((part) =>
+    part instanceof Stages && !boot.lesson ? new FewClients(app, part) : part,
+  );
+  const screen = new StudentScreen(app, classroom);
   app.start([
-    ...parts(app).map((part) => (part instanceof Stages && !boot.lesson ? new FewClients(app, part) : part)),
-    new StudentScreen(app, classroom).following,
+    ...roomParts,
+    screen.following,
+    screen.overlayView,
     ...(boot.lesson ? [new LiveLesson(app, classroom, boot.lesson)] : []),
   ]);
 } else location.replace(urlOf(`class/${boot.class_id}`));

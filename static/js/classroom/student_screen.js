@@ -33,6 +33,7 @@ import {
 } from "./cover.js";
 import { button } from "./forms.js";
 import { questionWorksheet } from "./live_worksheet.js";
+import { OverlayView } from "./overlay_view.js";
 import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { Following } from "./shared_view.js";
 import { StudentEnding } from "./student_ending.js";
@@ -63,7 +64,9 @@ export class StudentScreen {
     this.figureSteps = new Set(
       largeFigures(this.main).map((figure) => figure.closest("[data-step]")?.getAttribute("data-step")),
     );
-    this.following = new Following(app, classroom, () => this.show());
+    this.overlayView = new OverlayView(app, classroom, { onClose: () => this.following.explore(true) });
+    /** @type {Following} */
+    this.following = new Following(app, classroom, this.overlayView, () => this.show());
     /** The vote that the server hasn't confirmed yet. @type {Vote | null} */
     this.unsent = null;
     /** The question and phase that were announced last. */
@@ -181,7 +184,8 @@ export class StudentScreen {
     if (activity && run !== null) return frameText(replayTitle(run), html`<p>${t("activity.replay")}</p>`);
     if (run !== null) return frameText(t("live.best_solution"), scoreBars(this.classroom));
     if (item?.kind === "challenge") return html`<div class="frame-story">${challengeBrief(this.classroom)}</div>`;
-    return frameText(t(`student.title.${mode}`), html`<p>${t(`student.about.${mode}`)}</p>`);
+    const title = t(item?.is_what_if && mode === "watch" ? "what_if.title" : `student.title.${mode}`);
+    return frameText(title, html`<p>${t(`student.about.${mode}`)}</p>`);
   }
 
   /** Return what follows Raise hand in the row of actions. @param {ClassView} view @param {OwnView} own */
@@ -292,6 +296,7 @@ export class StudentScreen {
     this.app.selection.clear();
     // It wasn't the student who cleared the teacher's selection.
     this.following.explore(false);
+    this.overlayView.follow(null);
     this.frame?.open("text");
   }
 }

@@ -42,7 +42,7 @@ export class TeacherScreen {
     this.requests = requests;
     this.send = (/** @type {ClassCommand} */ command) => classroom.do(command);
     this.dialog = new Dialog();
-    this.view = new ViewSharing(app, classroom);
+    this.view = new ViewSharing(app, classroom, requests);
     this.gallery = new Gallery(app, (room) => this.visit(room));
     /** @type {ClassSummary | null} */
     this.summary = null;
@@ -63,6 +63,8 @@ export class TeacherScreen {
       this.loadedFor = position;
     });
     classroom.on(["access_ended"], () => this.leave());
+    // Any dialog or menu gets a label (private.css).
+    document.body.style.setProperty("--private-label", JSON.stringify(t("live.private")));
     onClick("projector", () => this.openProjector());
     onClick("all-settings", () => {
       const isShown = document.body.toggleAttribute("data-settings");
@@ -83,6 +85,12 @@ export class TeacherScreen {
     const items = this.chapter?.items ?? [];
     // The chapter may have been edited since.
     return items[place]?.key === key ? items[place] : items.find((item) => item.key === key);
+  }
+
+  /** The item that “What if?” returns to. */
+  get interruptedItem() {
+    const item = this.classroom.classView?.item;
+    return item?.is_what_if ? this.chapter?.items[item.place] : undefined;
   }
 
   /** Whether the page shows a student's copy. */
@@ -122,6 +130,12 @@ export class TeacherScreen {
   showCode(on) {
     this.view.showsCode = on;
     this.show();
+  }
+
+  /** @param {boolean} on */
+  blank(on) {
+    this.view.isBlank = on;
+    this.app.wake();
   }
 
   /** @param {string} room */
@@ -170,6 +184,22 @@ export class TeacherScreen {
     for (const listener of this.listeners) listener();
   }
 
+  /** Say who sees what's in the stage's place, and what's in the column. */
+  move() {
+    const { body } = document;
+    const { isBlank, overlays } = this.view;
+    // The chart is the only thing in the column that the class can see.
+    const hasChart = overlays.current?.shown.kind === "chart" && !isBlank;
+    setText(byId("private-label"), t(hasChart ? "live.private_but_chart" : "live.private"));
+
+    let audience = body.dataset.stage === "gallery" || this.isVisiting ? "private" : "on_projector";
+    if (isBlank) audience = "is_blank";
+    if (audience === body.dataset.audience) return;
+    body.dataset.audience = audience;
+    body.style.setProperty("--stage-label", JSON.stringify(t(`live.${audience}`)));
+    setText(byId("stage-label"), t(`live.${audience}`));
+  }
+
   holdInputDuringVote() {
     const { app } = this;
     const reason = this.classroom.isAsking ? t("poll.paused") : null;
@@ -205,6 +235,7 @@ export class TeacherScreen {
   notes(view) {
     if (isBeforeStart(view) || this.view.showsCode) return t("live.notes.welcome");
     if (this.item?.notes || view.poll) return this.item?.notes ?? "";
+    if (view.item?.is_what_if) return t(view.interrupts_vote ? "what_if.open_vote" : "what_if.notes");
     const kind = view.item?.kind ?? "sandbox";
     const hint = this.classroom.item?.challenge && view.run === null && textOf(this.classroom.item.challenge, "hint");
     if (hint) return t("live.notes.hint", { hint });

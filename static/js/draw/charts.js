@@ -1,9 +1,8 @@
 /**
  * How fresh reads are: a chart for the cluster's settings, and a heat map of all others.
  *
- * @import { MeasuredRead, QuorumStaleness, StalenessCurve } from "../wire.js"
+ * @import { MeasuredBin as Bin, MeasuredRead, QuorumStaleness, StalenessCurve } from "../wire.js"
  * @typedef {StalenessCurve["curve"][number]} CurvePoint
- * @typedef {{ ms: number, count: number, share: number, low: number, high: number }} Bin
  */
 import { html, live, nothing, svg } from "lit";
 import { style } from "../lib/templates.js";
@@ -27,14 +26,13 @@ const LINE = 14;
  * The probability that a read is fresh, by the time since the write's acknowledgment. The line and its band are the
  * model's, and the dots are measurements of the cluster.
  * @param {readonly CurvePoint[]} curve
- * @param {readonly MeasuredRead[]} measured
+ * @param {readonly Bin[]} bins
  * @param {CurvePoint} marked
  * @param {(place: number) => void} onPoint called with the point of the curve under the pointer
  */
-export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
+export function chart(curve, bins, [marked_ms, markedShare], onPoint) {
   const { left, right, top, bottom } = PLOT;
-  const last_ms = curve.at(-1)?.[0] || 1;
-  const bins = binned(measured, last_ms);
+  const last_ms = endOf(curve);
   const lowest = Math.min(0.9, ...curve.map(([, share, margin]) => share - margin), ...bins.map(({ low }) => low));
   const axisMin = Math.max(0, Math.floor(lowest * 10) / 10);
   /** The square root gives short times more room, and long ones still fit. @param {number} ms */
@@ -77,8 +75,15 @@ export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
   </svg>`;
 }
 
-/** Group reads by their place on the time axis. @param {readonly MeasuredRead[]} measured @param {number} last_ms @returns {Bin[]} */
-function binned(measured, last_ms) {
+/** Return the end of the time axis, in ms. @param {readonly CurvePoint[]} curve */
+const endOf = (curve) => curve.at(-1)?.[0] || 1;
+
+/**
+ * Group reads by their place on a curve's time axis.
+ * @param {readonly MeasuredRead[]} measured @param {readonly CurvePoint[]} curve @returns {Bin[]}
+ */
+export function binned(measured, curve) {
+  const last_ms = endOf(curve);
   /** @type {{ ms: number, count: number, fresh: number }[]} */
   const bins = [];
   for (const { since_us, fresh } of measured) {

@@ -2,8 +2,8 @@
  * The dialog of "Show me": a run that breaks a guarantee, then the same faults with the fix. The room stays as it is.
  * The server tells the steps (webapp/guarantees/walkthrough.py).
  *
- * @import { App } from "../app.js"
- * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, Walkthrough } from "../wire.js"
+ * @import { App, Overlay, Part } from "../app.js"
+ * @import { CardRow, Change, ClusterState, Demonstration, Sentence, ShownFix, ShowMeContent, Walkthrough } from "../wire.js"
  * @import { Step } from "../player/step_player.js"
  *
  * @typedef {object} Texts what the steps of one run say in addition to their own sentences
@@ -26,7 +26,13 @@ import { titlesOf } from "../rooms/analysis/comparison_titles.js";
 import { changeSettings } from "../rooms/settings/more_settings.js";
 import { sentenceText } from "./walkthrough.js";
 
+/** @implements {Part} */
 export class CounterexampleDialog {
+  /** Return the page's only one. @param {App} app */
+  static of(app) {
+    return app.parts.find((part) => part instanceof CounterexampleDialog) ?? new CounterexampleDialog(app);
+  }
+
   /** @param {App} app */
   constructor(app) {
     this.app = app;
@@ -35,39 +41,73 @@ export class CounterexampleDialog {
     this.dialog = startDialog("counterexample");
     this.player = new StepPlayer(/** @type {HTMLElement} */ (this.dialog.firstElementChild));
     this.player.frame.heading.id = "counterexample-settings";
-    this.dialog.addEventListener("close", () => this.dialog.open || this.player.playback.stop());
+    /** @type {ShowMeContent | null} */
+    this.content = null;
+    this.dialog.addEventListener("close", () => {
+      if (!this.dialog.open) this.player.playback.stop();
+      app.wake();
+    });
+    // The page reports the player's moment to a class.
+    this.player.playback.app.add({ move: () => app.classroom && app.wake() });
+    app.add(this);
+  }
+
+  /** @returns {Overlay | null} */
+  get overlay() {
+    const { dialog, content, player } = this;
+    if (!dialog.open || !content) return null;
+    const { playhead, app } = player.playback;
+    const { at_us = 0, playing = false } = playhead.past ?? {};
+    const view = app.element("spacetime").hidden ? "stage" : "spacetime";
+    return {
+      element: dialog,
+      shown: { kind: "show_me", place: player.place, at_us: Math.floor(at_us), is_playing: playing, view },
+      content,
+      close: () => dialog.close(),
+      next: { label: player.nextLabel, go: () => player.goOn() },
+      back: () => player.go(player.place - 1),
+    };
   }
 
   /**
    * Load the runs, and open the dialog. Throws an error with a sentence for the user if they don't load.
    * @param {CardRow} row
    * @param {ClusterState} cluster
-   * @param {Demonstration & { broken: Walkthrough }} counterexample
+   * @param {Demonstration} demonstration
    * @param {string} caveat the one that it shows, if the guarantee holds
    * @param {AbortSignal} signal cancels it
    */
-  async open({ guarantee, reason }, cluster, { broken, fix, remedies, has_fewest_faults }, caveat, signal) {
+  async open(row, cluster, demonstration, caveat, signal) {
+    const [broken_changes, fixed_changes] = await Promise.all([
+      changesOf(demonstration.broken, signal),
+      changesOf(demonstration.fix?.run, signal),
+      this.styles,
+    ]);
+    this.dialog.showModal();
+    this.start({ kind: "show_me", row, cluster, caveat, demonstration, broken_changes, fixed_changes });
+    this.player.next.focus();
+  }
+
+  /** Play the first step. @param {ShowMeContent} content */
+  start(content) {
+    const { row, cluster, caveat, demonstration } = content;
+    const { broken, fix = null, remedies, has_fewest_faults = null } = demonstration;
     const texts = {
-      title: t(`guarantees.no.${guarantee}`, { reason }),
+      title: t(`guarantees.no.${row.guarantee}`, { reason: row.reason }),
       cluster,
       explanation: caveat && t(`guarantees.caveat.${caveat}`),
       conclusions: [...aboutFewerFaults(has_fewest_faults), ...remedies.map(({ code }) => t(code)), ...priceOf(fix)],
     };
-    const [brokenSteps, fixedSteps] = await Promise.all([
-      this.stepsOf(broken, texts, signal),
-      fix ? this.stepsOfFix(cluster, fix, signal) : [],
-      this.styles,
-    ]);
-    const steps = [...brokenSteps, ...fixedSteps];
+    const brokenSteps = broken ? this.stepsOf(broken, content.broken_changes, texts) : [];
+    const steps = [...brokenSteps, ...(fix ? this.stepsOfFix(cluster, fix, content.fixed_changes) : [])];
     if (fix) Object.assign(brokenSteps.at(-1) ?? {}, { nextLabel: t("guarantees.fix", fixFacts(cluster, fix)) });
     Object.assign(steps.at(-1) ?? {}, this.ending(fix));
-    this.dialog.showModal();
+    this.content = content;
     this.player.start(steps);
-    this.player.next.focus();
   }
 
-  /** Return the steps from where the fix makes a difference. @param {ClusterState} cluster @param {ShownFix} fix @param {AbortSignal} signal */
-  async stepsOfFix(cluster, fix, signal) {
+  /** Return the steps from where the fix makes a difference. @param {ClusterState} cluster @param {ShownFix} fix @param {readonly Change[]} changes */
+  stepsOfFix(cluster, fix, changes) {
     const meanings = Object.entries(fix.settings).map(([name, value]) => textOr(`setting.${name}.${value}`, ""));
     const texts = {
       title: t("guarantees.again", fixFacts(cluster, fix)),
@@ -75,13 +115,11 @@ export class CounterexampleDialog {
       explanation: meanings.join(" ").trim(),
       conclusions: [],
     };
-    const steps = await this.stepsOf(fix.run, texts, signal);
-    return steps.slice(fix.step);
+    return this.stepsOf(fix.run, changes, texts).slice(fix.step);
   }
 
-  /** @param {Walkthrough} walkthrough @param {Texts} texts @param {AbortSignal} signal @returns {Promise<Step[]>} */
-  async stepsOf({ packed, steps }, texts, signal) {
-    const changes = await changesOf(packed, signal);
+  /** @param {Walkthrough} walkthrough @param {readonly Change[]} changes @param {Texts} texts @returns {Step[]} */
+  stepsOf({ packed, steps }, changes, texts) {
     const ending = html`${texts.conclusions.map((text) => html`<p class="soft remedy">${text}</p>`)}
       <p><a class="button link-button" target="_blank" rel="noopener" href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a></p>`;
     return steps.map(({ until_us, operation, sentences }, i) => ({
@@ -117,11 +155,12 @@ export class CounterexampleDialog {
   }
 }
 
-/** Load all changes of a run. @param {string | null} packed @param {AbortSignal} signal */
-async function changesOf(packed, signal) {
+/** Load all changes of a run, if there's one. @param {Walkthrough | null | undefined} run @param {AbortSignal} signal */
+async function changesOf(run, signal) {
   /** @type {Change[]} */
   const changes = [];
-  for await (const line of lines("history", { method: "POST", body: packed, signal })) {
+  if (!run) return changes;
+  for await (const line of lines("history", { method: "POST", body: run.packed, signal })) {
     if (line.error) throw new Error(line.error.sentence);
     if (line.done) return changes;
     changes.push(...line.changes);

@@ -111,7 +111,7 @@ export class GuaranteesCard {
     report(t("guarantees.searching", {}, 0));
     try {
       const { CounterexampleDialog } = await import("./counterexample.js");
-      this.counterexample ??= new CounterexampleDialog(this.app);
+      this.counterexample ??= CounterexampleDialog.of(this.app);
       const query = `guarantee=${row.guarantee}${caveat && `&caveat=${caveat}`}&${queryOf(this.settings, cluster)}`;
       const scenario = encodeURIComponent(this.app.joined?.scenario ?? "");
       let last;
@@ -119,8 +119,7 @@ export class GuaranteesCard {
         if (last.runs) report(t("guarantees.searching", {}, last.runs));
       }
       if (!last?.done) return report(last?.error?.sentence ?? t("walkthrough.failed"), true);
-      if (last.broken)
-        await this.counterexample.open(row, cluster, { ...last, broken: last.broken }, caveat, stop.signal);
+      if (last.broken) await this.counterexample.open(row, cluster, last, caveat, stop.signal);
       report(last.broken ? "" : t("guarantees.not_found", {}, last.runs), true);
     } catch (error) {
       // The server's refusals have a sentence, but network errors don't.

@@ -78,11 +78,11 @@ export class CoachView {
     this.leads = leads;
     this.onDraw = onDraw;
     /** A class's run is stored apart from its teacher's own. */
-    this.storyName = app.classroom ? `${app.classroom.id}/${course.slug}` : course.slug;
+    this.storedName = app.classroom ? `${app.classroom.id}/${course.slug}` : course.slug;
     /** @type {CoachState} */
-    this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
-    app.playhead.keepsPause = this.state.isPaused && hasLastingPause();
-    if (course.step.kind === "puzzle") this.state.story = loadStory(this.storyName);
+    this.state = { ...START, ...loadAttempt(this.storedName, course.step.id) };
+    app.playhead.keepsPause = this.state.isPaused && hasLastingPause(this.storedName);
+    if (course.step.kind === "puzzle") this.state.story = loadStory(this.storedName);
     this.button = byId("lesson-do", HTMLButtonElement);
     this.movePlace = /** @type {HTMLElement} */ (this.button.parentElement);
     this.helpPlace = /** @type {HTMLElement} */ (byId("lesson-next").parentElement);
@@ -213,8 +213,7 @@ export class CoachView {
     const { state, commands } = transition(this.state, { ...event, facts });
     this.state = state;
     this.app.wake();
-    storeAttempt(this.course.slug, mayRewind(state, this.facts) ? state : null, this.app.playhead.keepsPause);
-    storeStory(this.storyName, state.story);
+    this.store();
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);
       if ("id" in command) void this.dispatch({ type: "answered", id: command.id, answer });
@@ -223,6 +222,14 @@ export class CoachView {
     this.draw();
     const answers = await Promise.all(requests);
     return answers[commands.findIndex(({ type }) => type === "send")];
+  }
+
+  store() {
+    const { app, course, state, storedName } = this;
+    // A class that has gone elsewhere may come back to this attempt.
+    if (app.classroom && app.classroom.lesson !== course.slug) return;
+    storeAttempt(storedName, mayRewind(state, this.facts) ? state : null, app.playhead.keepsPause);
+    storeStory(storedName, state.story);
   }
 
   /** @param {CoachCommand} command @param {SendToRoom} [send] sends what the learner has just done */

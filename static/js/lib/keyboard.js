@@ -5,7 +5,11 @@
  * @param {EventTarget | null} target
  */
 export function isBusy(target) {
-  if (document.querySelector("dialog[open]")) return true;
+  return document.querySelector("dialog[open]") !== null || isTyping(target);
+}
+
+/** @param {EventTarget | null} target */
+export function isTyping(target) {
   const typed =
     "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
   return target instanceof HTMLElement && target.closest(typed) !== null;

@@ -35,11 +35,8 @@ export class StepPlayer {
     this.back = app.element("step-back");
     this.next = app.element("step-next");
     this.back.addEventListener("click", () => this.go(this.place - 1));
-    this.next.addEventListener("click", ({ detail }) => {
-      // One fast click too many must not leave the last step.
-      if (detail < 2) this.steps[this.place]?.finish?.();
-      this.go(this.place + 1);
-    });
+    // One fast click too many must not leave the last step.
+    this.next.addEventListener("click", ({ detail }) => (detail < 2 ? this.goOn() : this.go(this.place + 1)));
     root.addEventListener("keydown", (event) => this.press(event));
   }
 
@@ -51,21 +48,37 @@ export class StepPlayer {
     this.go(0);
   }
 
+  /** What the forward button says. */
+  get nextLabel() {
+    return this.steps[this.place]?.nextLabel ?? t("walkthrough.next");
+  }
+
+  /** Do what the forward button says. */
+  goOn() {
+    this.steps[this.place]?.finish?.();
+    this.go(this.place + 1);
+  }
+
+  /** Play the step from a moment on. @param {number} from_us */
+  playFrom(from_us) {
+    this.playback.play({ from_us, operation: this.steps[this.place]?.operation, within_ms: STEP_MAX_MS });
+  }
+
   /** Play a later step, or show how an earlier one ended. Do nothing if there's no such step. @param {number} place */
   go(place) {
     const step = this.steps[place];
     if (!step) return;
-    const { changes, until_us, operation } = step;
+    const { changes, until_us } = step;
     // The space-time view would give later steps away.
     const timeline = Timeline.of(changes, until_us);
     const from_us = place < this.place ? until_us : step.from_us;
     this.place = place;
     this.playback.app.bystanders = idleClientsIn(changes);
     this.playback.show({ timeline }, { to_us: until_us }, from_us);
-    this.playback.play({ operation, within_ms: STEP_MAX_MS });
+    this.playFrom(from_us);
     this.frame.showSteps({ place, count: this.steps.length, go: (chosen) => this.go(chosen) });
     this.back.setAttribute("aria-disabled", String(place === 0));
-    setLabel(this.next, step.nextLabel ?? t("walkthrough.next"));
+    setLabel(this.next, this.nextLabel);
     step.showText();
     const story = this.root.querySelector(".frame-text:not([hidden]) .frame-story");
     announce(spokenText(story), this);

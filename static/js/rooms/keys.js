@@ -66,6 +66,12 @@ const THING_KEYS = {
   operation: {},
 };
 
+/** Return the page's shortcuts for the help. A teacher's remote takes B (classroom/remote.js). @param {App} app */
+function keysOf(app) {
+  if (app.classroom?.ownView?.role !== "teacher") return PAGE_KEYS;
+  return PAGE_KEYS.map((shortcut) => (shortcut.code === "branches" ? { ...shortcut, code: "blank" } : shortcut));
+}
+
 /** @param {App} app */
 const hasBranches = (app) => app.can("arrange") && app.introduced?.has("branches") !== false;
 
@@ -92,7 +98,7 @@ export function startKeys(app, travel, clients) {
   startDialog(
     "keys-dialog",
     "open-keys",
-    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)),
+    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(keysOf(app), THING_KEYS)),
   );
   const field = byId("single-keys", HTMLInputElement);
   field.checked = root.dataset.keys === "on";

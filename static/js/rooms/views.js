@@ -17,10 +17,21 @@ import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
 
 /** By the class of its element. @type {Record<string, () => Promise<new (app: App) => Part>>} */
-const FURTHER_VIEWS = {
+export const FURTHER_VIEWS = {
   spacetime: async () => (await import("./time/spacetime.js")).SpaceTime,
   ring: async () => (await import("./ring.js")).Ring,
 };
+
+/** Add one of them to an app. It's only drawn while its element isn't hidden. @param {App} app @param {string} name */
+export async function loadView(app, name) {
+  const [Loaded] = await Promise.all([FURTHER_VIEWS[name]?.(), loadStyles(name)]);
+  const box = app.element(name);
+  const part = Loaded && new Loaded(app);
+  app.add({
+    draw: (view) => box.hidden || part?.draw?.(view),
+    move: (view) => box.hidden || part?.move?.(view),
+  });
+}
 
 /** @implements {Part} */
 export class Views {
@@ -58,20 +69,9 @@ export class Views {
     this.app.element("stages").hidden = view !== "stage";
     for (const other in FURTHER_VIEWS) this.app.element(other).hidden = view !== other;
     /** @type {HTMLElement} */ (this.group.closest(".world")).dataset.view = view;
-    if (view !== "stage" && !this.loaded.has(view)) void this.load(view);
+    if (view !== "stage" && !this.loaded.has(view)) void loadView(this.app, view);
+    this.loaded.add(view);
     this.app.redraw();
-  }
-
-  /** @param {string} name */
-  async load(name) {
-    this.loaded.add(name);
-    const [Loaded] = await Promise.all([FURTHER_VIEWS[name]?.(), loadStyles(name)]);
-    const box = this.app.element(name);
-    const part = Loaded && new Loaded(this.app);
-    this.app.add({
-      draw: (view) => box.hidden || part?.draw?.(view),
-      move: (view) => box.hidden || part?.move?.(view),
-    });
   }
 
   /** @param {View} view */

@@ -7,7 +7,7 @@ import { useDocument } from "../../support/page/runs.js";
 
 const document = useDocument();
 const { render } = await import("lit");
-const { chart, heatMap, percent, span } = await import("../../../static/js/draw/charts.js");
+const { binned, chart, heatMap, percent, span } = await import("../../../static/js/draw/charts.js");
 
 /** Each point is a time in ms, a share, and its margin. */
 const curveFrom = (share) => [
@@ -35,7 +35,7 @@ const number = (element, name) => Number(element.getAttribute(name));
 const shiftOf = (element) => parseFloat(element.getAttribute("transform").slice("translate(".length));
 
 test("the curve, the mark, and the measured reads are where the axes say", () => {
-  const box = rendered(chart(curveFrom(0.6), MEASURED, [4, 0.8], () => {}));
+  const box = rendered(chart(curveFrom(0.6), binned(MEASURED, curveFrom(0.6)), [4, 0.8], () => {}));
   const tick = (text) => [...box.querySelectorAll(".tick")].find((label) => textOf(label) === text);
   const yOf = (text) => number(tick(text).previousElementSibling, "y1");
   const [left, right] = ["0", "100"].map((text) => number(tick(text), "x"));
@@ -106,8 +106,10 @@ test("the map has a row for each w, marks the cluster's own cell, and follows th
 test("the charts are as recorded", () => {
   const recording = new Recording(import.meta.filename, "charts");
   const pictures = {
-    "a low curve": rendered(chart(curveFrom(0.2), MEASURED, [4, 0.6], () => {})),
-    "a medium curve": rendered(chart(curveFrom(0.7), MEASURED.slice(0, 30), [0, 0.7], () => {})),
+    "a low curve": rendered(chart(curveFrom(0.2), binned(MEASURED, curveFrom(0.2)), [4, 0.6], () => {})),
+    "a medium curve": rendered(
+      chart(curveFrom(0.7), binned(MEASURED.slice(0, 30), curveFrom(0.7)), [0, 0.7], () => {}),
+    ),
     "a high curve": rendered(chart(curveFrom(0.97), [], [25, 0.995], () => {})),
     "a map": rendered(
       heatMap(CELLS, { n: 2, w: 2, r: 1 }, () => {}),

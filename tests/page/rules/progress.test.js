@@ -139,7 +139,7 @@ inBrowser("a tab keeps the accepted moves of one step", () => {
     assert.deepEqual(loadAttempt("quorums", "goal"), { ...kept, phase: { name }, sent: [accepted] });
   }
   assert.deepEqual([loadAttempt("quorums", "other"), loadAttempt("other", "goal")], [null, null]);
-  assert.deepEqual(Object.keys(sessionStorage), ["quorumscope.attempt"]);
+  assert.deepEqual(Object.keys(sessionStorage), ["quorumscope.attempt.lesson.quorums"]);
 });
 
 inBrowser("without moves, an attempt is only kept for a pause or a way back", () => {
@@ -150,16 +150,16 @@ inBrowser("without moves, an attempt is only kept for a pause or a way back", ()
     [null, false],
   ]) {
     storeAttempt("quorums", changes && { ...START, step: "goal", ...changes });
-    assert.deepEqual([loadAttempt("quorums", "goal") !== null, hasLastingPause()], [isKept, false]);
+    assert.deepEqual([loadAttempt("quorums", "goal") !== null, hasLastingPause("quorums")], [isKept, false]);
   }
   storeAttempt("quorums", { ...START, isPaused: true }, true);
-  assert.equal(hasLastingPause(), true);
+  assert.equal(hasLastingPause("quorums"), true);
 });
 
-inBrowser("a tab keeps the story of one lesson", () => {
+inBrowser("a tab keeps the story of each lesson", () => {
   storeStory("quorums", { room: "one" });
   assert.deepEqual([loadStory("quorums"), loadStory("other")], [{ room: "one" }, null]);
-  assert.deepEqual(Object.keys(sessionStorage), ["quorumscope.story"]);
+  assert.deepEqual(Object.keys(sessionStorage), ["quorumscope.story.quorums"]);
   storeStory("quorums", null);
   assert.deepEqual([loadStory("quorums"), Object.keys(sessionStorage)], [null, []]);
 });

@@ -116,6 +116,7 @@ def going_live(hall: Hall) -> Examples:
     yield c.AdvanceQuestion("closed"), "not_live"
     yield c.AdvanceActivity(0), "not_live"
     yield c.ShowRun(), "not_live"
+    yield c.SetWhatIf(True), "not_live"
 
 
 def in_a_sandbox(hall: Hall) -> Examples:
@@ -159,6 +160,7 @@ def in_be_the_node(hall: Hall) -> Examples:
     hall.teach(c.GoToItem(save(hall, BeTheNodeItem()), 0))
     record(hall, events.GroupJoined("m1", 1, 0), events.ActivityAdvanced())
     yield c.AnswerMessage(1, "hide_record"), "unknown_choice"
+    yield c.SetWhatIf(True), "not_now"
 
 
 SITUATIONS = (

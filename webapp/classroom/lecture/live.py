@@ -1,14 +1,14 @@
 """Teach a class live: the commands that affect both the class and its rooms.
 
 The *stage* is the room of the class cluster, which everyone watches. A student's *place* is their own copy of it, or a
-client in it. A *poll* is the question that's being asked. Each item of a chapter begins with a new ``Live``, so a
-different one means that the class has moved on.
+client in it. A *poll* is the question that's being asked. Each item of a chapter has its own ``Live``, so a
+different one means that the class has moved on. An item that the class has left waits, and so does its room's clock.
 """
 
 import secrets
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -101,6 +101,12 @@ class LiveClasses:
                     pass  # Another teacher has already moved on.
                 case commands.GoToItem():
                     self._go_to_item(access, state, command)
+                case commands.SetWhatIf(is_on) if is_on == state.live.is_what_if:
+                    pass  # Another teacher was faster.
+                case commands.SetWhatIf(True, at_us):
+                    self._start_what_if(access, state.live, at_us)
+                case commands.SetWhatIf(False):
+                    self._switch_item(access, state.live, [events.WhatIfChanged(False)])
                 case commands.GoToStep(step):
                     self._record(access, state.live, self._step_events(state.live.item, step, state.live))
                 case commands.SetMode(mode):
@@ -114,7 +120,7 @@ class LiveClasses:
                     raise Refused("invalid", "operation", reason="Expected an operation or choices, but not both")
                 case commands.AskQuestion(operation) if operation:
                     self._ask_about_operation(access, state, operation)
-                case commands.AdvanceQuestion(number=number) if number not in (None, len(state.lectures.polls)):
+                case commands.AdvanceQuestion(number=number) if not polls.is_current(state, number):
                     pass  # It's about another question.
                 case commands.AdvanceQuestion(phase):
                     self._advance_question(access, state, phase)
@@ -269,25 +275,61 @@ class LiveClasses:
         if command.place >= len(items):
             raise Refused("unknown_item", "place")
         item = items[command.place]
-        started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour)
-        room_left = live.sandboxes_left.get((command.chapter, item)) if isinstance(item, SandboxItem) else None
-        if room_left and not self.rooms.is_read_only(room_left):
-            first_events = self._resume_sandbox(access, room_left)
-        else:
-            first_events = self._begin_item(access, item, command.step)
-        with self._locked(access) as state:
-            # The chapter may have been edited while the item's room was being created.
-            if state.coursework.chapter(command.chapter).items is not items:
-                raise Refused("not_now")
-            self._record(access, live, [started, *first_events])
-        self._show_question(access, state)
+        left = state.lectures.left_at(command.chapter, command.place)
+        resumes = left is not None and command.step in (None, left.step) and not command.starts_over
+        started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour, resumes)
+        first_events = [] if resumes else self._begin_item(access, item, command.step)
 
-    def _resume_sandbox(self, access: Access, room: str) -> list[Event]:
-        """Return the events that take the class back to a sandbox. A vote that it left no longer stops the clock."""
-        if self.rooms.current_run(room).stops:
-            self.rooms.submit(room, access.actor, SetStops(()))
-            self._run_clock(room)
-        return [StageChanged(room)]
+        def is_edited(state_now: ClassState) -> bool:
+            # That can happen while the item's room is being created.
+            return state_now.coursework.chapter(command.chapter).items is not items
+
+        self._switch_item(access, live, [started, *first_events], is_edited)
+        if not resumes:
+            self._show_question(access, state)
+
+    def _start_what_if(self, access: Access, live: Live, at_us: Us | None) -> None:
+        """Take the class to a branch of its cluster, without the stops of a lesson or a question."""
+        if live.room is None:
+            raise Refused("not_now")
+        run = self.rooms.current_run(live.room)
+        # Time would give away the answer.
+        has_open_vote = live.poll is not None and live.poll.is_voting
+        running = run.pace.running and not has_open_vote
+        branch_us = self.rooms.clock_us(live.room) if at_us is None else at_us
+        branch = self._sharing.rewind(live.room, access.actor, branch_us, None, running=running)
+        if self.rooms.current_run(branch).stops:
+            self.rooms.submit(branch, access.actor, SetStops(()))
+        self._switch_item(access, live, [events.WhatIfChanged(True), StageChanged(branch)])
+
+    def _switch_item(
+        self,
+        access: Access,
+        live: Live,
+        new_events: Sequence[Event],
+        is_outdated: Callable[[ClassState], bool] = lambda _state: False,
+    ) -> None:
+        """Store events that leave ``live``. Stop its room's clock, and continue that of an item that they resume."""
+        with self._locked(access) as state:
+            if is_outdated(state):
+                raise Refused("not_now")
+            self._record(access, live, new_events)
+        # The class has moved, so the command's answer stands. The teacher can still press Play.
+        with suppress(Refused):
+            # Viewers take a moment to leave, and only the log keeps the exact time across a crash.
+            if live.room and self.rooms.current_run(live.room).pace.running:
+                self.rooms.submit(live.room, "class", Pause())
+        with suppress(Refused):
+            self.renew_stage(access.class_id)
+            room = self.state_of(access.class_id).live.room
+            if room and self._is_waiting_for_class(room):
+                self._run_clock(room)
+
+    def _is_waiting_for_class(self, room: str) -> bool:
+        """Return True if a room is paused only because the class has left it."""
+        _, entries = self.rooms.log(room)
+        last = entries[-1] if entries else None
+        return last is not None and last.actor == "class" and COMMAND_DECODER.decode(last.command) == Pause()
 
     def _begin_item(self, access: Access, item: Item, step_id: str | None) -> list[Event]:
         """Create an item's room, if it has one, and return the events that begin the item."""

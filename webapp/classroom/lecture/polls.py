@@ -19,6 +19,12 @@ def typed_question(command: commands.AskQuestion) -> events.QuestionAsked:
     return events.QuestionAsked(choices, text, right=command.right)
 
 
+def is_current(state: ClassState, number: int | None) -> bool:
+    """Return True if a command's ``number`` is that of the current question, or if it names none."""
+    poll = state.live.poll
+    return number is None or (poll is not None and poll.number == number)
+
+
 def advance_question(state: ClassState, phase: Phase) -> list[Event]:
     """Take the question to a phase, unless there's none, or it has already got there."""
     poll = state.live.poll

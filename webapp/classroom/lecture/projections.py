@@ -16,9 +16,9 @@ from webapp.classroom.model.be_the_node import (
     Versioned,
 )
 from webapp.classroom.model.chapters import QuestionItem
-from webapp.classroom.model.commands import ShareView
+from webapp.classroom.model.commands import ComparedBranch, SharedOverlay, ShareView
 from webapp.classroom.model.events import LECTURE_MS, Door, Mode, Phase, ShownSolution
-from webapp.classroom.model.lectures import Poll
+from webapp.classroom.model.lectures import Live, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.admission import PendingJoin
 from webapp.classroom.people.permissions import Role
@@ -57,8 +57,9 @@ class PollView(Struct, frozen=True):
 class ItemView(Struct, frozen=True):
     """The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
 
-    `started` changes whenever an item begins, even the same one. After a detour, the class continues where it stopped.
+    `started` changes whenever an item begins or starts over. After a detour, the class continues where it stopped.
     If a question `is_by_hand`, it's the worksheet with its `name`, and `started` is its seed.
+    “What if?” is a sandbox at the `place` of the item that it has interrupted.
     """
 
     started: int
@@ -69,6 +70,7 @@ class ItemView(Struct, frozen=True):
     has_picture: bool
     is_detour: bool
     is_by_hand: bool
+    is_what_if: bool
 
 
 class EndedLecture(Struct, frozen=True):
@@ -87,6 +89,7 @@ class ClassView(Struct, frozen=True):
     - `stage`: The room of the class cluster.
     - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
     - `members` and `here`: The number of students, and how many of them are connected.
+    - `interrupts_vote`: Whether the class has left an open vote for “What if?”, so nothing should give its answer away.
     - `has_tried`: Whether students have had their turn in this step.
     - `scores`: How many students have solved the goal or challenge with each score, the best first.
     - `run`: Which run the class cluster replays, as in the command `show_run`.
@@ -109,6 +112,7 @@ class ClassView(Struct, frozen=True):
     members: int
     here: int
     poll: PollView | None
+    interrupts_vote: bool
     has_tried: bool
     scores: list[tuple[int, int]]
     activity: ActivityView | None
@@ -176,15 +180,12 @@ class TeacherView(Struct, frozen=True):
 CLASS_VIEWS: tuple[type[Struct], ...] = (
     ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
     RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, Lie, ShownSolution,
-    EndedLecture,
+    EndedLecture, SharedOverlay, ComparedBranch,
 )  # fmt: skip
 
 
 def class_view(state: ClassState, class_id: str, code: str, here: int, has_teacher: bool, now_ms: int) -> ClassView:
     live = state.live
-    item = state.live.item
-    has_picture = isinstance(item, QuestionItem) and item.picture is not None
-    is_by_hand = isinstance(item, QuestionItem) and item.is_by_hand
     return ClassView(
         id=class_id,
         title=state.title,
@@ -197,19 +198,35 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         ended=_ended_lecture(state, now_ms),
         stage=state.lectures.stage,
         chapter=live.chapter,
-        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture, live.is_detour, is_by_hand)
-        if item
-        else None,
+        item=_item_view(live),
         step=live.step,
         mode=live.mode,
         members=len(state.people.students),
         here=here,
         poll=_poll_view(live.poll) if live.poll else None,
+        interrupts_vote=state.lectures.interrupted_vote is not None,
         has_tried=live.origin is not None,
         scores=sorted(Counter(solution.score for solution in live.solutions.values()).items()),
         activity=live.activity.view() if live.activity else None,
         run=live.run,
         solution=live.solution,
+    )
+
+
+def _item_view(live: Live) -> ItemView | None:
+    item = live.item
+    if item is None:
+        return None
+    return ItemView(
+        started=live.started,
+        place=live.place,
+        kind=item.kind,
+        key=item.key,
+        name=item.name,
+        has_picture=isinstance(item, QuestionItem) and item.picture is not None,
+        is_detour=live.is_detour,
+        is_by_hand=isinstance(item, QuestionItem) and item.is_by_hand,
+        is_what_if=live.is_what_if,
     )
 
 

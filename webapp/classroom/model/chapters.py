@@ -259,6 +259,9 @@ def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
 
 BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}
 
+WHAT_IF = SandboxItem(name="what-if")
+"""The class's item while it tries something on a branch of another item's cluster. It's in no chapter."""
+
 RETIRED = {item.key: item for item in (QuestionItem(name=name) for name in outline.OUTLINE.retired_questions)}
 """The questions that have left the course's chapters, by their keys."""
 

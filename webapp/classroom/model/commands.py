@@ -30,6 +30,9 @@ WAITING_MAX = 300
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
 Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=80)]
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
+_Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
+_Name: TypeAlias = Annotated[str, Meta(max_length=64)]
+_View: TypeAlias = Literal["stage", "spacetime", "ring"]
 _StudentId: TypeAlias = Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
 
 
@@ -232,7 +235,10 @@ class EndLive(_ClassCommand, frozen=True):
 
 
 class GoToItem(_ClassCommand, frozen=True):
-    """Start an item of a chapter, counted from 0. A lesson can begin at a later `step`.
+    """Go to an item of a chapter, counted from 0. A lesson can begin at a later `step`.
+
+    An item that this live class has left continues with its cluster and its votes, unless it `starts_over`, or was at
+    another `step`. The current item always starts over.
 
     After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
     still the `started` of the current item. So two teachers who press together move on once.
@@ -245,6 +251,19 @@ class GoToItem(_ClassCommand, frozen=True):
     step: Key | None = None
     is_detour: bool = False
     after: _Number | None = None
+    starts_over: bool = False
+
+
+class SetWhatIf(_ClassCommand, frozen=True):
+    """Go to a sandbox with a branch of the class cluster, from `at_us` or now. Or return to where the class was.
+
+    The item waits with its cluster and its votes. If a vote is open, the branch begins paused.
+
+    Refusals: ``not_live``, ``not_now``.
+    """
+
+    is_on: bool
+    at_us: _Moment | None = None
 
 
 class GoToStep(_ClassCommand, frozen=True):
@@ -274,6 +293,31 @@ class SetStage(_ClassCommand, frozen=True):
     room: RoomId
 
 
+class SharedOverlay(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What covers the teacher's stage: the selected thing's `card`, the `verdict`, the `chart`, or `show_me`.
+
+    - `content`: The ID of a chart's numbers, or of the runs of Show me. Get them with HTTP.
+    - `sections`: The parts of a card or a chart that are in sight.
+    - `place`: The marked point of a chart, or the step of Show me, counted from 0.
+    - `at_us`, `is_playing`, and `view`: Where Show me is in that step, and how it is drawn.
+    """
+
+    kind: Literal["card", "verdict", "chart", "show_me"]
+    content: _Name = ""
+    sections: Annotated[tuple[_Name, ...], Meta(max_length=16)] = ()
+    place: _Number = 0
+    at_us: _Moment = 0
+    is_playing: bool = False
+    view: _View = "stage"
+
+
+class ComparedBranch(Struct, frozen=True, forbid_unknown_fields=True):
+    """A branch that is next to the class cluster, and the `names` of both."""
+
+    room: RoomId
+    names: tuple[_Name, _Name]
+
+
 class ShareView(_ClassCommand, frozen=True):
     """Share where you are looking, so that students can follow. Latecomers get the latest position.
 
@@ -281,25 +325,33 @@ class ShareView(_ClassCommand, frozen=True):
     - `speed`: The playback speed from there. 0 is paused.
     - `kind` and `id`: The selected item.
     - `is_other`: Whether that's an operation of the comparison cluster.
+    - `paired_with`: The operation that it is compared with.
     - `strip_us`: Where the strip ends, if it's held for a look at the past.
     - `key`: The selected key of the database.
     - `view`: The visible part of the page.
-    - `shows_code`: Whether the join code fills the projector.
+    - `scrolled_us`: The moment in the middle of the space-time diagram, unless that follows the playhead.
+    - `compared` and `overlay`: What is next to the cluster, and what covers it.
+    - `shows_code` and `is_blank`: Whether the join code fills the projector, or it shows nothing.
     - `figure`: How a lesson's figure is arranged, or the name of a worksheet and its taps.
 
     Refusals: only the common ones.
     """
 
-    at_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)] | None = None
+    at_us: _Moment | None = None
     speed: Annotated[float, Meta(ge=0, le=1000)] = 0
     kind: Literal["node", "client", "message", "link", "operation"] | None = None
-    id: Annotated[str, Meta(max_length=64)] | None = None
+    id: _Name | None = None
     key: Annotated[str, Meta(min_length=1, max_length=32)] = "x"
-    view: Literal["stage", "spacetime"] = "stage"
+    view: _View = "stage"
     shows_code: bool = False
     figure: Annotated[str, Meta(max_length=450)] = ""
     is_other: bool = False
-    strip_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)] | None = None
+    strip_us: _Moment | None = None
+    paired_with: _Name | None = None
+    scrolled_us: _Moment | None = None
+    compared: ComparedBranch | None = None
+    overlay: SharedOverlay | None = None
+    is_blank: bool = False
 
 
 class AskQuestion(_ClassCommand, frozen=True):
@@ -424,7 +476,7 @@ ClassCommand: TypeAlias = (
     | ReplaceMemberLink | RestoreMember | AnswerClaim | CountLateWork | RestoreChapter
     | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
-    | HandInGoal | ConfirmClaims | DisconnectPlatform
+    | HandInGoal | ConfirmClaims | DisconnectPlatform | SetWhatIf
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)
@@ -432,4 +484,6 @@ CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)
 
 def creates_room(command: ClassCommand) -> bool:
     """Return True if a command counts as a new room, for the site's limits. All students' copies count as one."""
+    if isinstance(command, SetWhatIf):
+        return command.is_on
     return isinstance(command, StartLive | GoToItem | ShowRun) or command == SetMode("solo")

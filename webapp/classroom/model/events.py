@@ -148,12 +148,22 @@ class Attended(_Event, frozen=True):
 
 
 class ItemStarted(_Event, frozen=True):
-    """The class has moved to an item of a chapter. Its ``place`` counts from 0."""
+    """The class has moved to an item of a chapter. Its ``place`` counts from 0.
+
+    If it ``resumes`` the item, that is as the class left it.
+    """
 
     chapter: str
     place: int
     key: str
     is_detour: bool = False
+    resumes: bool = False
+
+
+class WhatIfChanged(_Event, frozen=True):
+    """The class has left its item for a branch of its cluster, which ``StageChanged`` names next. Or it's back."""
+
+    is_on: bool
 
 
 class StepChanged(_Event, frozen=True):
@@ -471,7 +481,7 @@ Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
-    | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
+    | WhatIfChanged | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
     | Assigned | AnswerShown | LateWorkCounted | HandedIn
     | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
     | ColumnFound | ColumnRead | ColumnCeded | ActivityFound

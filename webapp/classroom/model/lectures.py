@@ -14,17 +14,20 @@ from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
 from webapp.classroom.model.chapters import (
     RETIRED,
+    WHAT_IF,
     BeTheNodeItem,
     ChallengeItem,
     ClassChapter,
     Item,
     QuestionItem,
-    SandboxItem,
 )
 from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
 
 # The events that begin or continue a lecture.
-_TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | QuestionAsked
+_TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | events.WhatIfChanged | QuestionAsked
+
+# How many of the items that a live class has left can be resumed. No chapter of the course has as many.
+LEFT_MAX = 20
 
 
 class Poll(Struct):
@@ -52,18 +55,18 @@ class Poll(Struct):
 
 
 class Live(Struct):
-    """What the class is doing live. Each item begins with a new one.
+    """What the class is doing live. Each item begins with a new one, and keeps it while the class is elsewhere.
 
     Attributes:
         started: The number of the event that began it.
         item: None until the chapter has begun, or if there's only a sandbox.
         is_detour: Whether the item has left the chapter's bookmark where it was.
+        room: The class cluster, unless the item has none of its own.
         origin: The room and the moment that students' copies start from.
         copies: The students' own rooms. They stay while the students watch.
         clients: The students' clients in Work together.
         solutions: Each student's best one, in the order in which they were found.
         run: Which run the class cluster replays, as in the command ``ShowRun``.
-        sandboxes_left: By chapter and item: the room of each sandbox that this live class has left.
     """
 
     is_on: bool = False
@@ -74,6 +77,7 @@ class Live(Struct):
     is_detour: bool = False
     step: str | None = None
     mode: Mode = "watch"
+    room: str | None = None
     origin: tuple[str, ModeChanged] | None = None
     copies: dict[str, str] = {}
     clients: dict[str, str] = {}
@@ -82,7 +86,10 @@ class Live(Struct):
     activity: BeTheNode | None = None
     run: int | None = None
     solution: events.ShownSolution | None = None
-    sandboxes_left: dict[tuple[str, SandboxItem], str] = {}
+
+    @property
+    def is_what_if(self) -> bool:
+        return self.item is WHAT_IF
 
     @property
     def cluster_mode(self) -> Mode:
@@ -145,13 +152,18 @@ class Lecture(Struct):
 
 
 class Lectures:
-    """The live lecture, where the class stopped in each chapter, and all lectures and questions so far."""
+    """The live lecture, where the class stopped in each chapter, and all lectures and questions so far.
+
+    Attributes:
+        left: The items that this live class has left and can resume, the latest last. “What if?” returns to that one.
+    """
 
     def __init__(self, chapters: Mapping[str, ClassChapter]) -> None:
         # Not a copy, because a teacher can edit a chapter during a lecture.
         self._chapters = chapters
         self.stage = ""
         self.live = Live()
+        self.left: list[Live] = []
         self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
         self.history: dict[str, Lecture] = {}
@@ -162,6 +174,12 @@ class Lectures:
         """The latest lecture, unless the class is live."""
         return None if self.live.is_on else self.latest
 
+    @property
+    def interrupted_vote(self) -> Poll | None:
+        """The question whose vote is still open, if “What if?” has interrupted one."""
+        poll = self.left[-1].poll if self.live.is_what_if else None
+        return poll if poll and poll.is_voting else None
+
     def room_of(self, member_id: str) -> str | None:
         """Return the room where a student is, or None if they still need a place."""
         if self.live.cluster_mode == "solo":
@@ -169,6 +187,22 @@ class Lectures:
         if self.live.cluster_mode == "together" and member_id not in self.live.clients:
             return None
         return self.stage
+
+    def left_at(self, chapter_id: str, place: int) -> Live | None:
+        """Return a chapter's item as the class left it, or None if it hasn't, or the item has been edited since."""
+        return next((left for left in self.left if self._place_in(chapter_id, left) == place), None)
+
+    def places_left(self, chapter_id: str) -> list[int]:
+        """Return the places of a chapter's items that the class can resume."""
+        places = (self._place_in(chapter_id, left) for left in self.left)
+        return [place for place in places if place is not None]
+
+    def _place_in(self, chapter_id: str, live: Live) -> int | None:
+        """Return where an item is in a chapter now, or None if it isn't there."""
+        chapter = self._chapters[chapter_id]
+        if live.chapter != chapter_id or live.item is None or live.item not in chapter.items:
+            return None
+        return chapter.place_now(live.item.key, live.place)
 
     def apply(self, event: Event, seq: int, wall_ms: int) -> None:
         """Apply what the event with the number ``seq`` means for the lectures, if anything."""
@@ -179,10 +213,18 @@ class Lectures:
             ):
                 # The course no longer has this chapter.
                 self.live = Live(started=seq)
+                self.left = []
             case events.LiveChanged(is_on, chapter_id):
                 self.live = Live(is_on, chapter_id, seq)
+                self.left = []
             case events.MemberRemoved(member_id):
-                live.remove(member_id)
+                for item_live in (live, *self.left):
+                    item_live.remove(member_id)
+            case events.WhatIfChanged(is_on=True) if live.is_on:
+                self._leave()
+                self.live = Live(True, live.chapter, seq, live.place, WHAT_IF, is_detour=True)
+            case events.WhatIfChanged(is_on=False) if live.is_what_if:
+                self._resume(self.left[-1])
             case events.ItemStarted():
                 self._start_item(event, seq, wall_ms)
             case events.StepChanged(step):
@@ -192,7 +234,7 @@ class Lectures:
                 live.run = live.solution = None
                 self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
             case events.StageChanged(room, run, solution):
-                self.stage = room
+                self.stage = live.room = room
                 live.run = run
                 live.solution = solution
                 live.clients = {}
@@ -249,27 +291,36 @@ class Lectures:
 
     def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
         chapter = self._chapters[event.chapter]
-        item = chapter.find(event.key, event.place) or RETIRED.get(event.key)
         place = chapter.place_now(event.key, event.place)
-        activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
-        left = self.live
-        sandboxes_left = dict(left.sandboxes_left)
-        if left.chapter and isinstance(left.item, SandboxItem):
-            sandboxes_left[left.chapter, left.item] = self.stage
-        if isinstance(item, SandboxItem):
-            sandboxes_left.pop((event.chapter, item), None)
-        self.live = Live(
-            is_on=True,
-            chapter=event.chapter,
-            started=seq,
-            place=place,
-            item=item,
-            is_detour=event.is_detour,
-            activity=activity,
-            sandboxes_left=sandboxes_left,
-        )
+        self._leave()
+        left = self.left_at(event.chapter, place)
+        if left and event.resumes:
+            self._resume(left)
+        else:
+            if left:
+                self._forget_from(event.chapter, place)
+            item = chapter.find(event.key, event.place) or RETIRED.get(event.key)
+            activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
+            self.live = Live(True, event.chapter, seq, item=item, activity=activity)
+        self.live.place = place
+        self.live.is_detour = event.is_detour
+        del self.left[:-LEFT_MAX]
         if not event.is_detour:
-            self.progress[event.chapter] = Bookmark(place, None, wall_ms)
+            self.progress[event.chapter] = Bookmark(place, self.live.step, wall_ms)
+
+    def _leave(self) -> None:
+        if not self.live.is_what_if:
+            self.left.append(self.live)
+
+    def _resume(self, live: Live) -> None:
+        self.left = [left for left in self.left if left is not live]
+        self.live = live
+        self.stage = live.room or self.stage
+
+    def _forget_from(self, chapter_id: str, place: int) -> None:
+        """Forget an item that starts over, and those after it. They may be left over from a rehearsal."""
+        places = [self._place_in(chapter_id, left) for left in self.left]
+        self.left = [left for left, other in zip(self.left, places, strict=True) if other is None or other < place]
 
     def _change_mode(self, event: ModeChanged) -> None:
         live = self.live

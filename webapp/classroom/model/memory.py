@@ -11,12 +11,16 @@ from msgspec import Struct, json, structs
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import ClassChapter, ExerciseItem, Item
 from webapp.classroom.model.events import Event, HandedIn
+from webapp.classroom.model.lectures import Lectures
 from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState
 
 EMPTY_CLASS_BYTES = 20_000
 # Each group in Be the node runs its own cluster.
-GROUP_BYTES = 120_000
+_GROUP_BYTES = 120_000
+# An item that the class has left, and each student's place in it.
+_LEFT_BYTES = 800
+_PLACE_BYTES = 160
 # A class only holds the digest of a picture.
 PICTURE_BYTES = 200
 
@@ -43,7 +47,7 @@ _REPLACING = (
     events.ClassNamed | events.DoorSet | events.LinkReplaced | events.MemberLinkReplaced | events.ClaimChanged
     | events.LiveChanged | events.StepChanged | events.StageChanged | events.ModeChanged
     | events.MemberPlaced | events.QuestionAdvanced | events.ActivityAdvanced | events.GroupJoined
-    | events.MessageAnswered
+    | events.MessageAnswered | events.WhatIfChanged
 )  # fmt: skip
 
 
@@ -75,6 +79,14 @@ def added_bytes(state: ClassState, event: Event) -> int:
         case events.Launched(line_item=line_item) if line_item is None or line_item in state.platform.columns:
             return 0
     return _ENTRY_BYTES + size_of(event)
+
+
+def live_bytes(lectures: Lectures) -> int:
+    """Return about how much the live class takes until it ends: its activities, and the items that it has left."""
+    activities = [live.activity for live in (lectures.live, *lectures.left) if live.activity]
+    groups = sum(len(activity.groups) + 1 for activity in activities)
+    places = sum(len(left.copies) + len(left.clients) for left in lectures.left)
+    return _GROUP_BYTES * groups + _LEFT_BYTES * len(lectures.left) + _PLACE_BYTES * places
 
 
 def _hand_in_bytes(state: ClassState, hand_in: HandedIn) -> int:

@@ -12,6 +12,7 @@ from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
+from webapp.classroom.model.lectures import Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.permissions import YES, Hold, Role, Situation, Where, why_not
 from webapp.rooms.registry import Rooms
@@ -158,21 +159,27 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
 
 def _hold(state: ClassState) -> Hold:
     """Return whether an open question about the class cluster's run keeps people from changing it, and its phase."""
-    poll = state.live.poll
+    hold = _hold_of(state.live.poll)
+    interrupts_vote = _hold_of(state.lectures.interrupted_vote) == "voting"
+    return "interrupted" if hold == "none" and interrupts_vote else hold
+
+
+def _hold_of(poll: Poll | None) -> Hold:
     if poll is None or poll.asked.until_us is None or poll.is_answered:
         return "none"
     return "voting" if poll.is_voting else "running"
 
 
 def _where(state: ClassState, rooms: Rooms, access: Access, room: str | None) -> Where:
-    """Return whether a room is the class cluster ("stage"), this student's own copy, or another room."""
-    if room is None or room == state.lectures.stage:
+    """Return whether a room is the class cluster ("stage"), a branch of it, this student's own copy, or another."""
+    stage = state.lectures.stage
+    if room is None or room == stage:
         return "stage"
-    own_copy = state.live.copies.get(access.actor)
-    if own_copy is None or state.live.cluster_mode != "solo":
-        return "other"
+    own_copy = state.live.copies.get(access.actor) if state.live.cluster_mode == "solo" else None
     # Branches of a student's own copy belong to the student, too.
-    return "own" if room == own_copy or are_branches(rooms, room, own_copy) else "other"
+    if own_copy is not None and (room == own_copy or are_branches(rooms, room, own_copy)):
+        return "own"
+    return "branch" if are_branches(rooms, room, stage) else "other"
 
 
 def are_branches(rooms: Rooms, room: str, other_room: str) -> bool:

@@ -13,8 +13,8 @@ from engine.model.operations import OPERATION_TYPES
 from webapp.classroom.model.events import Mode
 
 Role: TypeAlias = Literal["teacher", "student", "viewer"]
-Where: TypeAlias = Literal["stage", "own", "other"]
-Hold: TypeAlias = Literal["none", "voting", "running"]
+Where: TypeAlias = Literal["stage", "branch", "own", "other"]
+Hold: TypeAlias = Literal["none", "voting", "running", "interrupted"]
 
 
 class Situation(Struct, frozen=True):
@@ -22,9 +22,11 @@ class Situation(Struct, frozen=True):
 
     Attributes:
         mode: Whether students watch, have their own copies, or work together.
-        where: Whether the action is for the class cluster, this student's own copy, or another room of the class.
+        where: Whether the action is for the class cluster, one of its branches, this student's own copy, or another
+            room of the class.
         is_mine: Whether the operation is for this student's own client.
-        hold: Whether the class cluster waits for a vote, or is running to show the answer.
+        hold: Whether the class cluster waits for a vote, or is running to show the answer. Or it's free, because
+            “What if?” has ``interrupted`` such a vote.
     """
 
     mode: Mode = "watch"
@@ -53,7 +55,7 @@ def _operate(situation: Situation) -> str:
 
 def _change(situation: Situation) -> str:
     """Check a teacher's change to a cluster. After one, the run could differ from a question's right answer."""
-    return "predict_first" if situation.where == "stage" and situation.hold != "none" else YES
+    return "predict_first" if situation.where == "stage" and situation.hold in ("voting", "running") else YES
 
 
 def _pace(situation: Situation) -> str:
@@ -62,12 +64,17 @@ def _pace(situation: Situation) -> str:
 
 
 def _enter(situation: Situation) -> str:
-    return "not_your_room" if situation.where == "other" else YES
+    return YES if situation.where in ("stage", "own") else "not_your_room"
+
+
+def _replay(situation: Situation) -> str:
+    """Check a request for a room's changes. The teacher may compare the class cluster with one of its branches."""
+    return YES if situation.where == "branch" else _enter(situation)
 
 
 def _export_log(situation: Situation) -> str:
     """Check a request for a room's log. In a copy outside the class, anyone could try what the class is predicting."""
-    return _enter(situation) or _pace(situation)
+    return _enter(situation) or ("predict_first" if situation.hold == "interrupted" else _pace(situation))
 
 
 def _live(situation: Situation) -> str:
@@ -93,7 +100,8 @@ _OPERATIONS = " ".join(kind for kind, row in OPERATION_TYPES.items() if row.perm
 
 TABLE: dict[str, Rules] = {
     # Rooms
-    **_each("", "join peek history resync branches digest item", YES, _enter, _enter),
+    **_each("", "join peek resync branches digest item", YES, _enter, _enter),
+    **_each("", "history", YES, _replay, _replay),
     **_each("", "share", YES, _export_log),
     **_each("", "download", YES, _export_log, _export_log),
     **_each("", "open lesson copy unpack", YES, lambda situation: YES if situation.mode == "solo" else "watch_only"),
@@ -112,10 +120,11 @@ TABLE: dict[str, Rules] = {
     **_each("class.", "answer_claim", YES, YES),
     **_for_teachers("class.", "delete_chapter assign start_live end_live go_to_item share_view lower_hand"),
     **_for_teachers("class.", "go_to_step set_mode set_stage ask_question advance_question", _live),
-    **_for_teachers("class.", "advance_activity show_run", _live),
+    **_for_teachers("class.", "advance_activity show_run set_what_if", _live),
     **_each("class.", "set_student_id request_place hand_in_goal vote raise_hand answer_message", "students_only", YES),
     # Requests by HTTP
     **_for_teachers("", "manage"),
+    **_for_teachers("", "share_overlay", _live),
     **_each("", "identify", YES, YES, YES),
     **_each("", "hand_in", "students_only", YES),
 }

@@ -2,13 +2,13 @@
  * How likely stale reads are: the model's curve for the current settings, measurements of the cluster, and the map of r
  * and w.
  *
- * @import { App, Part, View } from "../../app.js"
+ * @import { App, Overlay, Part, View } from "../../app.js"
  * @import { CurvePoint } from "../../draw/charts.js"
- * @import { ClusterState, MeasuredRead, QuorumStaleness, StalenessCurve } from "../../wire.js"
+ * @import { ChartContent, ClusterState, MeasuredRead, QuorumStaleness, StalenessCurve } from "../../wire.js"
  */
 import { html } from "lit";
-import { chart, heatMap, percent, span } from "../../draw/charts.js";
-import { byId, isFolded, setText } from "../../lib/dom.js";
+import { binned, chart, heatMap, percent, span } from "../../draw/charts.js";
+import { byId, isFolded, isRendered, setText } from "../../lib/dom.js";
 import { protocolOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t, textOr } from "../../lib/words.js";
@@ -34,8 +34,8 @@ export class Staleness {
     this.timeSlider = byId("staleness-at", HTMLInputElement);
     this.progress = byId("staleness-progress", HTMLProgressElement);
     this.computeButton = byId("staleness-work", HTMLButtonElement);
-    /** @type {CurvePoint[]} */
-    this.curve = [];
+    /** @type {StalenessCurve | null} */
+    this.prediction = null;
     /** @type {QuorumStaleness[]} */
     this.cells = [];
     /** @type {MeasuredRead[]} */
@@ -50,9 +50,55 @@ export class Staleness {
     this.isMeasuring = false;
     /** The last measurement: its room, the number of events by then, its moment in the run, and its time. */
     this.lastMeasurement = { room: "", turns: -1, at_us: 0, wall_ms: -Infinity };
+    /** All of that, for a class. @type {ChartContent | null} */
+    this.content = null;
+    /** A projector has room for one of the two: the one that the user has pointed at last. */
+    this.sections = { curve: byId("staleness"), map: byId("quorum-map") };
+    this.section = "curve";
+    for (const [name, section] of Object.entries(this.sections)) {
+      for (const type of ["pointermove", "focusin"]) section.addEventListener(type, () => this.share(name));
+    }
     this.timeSlider.addEventListener("input", () => this.drawChart());
     this.computeButton.addEventListener("click", () => (this.computation ? this.stop() : void this.compute()));
     byId("staleness-again", HTMLButtonElement).addEventListener("click", () => void this.measure());
+  }
+
+  /** @returns {Overlay | null} */
+  get overlay() {
+    const { content, section, sections } = this;
+    if (!content || !isRendered(sections.curve)) return null;
+    const turnTo = (/** @type {keyof typeof sections} */ name) => {
+      sections[name].scrollIntoView({ block: "start" });
+      this.share(name);
+    };
+    const close = () => {
+      byId("measure", HTMLDetailsElement).open = false;
+      this.share("curve");
+    };
+    const toMap = { label: t("live.next", { title: t("map.title") }), go: () => turnTo("map") };
+    return {
+      element: this.box,
+      shown: { kind: "chart", sections: [section], place: Number(this.timeSlider.value) },
+      content,
+      close,
+      ...(section === "curve" ? { next: toMap } : { back: () => turnTo("curve") }),
+    };
+  }
+
+  /** @param {string} section */
+  share(section) {
+    this.section = section;
+    this.app.wake();
+  }
+
+  /** Collect the numbers that are on screen, after one of them has changed. */
+  updateContent() {
+    const { cluster, prediction: curve, cells, measured } = this;
+    if (!cluster) return;
+    const bins = binned(measured, curve?.curve ?? []);
+    const fresh_reads = measured.filter((read) => read.fresh).length;
+    this.content = { kind: "chart", cluster, curve, cells, bins, reads: measured.length, fresh_reads };
+    this.app.wake();
   }
 
   /** @param {View} view */
@@ -69,6 +115,7 @@ export class Staleness {
       const isFirst = this.settingsKey === "";
       this.settingsKey = settingsKey;
       this.cluster = cluster;
+      this.updateContent();
       setText(byId("staleness-about", HTMLElement), describe(cluster));
       this.drawMap();
       clearTimeout(this.computeTimer);
@@ -132,6 +179,7 @@ export class Staleness {
       const isMapComplete = cells.length === n * n;
       if (isMapComplete && cells !== this.cells) {
         this.cells = cells;
+        this.updateContent();
         this.drawMap();
       }
       if (line.curve) this.showCurve(line);
@@ -154,14 +202,13 @@ export class Staleness {
     setText(byId("staleness-state", HTMLElement), state);
   }
 
-  /** @param {StalenessCurve} result */
-  showCurve({ curve, t_visibility_ms, read_ms, write_ms }) {
-    this.curve = curve;
+  /** @param {StalenessCurve} prediction */
+  showCurve(prediction) {
+    const { curve } = prediction;
+    this.prediction = prediction;
+    this.updateContent();
     this.timeSlider.max = String(curve.length - 1);
-    setText(
-      byId("staleness-sum", HTMLElement),
-      t("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }),
-    );
+    setText(byId("staleness-sum", HTMLElement), sumText(prediction));
     const row = (/** @type {CurvePoint} */ [ms, share, margin]) =>
       html`<tr><th scope="row">${span(ms)}</th><td>${percent(share)}</td><td>± ${percent(margin)}</td></tr>`;
     show(curve.map(row), byId("staleness-rows", HTMLElement));
@@ -180,17 +227,17 @@ export class Staleness {
 
   /** Draw the curve, and show its value at the slider's position. */
   drawChart() {
-    const point = this.curve[Number(this.timeSlider.value)];
+    const curve = this.prediction?.curve ?? [];
+    const point = curve[Number(this.timeSlider.value)];
     if (!point) return;
-    const [ms, share, margin] = point;
-    const text = t("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
+    const text = readingText(point);
     setText(byId("staleness-reading", HTMLElement), text);
     this.timeSlider.setAttribute("aria-valuetext", text);
     const choose = (/** @type {number} */ index) => {
       this.timeSlider.value = String(index);
       this.drawChart();
     };
-    show(chart(this.curve, this.measured, point, choose), byId("staleness-chart", HTMLElement));
+    show(chart(curve, this.content?.bins ?? [], point, choose), byId("staleness-chart", HTMLElement));
   }
 
   /** Measure how fresh the cluster's reads have been. */
@@ -220,13 +267,25 @@ export class Staleness {
   /** @param {MeasuredRead[]} measured */
   showMeasured(measured) {
     this.measured = measured;
-    const fresh = measured.filter((read) => read.fresh).length;
-    setText(
-      byId("staleness-measured", HTMLElement),
-      measured.length ? t("staleness.measured", { fresh, count: measured.length }) : t("staleness.measured_none"),
-    );
+    this.updateContent();
+    if (this.content) setText(byId("staleness-measured", HTMLElement), measuredText(this.content));
     this.drawChart();
   }
+}
+
+/** @param {CurvePoint} point */
+export function readingText([ms, share, margin]) {
+  return t("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
+}
+
+/** @param {StalenessCurve} prediction */
+function sumText({ t_visibility_ms, read_ms, write_ms }) {
+  return t("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) });
+}
+
+/** @param {ChartContent} content */
+export function measuredText({ reads, fresh_reads }) {
+  return reads ? t("staleness.measured", { fresh: fresh_reads, count: reads }) : t("staleness.measured_none");
 }
 
 /** Several data centers replace the distance, and the model doesn't have them. @param {ClusterState} cluster */
@@ -241,7 +300,7 @@ function modelQuery(cluster) {
 }
 
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
-function describe(cluster) {
+export function describe(cluster) {
   const { n, r, w, nodes, latency } = cluster;
   const distance_us = distanceOf(cluster);
   const sentences = [

@@ -1,13 +1,13 @@
 /**
  * The verdict at the moment on screen. It opens to show the reason (verdict_reason.js).
  *
- * @import { App, Part, View } from "../../app.js"
+ * @import { App, Overlay, Part, View } from "../../app.js"
  * @import { VerdictState } from "../../wire.js"
  * @import { VerdictReason } from "./verdict_reason.js"
  */
 import { html, render } from "lit";
 import { announce } from "../../lib/announcer.js";
-import { byId } from "../../lib/dom.js";
+import { byId, isRendered } from "../../lib/dom.js";
 import { joinSentences, t, withPeriod } from "../../lib/words.js";
 
 export const SIGNS = { ok: "✓", violated: "⚠", unknown: "?" };
@@ -22,7 +22,7 @@ export function titleOf(word, view) {
 }
 
 /** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
-function isDespiteStale(word, { timeline, at_us }) {
+export function isDespiteStale(word, { timeline, at_us }) {
   return word === "ok" && timeline.all("stale_read", at_us).length > 0;
 }
 
@@ -38,7 +38,17 @@ export class VerdictChip {
     this.reason = null;
     for (const type of ["pointerenter", "focus", "click"])
       this.chip.addEventListener(type, () => void this.loadReason());
-    byId("verdict-why", HTMLElement).addEventListener("toggle", () => this.chip.classList.remove("new"));
+    this.box = byId("verdict-why", HTMLElement);
+    this.box.addEventListener("toggle", () => {
+      this.chip.classList.remove("new");
+      app.wake();
+    });
+  }
+
+  /** @returns {Overlay | null} */
+  get overlay() {
+    if (!isRendered(this.box)) return null;
+    return { element: this.box, shown: { kind: "verdict" }, close: () => this.box.togglePopover(false) };
   }
 
   /** The reasons have many texts, and most runs need none of them. */
@@ -76,7 +86,7 @@ export class VerdictChip {
     if (word === "violated" && !isNew) return;
     this.chip.classList.toggle("new", isNew);
     if (!isNew) return;
-    const reason = await this.loadReason();
-    announce(joinSentences([withPeriod(title), reason.sentenceOf(verdict, false)]));
+    const { sentenceOf } = await import("./verdict_reason.js");
+    announce(joinSentences([withPeriod(title), sentenceOf(verdict, false)]));
   }
 }

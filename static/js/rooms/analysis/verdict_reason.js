@@ -26,6 +26,24 @@ function endedBy(timeline, at_us) {
   return begun - operations.filter(([, { outcome }]) => outcome === "pending").length;
 }
 
+/** @param {VerdictState} verdict @param {boolean} isDespiteStale whether it's OK although a read was stale */
+export function sentenceOf({ code, facts }, isDespiteStale) {
+  return isDespiteStale ? t("verdict.either_order") : t(`check.${code}`, withClientNames(facts));
+}
+
+/** Return the paragraphs below a verdict's title. @param {VerdictState} verdict @param {View} view @param {boolean} isDespiteStale */
+export function reasonText(verdict, view, isDespiteStale) {
+  return html`${verdict.word === "violated" ? html`<p id="verdict-means">${t("verdict.means")}</p>` : nothing}
+    <p>${sentenceOf(verdict, isDespiteStale)}</p>
+    <p class="soft">${coverageOf(view)} ${view.isLive ? "" : t("verdict.then")}</p>`;
+}
+
+/** Name one of the operations that prove a violation. @param {View} view @param {string} id */
+export function witnessText({ timeline, at_us }, id) {
+  const state = timeline.at("operation", id, at_us);
+  return state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
+}
+
 export class VerdictReason {
   /** @param {App} app */
   constructor(app) {
@@ -33,27 +51,15 @@ export class VerdictReason {
     this.box = byId("verdict-why", HTMLElement);
   }
 
-  /** @param {VerdictState} verdict @param {boolean} isDespiteStale whether it's OK although a read was stale */
-  sentenceOf({ code, facts }, isDespiteStale) {
-    return isDespiteStale ? t("verdict.either_order") : t(`check.${code}`, withClientNames(facts));
-  }
-
   /** @param {VerdictState} verdict @param {View} view @param {string} title @param {boolean} isDespiteStale */
-  draw(verdict, { timeline, at_us, isLive }, title, isDespiteStale) {
-    const { word, witness } = verdict;
-    const sentence = this.sentenceOf(verdict, isDespiteStale);
-    const witnessButton = (/** @type {string} */ id) => {
-      const state = timeline.at("operation", id, at_us);
-      const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
-      return html`<li><button class="button item" type="button" data-witness=${id}
-        @click=${() => this.select(id)}>${text}</button></li>`;
-    };
+  draw(verdict, view, title, isDespiteStale) {
+    const { witness } = verdict;
+    const witnessButton = (/** @type {string} */ id) => html`<li><button class="button item" type="button"
+      data-witness=${id} @click=${() => this.select(id)}>${witnessText(view, id)}</button></li>`;
     render(
       html`
       <h2 id="verdict-title">${title}</h2>
-      ${word === "violated" ? html`<p id="verdict-means">${t("verdict.means")}</p>` : nothing}
-      <p>${sentence}</p>
-      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : t("verdict.then")}</p>
+      ${reasonText(verdict, view, isDespiteStale)}
       ${
         witness.length
           ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(witnessButton)}</ul>

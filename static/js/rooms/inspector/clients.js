@@ -17,8 +17,6 @@ export class ClientControls {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    // A lesson's text is about one key.
-    app.followsKey = !app.boot.lesson;
     /** The coordinator that the user has chosen for each client. @type {Map<string, string>} */
     this.coordinators = new Map();
     /** What a compare-and-set expects, as it was typed. */

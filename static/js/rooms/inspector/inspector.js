@@ -4,7 +4,7 @@
  * The details are in inspector_things.js and why.js, which are loaded when something is first selected. When the card
  * opens, the focus stays on the stage until the user moves it with a key.
  *
- * @import { App, Part, View } from "../../app.js"
+ * @import { App, Overlay, Part, View } from "../../app.js"
  * @import { Point } from "../../draw/geometry.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { ClientControls } from "./clients.js"
@@ -60,6 +60,12 @@ export class Inspector {
     document.addEventListener("pointerdown", notePointer, { capture: true });
     // Handle keys before the stage does: the first press selects, and the second one moves into the card.
     document.addEventListener("keydown", (event) => this.press(event), { capture: true });
+  }
+
+  /** @returns {Overlay | null} */
+  get overlay() {
+    if (this.box.hidden) return null;
+    return { element: this.box, shown: { kind: "card", sections: [...this.open] }, close: () => this.close() };
   }
 
   /** @param {Thing | null} thing */

@@ -45,21 +45,10 @@ export class Why {
     const view = explainedSide(pageView);
     const { thing } = view.selection;
     if (thing?.kind !== "operation") return;
-    const { id } = thing;
-    const state = view.timeline.at("operation", id, view.at_us);
-    const candidates = state ? pairs(view.timeline, id, state, view.at_us) : [];
+    const candidates = pairsOf(view, thing);
     const pair = chosenPair(candidates, thing.pairedWith);
-    const stale = staleText(view.timeline, id, view.at_us);
-
-    const sentences = state ? explanation(view, id, state, pair) : [];
-    const paragraphs = sentences.map((sentence) => html`<p>${sentence}</p>`);
-    render(
-      html`${stale ? html`<p class="card small fail missed">${stale}</p>` : nothing}
-      <h3>${t("why.title")}</h3>
-      <div class="why-text">${paragraphs}</div>
-      ${pair && candidates.length > 1 ? this.choice(candidates, thing, pair) : nothing}`,
-      this.box,
-    );
+    const choice = pair && candidates.length > 1 ? this.choice(candidates, thing, pair) : nothing;
+    render([whyText(view, thing), choice], this.box);
   }
 
   /**
@@ -83,6 +72,23 @@ export class Why {
     return html`<label class="why-choice"><span>${t(reads(partner.type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${[...new Set(candidates.map(relationName))].map(group)}</select></label>`;
   }
+}
+
+/** Explain the selected operation. @param {View} view @param {Thing} thing */
+export function whyText(view, thing) {
+  const { id, pairedWith } = thing;
+  const state = view.timeline.at("operation", id, view.at_us);
+  const stale = staleText(view.timeline, id, view.at_us);
+  const sentences = state ? explanation(view, id, state, chosenPair(pairsOf(view, thing), pairedWith)) : [];
+  return html`${stale ? html`<p class="card small fail missed">${stale}</p>` : nothing}
+    <h3>${t("why.title")}</h3>
+    <div class="why-text">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>`;
+}
+
+/** @param {View} view @param {Thing} thing an operation */
+function pairsOf({ timeline, at_us }, { id }) {
+  const state = timeline.at("operation", id, at_us);
+  return state ? pairs(timeline, id, state, at_us) : [];
 }
 
 /**

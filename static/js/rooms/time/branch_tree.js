@@ -103,7 +103,7 @@ export class BranchTree {
     this.dialog.close();
     const branch = await history(`r/${room}/history`).catch(() => null);
     if (!branch) return toast(t("branches.failed"));
-    this.app.comparedBranch = { branchNames: [this.currentName, title], timeline: branch.timeline };
+    this.app.comparedBranch = { branchNames: [this.currentName, title], room, timeline: branch.timeline };
     this.app.redraw();
   }
 

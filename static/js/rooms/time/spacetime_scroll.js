@@ -85,8 +85,16 @@ export class SpaceTimeScroll {
 
   /** @param {number} x the playhead's position @param {boolean} isLive @param {boolean} isMoving */
   follow(x, isLive, isMoving) {
-    if (isLive && !this.wasLive) this.setFollowing(true);
+    // No one scrolls a projector, but resizing a box can count as scrolling.
+    const isProjector = this.app.classroom?.ownView?.role === "viewer";
+    if ((isLive && !this.wasLive) || (isProjector && !this.following)) this.setFollowing(true);
     this.wasLive = isLive;
+    const { app } = this;
+    app.scrolled_us = this.following ? null : this.scale().time(this.left + this.width / 2);
+    if (app.teachersScroll_us !== null && this.following) {
+      this.followedX = -1;
+      return this.goTo(this.scale().x(app.teachersScroll_us) - this.width / 2);
+    }
     if (!this.following || this.dragging || x === this.followedX) return;
     this.followedX = x;
     const offset = x - this.left;

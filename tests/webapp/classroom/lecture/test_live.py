@@ -87,21 +87,6 @@ def test_a_chapter_resumes_where_the_class_stopped(hall: Hall) -> None:
     assert hall.sees(hall.viewer).step == steps[0]
 
 
-def test_a_sandbox_is_as_the_class_left_it_until_it_starts_over(hall: Hall) -> None:
-    elsewhere = c.GoToItem("replication", 4)
-    hall.teach(SANDBOX)
-    hall.submit(Crash("n1"))
-    hall.teach(c.AskQuestion(Write("A", "x", "pear")), elsewhere)
-    hall.restart().do(hall.teacher, SANDBOX)
-    assert down(hall, hall.state.lectures.stage) == ["n1"]
-    assert hall.run.pace.running and not hall.run.stops
-    hall.teach(SANDBOX)
-    assert down(hall, hall.state.lectures.stage) == []
-    hall.submit(Crash("n2"))
-    hall.teach(elsewhere, c.EndLive(), c.StartLive("replication"), SANDBOX)
-    assert down(hall, hall.state.lectures.stage) == []
-
-
 def test_any_sandbox_goes_live_as_a_copy(hall: Hall) -> None:
     room = hall.site.rooms.open("ring", 1)
     hall.site.rooms.submit(room, "someone", Crash("n2"))

@@ -232,7 +232,7 @@ FOR_TEACHERS = routes("GET", """
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
     /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/question
-    /classes/<class_id>/sandbox /classes/<class_id>/gradebook
+    /classes/<class_id>/sandbox /classes/<class_id>/overlays /classes/<class_id>/gradebook
 """) | routes("DELETE", "/classes/<class_id> /classes/<class_id>/members/<member>")  # fmt: skip
 
 ACCOUNT_FORMS = routes("POST", """
@@ -241,7 +241,7 @@ ACCOUNT_FORMS = routes("POST", """
 """)  # fmt: skip
 
 STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
-FOR_MEMBERS = {"GET /classes/<class_id>/item", "GET /classes/<class_id>/me"}
+FOR_MEMBERS = routes("GET", "/classes/<class_id>/item /classes/<class_id>/overlays/<content_id> /classes/<class_id>/me")
 WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
 WITH_LAUNCH = routes("POST", """

@@ -1,0 +1,301 @@
+"""Whatever a teacher opens is either on the projector and the phones, or in the private column."""
+
+import re
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from tests.support import ROOT
+from tests.support.browser.lecture_hall import LectureHall, check_pages, offers, press
+from tests.support.browser.pages import Open, faster, reveal, settled
+from tests.support.classroom import new_class
+from tests.support.server import Server, StartServer
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+LOOK = (ROOT / "tests" / "support" / "browser" / "teachers_screen.js").read_text().rstrip().rstrip(";")
+SHARED = "On the projector"
+PRIVATE = "Only you see this"
+
+# What opens something says so, because screen readers need to know.
+OPENERS = """details:not([open]) > summary, [aria-haspopup], [popovertarget], [aria-expanded=false],
+  [data-opens=details]"""
+
+# A run with a violation: Ben reads from a node that has missed Ada's write.
+STALE_READ = """async () => {
+  const { actions } = quorumscope;
+  const idle = async () => {
+    const isBusy = () => quorumscope.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
+    while (isBusy()) await new Promise(requestAnimationFrame);
+  };
+  for (const node of ["n4", "n5"]) await actions.crash(node);
+  await actions.write("A", "x", "pear").then(idle);
+  await actions.send({ type: "restart_all" });
+  await actions.read("B", "x", { read_from: "n5" }).then(idle);
+}"""
+
+
+def hall_at(server: Server, open_page: Open, chapter: str, place: int, step: str | None = None) -> LectureHall:
+    known = new_class(server)
+    known.do("go_to_item", chapter=chapter, place=place, step=step)
+    return LectureHall(open_page, known)
+
+
+def check_rule(hall: LectureHall) -> set[str]:
+    """Check what's open on the teacher's screen, and return the names."""
+    teacher = hall.teacher
+    settled(teacher)
+    things: list[dict[str, Any]] = teacher.evaluate(f"({LOOK}).openThings()")
+    for thing in things:
+        if thing["label"] == SHARED:
+            for page in (hall.projector, hall.phone):
+                heading = page.locator(":is(#overlay, #counterexample) :is(h2, h3)", has_text=thing["heading"])
+                expect(heading.first).to_be_in_viewport()
+        else:
+            assert thing["isInColumn"] and not thing["coversStage"], thing
+            assert thing["label"] == PRIVATE or thing["isInPanel"], thing
+    if all(thing["label"] != SHARED for thing in things):
+        for page in (hall.projector, hall.phone):
+            expect(page.locator("#overlay:visible, #counterexample:visible")).to_have_count(0)
+    return {thing["name"] for thing in things}
+
+
+def close_everything(teacher: Page) -> None:
+    teacher.evaluate("""() => {
+      for (const dialog of document.querySelectorAll("dialog[open]")) dialog.close();
+      for (const popover of document.querySelectorAll(":popover-open")) popover.hidePopover();
+      for (const menu of document.querySelectorAll(".pop[open], #measure")) menu.open = false;
+      quorumscope.selection.clear();
+    }""")
+
+
+def open_everything(hall: LectureHall) -> set[str]:
+    """Press all that opens something, also inside of what has opened. Return the names of what that was."""
+    teacher = hall.teacher
+    opened: set[str] = set()
+
+    def explore(path: list[Any]) -> None:
+        """Press each opener that's in sight and new, after the menus on the ``path``."""
+        while True:
+            unvisited = teacher.locator(f":is({OPENERS}):not([data-visited], dialog *)").filter(visible=True)
+            if not unvisited.count():
+                return
+            opener = unvisited.first.element_handle()
+            opener.evaluate("(opener) => { opener.dataset.visited = ''; opener.click(); }")
+            opened.update(check_rule(hall))
+            if opener.evaluate("(opener) => opener.matches('.pop[open] > summary')"):
+                explore([*path, opener])
+            close_everything(teacher)
+            for summary in path:
+                summary.evaluate("(summary) => (summary.parentElement.open = true)")
+
+    explore([])
+    for thing in ("g.node", "g.client"):
+        teacher.locator(f"#stage {thing}").first.focus()
+        teacher.keyboard.press("i")
+        expect(teacher.locator("#inspector")).to_be_visible()
+        opened |= check_rule(hall)
+        close_everything(teacher)
+    return opened
+
+
+def open_the_rest(hall: LectureHall, opened: set[str]) -> None:
+    """Open the dialogs that only a rare situation leads to, and one that a later version might add."""
+    teacher = hall.teacher
+    teacher.evaluate("""() => document.body.append(
+      Object.assign(document.createElement("dialog"), { id: "new-dialog", textContent: "A dialog of the future" }))""")
+    names = teacher.eval_on_selector_all("dialog", "(dialogs) => dialogs.map(({ id }) => id)")
+    for name in set(names) - opened:
+        teacher.locator(f"#{name}").evaluate("(dialog) => dialog.showModal()")
+        assert name in check_rule(hall)
+        close_everything(teacher)
+
+
+def on_all_screens(hall: LectureHall, find: Callable[[Page], Locator], text: str | re.Pattern[str]) -> None:
+    for page in hall.pages:
+        expect(find(page)).to_contain_text(text)
+
+
+def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "replication", 5) as hall:
+        teacher = hall.teacher
+        faster(teacher)
+        teacher.evaluate(STALE_READ)
+        teacher.click("#stage [data-why]")
+        expect(teacher.locator("#why")).to_contain_text("pear")
+        assert check_rule(hall) == {"inspector"}
+        explanation = teacher.locator("#why .why-text").text_content() or ""
+        for page in (hall.projector, hall.phone):
+            expect(page.locator("#overlay .why-text")).to_have_text(explanation)
+        hall.press("Close the card")
+
+        opened = open_everything(hall)
+        assert opened >= {"lab", "verdict-why", "inspector", "tables", "compare-dialog", "branches-dialog", "more"}
+        open_the_rest(hall, opened)
+
+
+def test_everything_in_a_lesson_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "consistency", 0, "why") as hall:
+        opened = open_everything(hall)
+        assert opened >= {"verdict-why", "inspector", "live-items", "live-questions"}
+        open_the_rest(hall, opened)
+
+        # The students' copies take the stage's place, so that becomes private.
+        expect(hall.teacher.locator("#stage-label")).to_have_text(SHARED)
+        hall.known.do("set_mode", mode="solo")
+        expect(hall.teacher.locator("#stage-label")).to_have_text(PRIVATE)
+        hall.teacher.click("#gallery .tile button")
+        offers(hall.teacher, "Back to all copies")
+        hall.teacher.wait_for_function("quorumscope.selection.thing?.isOffered && !quorumscope.run.waiting")
+        press(hall.teacher, "Show details")
+        expect(hall.teacher.locator("#inspector")).to_be_visible()
+        assert check_rule(hall) == {"inspector"}
+        expect(hall.projector.locator("#overlay")).to_be_hidden()
+
+
+def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    with hall_at(server, open_page, "replication", 5) as hall:
+        teacher, projector, phone = hall.pages
+        teacher.click("#all-settings")
+        teacher.click("#guarantee-monotonic_reads-button")
+
+        def counter(page: Page) -> Locator:
+            return page.locator("#counterexample[open] .frame-count")
+
+        on_all_screens(hall, counter, "1 of")
+        assert check_rule(hall) == {"counterexample"}
+        for page, key, step in ((teacher, "PageDown", 2), (projector, "PageDown", 3), (teacher, "PageUp", 2)):
+            offers(teacher, "")
+            page.keyboard.press(key)
+            on_all_screens(hall, counter, f"{step} of")
+        story = teacher.locator("#counterexample .frame-story").inner_text()
+        on_all_screens(hall, lambda page: page.locator("#counterexample .frame-story"), story)
+        check_pages(subtests, "Show me", *hall.pages)
+
+        # A latecomer gets it, too. A student can leave it, and come back.
+        phone.reload()
+        expect(counter(phone)).to_contain_text("2 of")
+        phone.click("#counterexample [data-close]")
+        press(phone, "Back to your teacher")
+        expect(counter(phone)).to_contain_text("2 of")
+        teacher.keyboard.press("Escape")
+        assert check_rule(hall) == set()
+
+        reveal(teacher, "#lab")
+        reading = teacher.locator("#staleness-reading")
+        expect(reading).to_contain_text("of reads are fresh")
+        teacher.locator("#staleness-at").fill("7")
+        on_all_screens(hall, lambda page: page.locator("#lab:visible, #overlay:visible"), reading.inner_text())
+        check_pages(subtests, "the chart", projector, phone, scheme="dark")
+        teacher.keyboard.press("PageDown")
+        on_all_screens(hall, lambda page: page.locator(".map:visible"), "w = 5")
+        check_pages(subtests, "the map", projector, phone)
+        hall.press("Close the chart")
+        assert check_rule(hall) == set()
+
+
+def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "scale", 5) as hall:
+        teacher, projector, phone = hall.pages
+        sizes = projector.locator("#projector-sizes")
+        teacher.click("#all-settings")
+        teacher.locator("#set-r").fill("1")
+        expect(sizes).to_have_text("n = 3 w = 2 r = 1")
+        for view in ("ring", "spacetime", "stage"):
+            teacher.check(f"#views [value={view}]", force=True)
+            for page in (projector, phone):
+                expect(page.locator(f"{'.stages' if view == 'stage' else f'.{view}'} svg").first).to_be_visible()
+
+        reveal(teacher, "#branches").click()
+        teacher.click("#branch-off")
+        expect(teacher.locator("#branch-count")).to_have_text("2")
+        teacher.locator("#set-r").fill("3")
+        reveal(teacher, "#branches").click()
+        teacher.locator("[data-branch-does^=compare]").click()
+        for page in hall.pages:
+            expect(page.locator("#stage-other g.node").first).to_be_visible()
+        expect(sizes).to_have_text("n = 3 w = 2 r = 3 | 1")
+        teacher.click("#end-comparing")
+        expect(projector.locator("#stage-other")).to_have_count(0)
+
+        blank = projector.locator("#projector-blank")
+        for page, key in ((teacher, "b"), (projector, "."), (teacher, "B")):
+            page.keyboard.press(key)
+            expect(blank).to_be_visible()
+            expect(teacher.locator("#stage-label")).to_contain_text("blank")
+            page.keyboard.press(key)
+            expect(blank).to_be_hidden()
+        teacher.keyboard.press(".")
+        expect(blank).to_be_visible()
+        teacher.reload()
+        hall.press("Show the projector’s picture")
+        expect(blank).to_be_hidden()
+
+
+def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_crash(
+    own_server: StartServer, open_page: Open
+) -> None:
+    server = own_server()
+    with hall_at(server, open_page, "replication", 1, "write") as hall:
+        teacher, projector, phone = hall.pages
+
+        def digest() -> str:
+            return teacher.evaluate("quorumscope.connection.call('digest', {})")["digest"]
+
+        def expect_down(*nodes: str) -> None:
+            for page in hall.pages:
+                expect(page.locator("#stage g.node[data-status=down]")).to_have_count(len(nodes))
+                for node in nodes:
+                    expect(page.locator(f"#stage g.node[data-node={node}]")).to_have_attribute("data-status", "down")
+
+        faster(teacher)
+        hall.press("Write")
+        offers(teacher, "Crash")
+        for node in ("n4", "n5"):
+            teacher.click(f"[data-switch={node}]")
+        hall.press_until("Run it")
+        phone.get_by_role("radio", name="Yes. The other").check()
+        expect(teacher.locator("#live-count")).to_have_text("1 of 1 answered")
+        before = digest()
+
+        press(teacher, "What if?")
+        expect(projector.locator("#projector-item")).to_have_text("What if?")
+        expect_down("n4", "n5")
+        offers(teacher, "Play")
+        for page in (projector, phone):
+            expect(page.locator("#stage")).not_to_contain_text("of 3")
+        teacher.click("[data-switch=n3]")
+        expect_down("n3", "n4", "n5")
+        server.kill()
+        server.start()
+        teacher.reload()
+        teacher.click("#let-it-run")
+        expect(projector.locator(".strip")).to_be_visible()
+        expect_down("n3", "n4", "n5")
+
+        hall.press("Back to 1.2")
+        offers(teacher, "Run it")
+        expect_down("n4", "n5")
+        expect(phone.get_by_role("radio", name="Yes. The other")).to_be_checked()
+        assert digest() == before
+
+        hall.press("Run it")
+        expect(projector.locator("#projector-results [data-right]")).to_be_visible()
+        before = digest()
+        for title in ("Five nodes”", "1.3", "1.2"):
+            hall.go_to(title)
+            expect(projector.locator("#projector-item")).to_contain_text(title.rstrip("”"))
+            expect(teacher.locator("#live-title")).to_contain_text(title.rstrip("”"))
+        expect(projector.locator("#projector-step")).to_contain_text("n4 and n5 still say")
+        expect(projector.locator("#projector-results [data-right] b")).to_have_text("1")
+        offers(teacher, "")
+        assert digest() == before
+
+        # Going back in the lesson still uses the class's own run.
+        teacher.keyboard.press("PageUp")
+        offers(teacher, "Run it")
+        expect_down("n4", "n5")
