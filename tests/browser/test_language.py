@@ -90,7 +90,7 @@ STATES: dict[str, Act] = {
     "history": row("history"),
     "all marks": lambda page: reveal(page, "#legend > summary").click(),
     "scenarios": dialog("#scenario", "scenarios", "#scenario-list button"),
-    "share": dialog("#share", "share-dialog", "#export-log[href*=until]"),
+    "share": dialog("#share", "share-dialog", "#share-digest:text-matches('^[0-9a-f]{32}$')"),
     "branches": dialog("b", "branches-dialog", "#branch-tree .thumbnail g.node"),
     "compare settings": dialog("#open-compare", "compare-dialog", "#compare-presets button"),
     "tables": dialog("#open-tables", "tables", "#tables-body table"),

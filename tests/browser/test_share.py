@@ -1,6 +1,7 @@
 """Copying links, and exporting images, a video, and data (tests/page/rooms/share.test.js tests the links)."""
 
 import base64
+import re
 import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
@@ -9,11 +10,14 @@ import pytest
 from playwright.sync_api import Download, Page, expect
 
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.lecture_hall import offers
 from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn
 from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
+from tests.support.classroom import new_class
 from tests.support.portable_svg import check_portable, texts
 from tests.support.server import CONSOLE, Server
+from webapp.store.log_file import LOG_START
 
 pytestmark = pytest.mark.browser
 
@@ -99,6 +103,7 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     unfold(page, "Embed in a page or slide")
     page.select_option("#embed-view", "both")
     page.fill("#embed-from", "15")
+    page.uncheck("#embed-loop")
     take(page, "#export-player").save_as(tmp_path / "run.html")
 
     page.goto((tmp_path / "run.html").as_uri())
@@ -108,6 +113,20 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     svg = ElementTree.fromstring(content(take(page, "[data-export=stage-svg]")))
     assert {"apple", "down"} <= texts(svg)
     assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
+
+
+@pytest.mark.slow
+def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="replication", place=1, step="guess")
+    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
+    teacher = open_page(address, ready=lambda page: offers(page, "Run it"))
+    teacher.click("#share")
+    expect(teacher.locator("#share-run")).to_have_value(re.compile("#"))
+    expect(teacher.locator("#share-room, #share-remix").locator("visible=true")).to_have_count(0)
+    unfold(teacher, "Download images and data")
+    assert content(take(teacher, "#export-log")).startswith(LOG_START)
+    assert b"pear" in content(take(teacher, "#export-history"))
 
 
 @pytest.mark.release("pages")

@@ -10,6 +10,7 @@ from engine.model.commands import OperationCommand, Traffic
 from engine.model.outcomes import Refused
 from webapp.classroom.model.commands import TOKEN_MAX
 from webapp.classroom.people.access import Access
+from webapp.classroom.people.anonymity import without_names
 from webapp.classroom.people.cookies import priority_cookie
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, InClass
@@ -19,7 +20,7 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Copy, Join, Peek, Seen, SendCommand
 from webapp.server.endpoints import Parts
 from webapp.server.policy import Handler
-from webapp.store.log_store import RoomRow
+from webapp.store.log_store import Entry, RoomRow
 
 
 class ClassPolicy:
@@ -73,6 +74,13 @@ class ClassPolicy:
         _check_class(row, access.class_id)
         for needed in dict.fromkeys(("history", action)):
             self._site[Classes].allow(access, needed, row.id)
+
+    def anonymized(self, row: RoomRow, entries: list[Entry]) -> list[Entry]:
+        # A recording was anonymized when it was made.
+        if row.realm is None or row.is_recording:
+            return entries
+        people = self._site[Classes].state(row.realm).people
+        return without_names(people, row, entries, self._site[Rooms].yield_control)
 
     def page_of(self, realm: str) -> str:
         return url_for("classroom.attend", class_id=realm)

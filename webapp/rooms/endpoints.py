@@ -13,6 +13,7 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Moment
 from webapp.runs import jobs
 from webapp.runs.endpoints import Seed
+from webapp.runs.replay import without_actors
 from webapp.runs.run import WORK_MAX
 from webapp.server.endpoints import ApiCall, Arguments, Attachment, Cost, Endpoints, JobStream, costs
 from webapp.store.log_file import write_log
@@ -75,8 +76,9 @@ def room_history(call: ApiCall, query: HistoryArguments, room: str) -> JobStream
 @costs(Cost.LONG)
 def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's log for ``quorumscope run``."""
+    row, entries = readable_log(call, room, query.until, "download")
     lines = []
-    for line in write_log(*readable_log(call, room, query.until, "download")):
+    for line in write_log(row, entries if row.realm is None else without_actors(entries)):
         lines.append(line)
         call.parts[Rooms].yield_control()
     return Attachment(f"{room}.log.jsonl", b"".join(lines))
@@ -127,7 +129,8 @@ def readable_log(
     rooms = call.parts[Rooms]
     if (row := rooms.row(room)).realm is not None:
         call.policy.check_log(row, action, call.token)
-    return rooms.log(room, until_us)
+    row, entries = rooms.log(room, until_us)
+    return row, call.policy.anonymized(row, entries) if action == "download" else entries
 
 
 def replays_quickly(call: ApiCall, room: str) -> bool:

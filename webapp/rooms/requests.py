@@ -15,7 +15,7 @@ from engine.model.units import Us
 from webapp.i18n.catalog import Language
 from webapp.rooms.answers import Accepted, Branches, Digest, Joined, Peeked, Shared
 from webapp.rooms.registry import Rooms
-from webapp.rooms.sharing import Sharing
+from webapp.rooms.sharing import Anonymize, Sharing, unchanged
 from webapp.runs.commands import RoomCommand, RoomId
 from webapp.runs.frames import Frame
 from webapp.runs.replay import LINK_MAX, PACKED_MAX
@@ -200,9 +200,9 @@ class RoomRequests[V: Requester](ABC):
         link_max: If a packed run has more characters, it is shared as a recording.
     """
 
-    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
+    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX, anonymize: Anonymize = unchanged) -> None:
         self.rooms = rooms
-        self._sharing = Sharing(rooms, link_max)
+        self._sharing = Sharing(rooms, link_max, anonymize)
 
     @abstractmethod
     def send(self, rooms: list[str], event: str, value: Struct) -> None:

@@ -1,6 +1,6 @@
 """Rooms that continue from other rooms: branches, copies, and runs that are shared in a link or as a recording."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 import msgspec
@@ -22,16 +22,24 @@ from webapp.runs.replay import (
     replay_stored,
     replay_strictly,
     unpack,
+    without_actors,
 )
 from webapp.runs.run import WORK_MAX, Run, comparison_for, last_comparison
 from webapp.runs.scenarios import is_from_other_engine
-from webapp.store.log_store import NOBODY, Entry, RoomRow
+from webapp.store.log_store import Entry, RoomRow
 
 # A lower limit than for unpacking, because that counts the cost a little differently.
 PACKED_WORK_MAX = WORK_MAX * 9 // 10
 
 # The commands that starting over keeps.
 SETUP = (Configure, AddNode, RemoveNode, AddClient, SetSpeed)
+
+# Returns a room's log as people outside of its realm may see it.
+Anonymize = Callable[[RoomRow, list[Entry]], list[Entry]]
+
+
+def unchanged(_row: RoomRow, entries: list[Entry]) -> list[Entry]:
+    return entries
 
 
 def detached(row: RoomRow) -> RoomRow:
@@ -42,7 +50,8 @@ def detached(row: RoomRow) -> RoomRow:
 class Sharing:
     """Branches, copies, and recordings of rooms. A packed run with more than ``link_max`` characters is recorded."""
 
-    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
+    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX, anonymize: Anonymize = unchanged) -> None:
+        self._anonymize = anonymize
         self._rooms = rooms
         self._link_max = link_max
 
@@ -111,14 +120,25 @@ class Sharing:
 
     def share(self, room_id: str, at_us: Us | None) -> Shared:
         """Share a room's run up to a time, as a packed log or as a recording. Raises Refused."""
-        row, entries, run = self._replay(room_id, at_us)
+        with self._rooms.quotas.turn():
+            log = self._rooms.log(room_id, at_us)
+        return self.share_log(*log, new_id(room_id))
+
+    def share_log(self, row: RoomRow, entries: list[Entry], recording_id: str) -> Shared:
+        """Share a log. If it's too long for a link, store it with this ID, unless that exists. Raises Refused."""
+        with self._rooms.quotas.turn():
+            entries = self._anonymize(row, entries)
+            row = detached(row)
+            run = self._replay_log(row, entries)
         packed = pack(row, entries, self._rooms.yield_control) if run.work <= PACKED_WORK_MAX else None
-        recording_id = None
-        if packed is None or len(packed) > self._link_max:
-            packed = None
-            recording_id = new_id(room_id)
+        if packed is not None and len(packed) <= self._link_max:
+            return Shared(packed, None, run.digest(), row.clock_us, len(entries))
+        with self._rooms.lock:
+            is_stored = self._rooms.store.room(recording_id) is not None
+        if not is_stored:
+            # It keeps its realm and its actors, so that erasing a student or their class reaches it.
             self.store_recording(recording_id, row, entries)
-        return Shared(packed, recording_id, run.digest(), row.clock_us, len(entries))
+        return Shared(None, recording_id, run.digest(), row.clock_us, len(entries))
 
     def store_recording(self, recording_id: str, row: RoomRow, entries: list[Entry]) -> None:
         """Store a recording that everyone can copy and no one can change. Raises Refused."""
@@ -132,7 +152,7 @@ class Sharing:
         row, entries, run = self._replay(room_id, at_us)
         if row.realm != realm:
             # Members of different realms have the same names in logs.
-            entries = [structs.replace(entry, actor=NOBODY) for entry in entries]
+            entries = list(without_actors(entries))
         return self._create_paused(structs.replace(row, realm=realm), entries, run, actor, shard)
 
     def rewind(self, room_id: str, actor: str, at_us: Us, seq: int | None, *, running: bool) -> str:
@@ -218,10 +238,13 @@ class Sharing:
             row, entries = self._rooms.log(room_id, at_us)
             row = detached(row)
             entries = entries[:seq]
-            start = self._rooms.checkpoints.get((row.realm, row.scenario, row.seed))
-            run = start.fork() if start and start.is_start_of(row, entries) else None
-            remaining = entries[run.seq :] if run else entries
-            return row, entries, replay_stored(row, remaining, self._rooms.yield_control, run=run)
+            return row, entries, self._replay_log(row, entries)
+
+    def _replay_log(self, row: RoomRow, entries: list[Entry]) -> Run:
+        start = self._rooms.checkpoints.get((row.realm, row.scenario, row.seed))
+        run = start.fork() if start and start.is_start_of(row, entries) else None
+        remaining = entries[run.seq :] if run else entries
+        return replay_stored(row, remaining, self._rooms.yield_control, run=run)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, shard: str) -> str:
         row, entries = adopted(row, entries, run)

@@ -21,7 +21,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
     """The viewers of this process's rooms. Before one moves, ``on_move`` gets it, the room, and whether that's new."""
 
     def __init__(self, site: Site, rooms: Rooms, feeds: Broadcaster) -> None:
-        super().__init__(rooms)
+        super().__init__(rooms, anonymize=site.policy.anonymized)
         self.feeds = feeds
         self.viewers: dict[str, Viewer] = site.sockets.connections
         self.on_move: Listeners[[Viewer, str, bool]] = Listeners()

@@ -341,12 +341,16 @@ _OF_THE_WHOLE = frozenset({"unknown_scenario", "too_long"})
 OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
 
 
+def without_actors(entries: Iterable[Entry]) -> Iterator[Entry]:
+    return (structs.replace(entry, actor=NOBODY) for entry in entries)
+
+
 def pack(room: RoomRow, entries: Iterable[Entry], yield_control: Callable[[], None] = never_yield) -> str | None:
-    """Pack a log. Return None if it's too large for ``unpack``."""
+    """Pack a log, without its actors. Return None if it's too large for ``unpack``."""
     compressor = zlib.compressobj(9)
     compressed = bytearray()
     size = 0
-    for line in write_log(room, entries):
+    for line in write_log(room, without_actors(entries)):
         size += len(line)
         if size > UNPACKED_BYTES_MAX:
             return None

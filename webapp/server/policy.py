@@ -9,7 +9,7 @@ from typing import Any, Protocol, TypeAlias
 
 from msgspec import Struct
 
-from webapp.store.log_store import RoomRow
+from webapp.store.log_store import Entry, RoomRow
 
 # Gets a connection and its request, and returns the answer. Raises Refused.
 Handler: TypeAlias = Callable[[Any, Any], Struct]
@@ -29,6 +29,10 @@ class Policy[C](Protocol):
     def check_log(self, row: RoomRow, action: str, token: str) -> None:
         """Check that an access token allows "history" or "download" for the log of a room in a realm."""
         return
+
+    def anonymized(self, row: RoomRow, entries: list[Entry]) -> list[Entry]:
+        """Return a room's log for a link or a file: its commands name none of its realm's people."""
+        return entries
 
     def page_of(self, realm: str) -> str | None:
         """Return the URL of the page that shows a realm's rooms, or None for the sandbox's page."""

@@ -8,7 +8,6 @@
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine, fetchFrom } from "../lib/http.js";
 import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
-import { urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
@@ -29,7 +28,7 @@ export class Share {
     this.dialog.addEventListener("click", (event) => {
       const button = /** @type {HTMLElement} */ (event.target).closest("button");
       if (button?.dataset.copy) void copy(button);
-      if (button?.id === "export-player") void this.savePlayer().catch(() => toast(t("share.failed")));
+      if (button?.dataset.file) void this.save(button.dataset.file).catch(() => toast(t("share.failed")));
     });
     this.dialog.addEventListener("close", () => downloads.cancel());
     byId("share-remix", HTMLButtonElement).addEventListener("click", () => void this.remix());
@@ -49,14 +48,10 @@ export class Share {
     // The picture is slightly behind the live state. Share everything that has happened.
     const shared = await connection.call("share", playhead.isLive ? {} : { at_us: this.at_us });
     // If this was the visitor's first click, the room has only been created now.
-    const { room } = connection;
     this.show();
     if (!shared || "error" in shared) return setText(byId("share-run-hint", HTMLElement), t("share.unavailable"));
     this.shared = /** @type {Shared} */ (shared);
     this.at_us = this.shared.at_us;
-    for (const [id, file] of Object.entries({ "export-log": "log", "export-history": "operations" })) {
-      byId(id, HTMLAnchorElement).href = urlOf(`r/${room}/${file}.jsonl?until=${this.at_us}`);
-    }
     field("embed-to").value = String(Math.ceil(this.at_us / 100) / 10);
     this.isRunning = this.app.timeline.at("traffic", "traffic", this.at_us) !== null;
     // Traffic sets its own pace, so its speed would be wrong for what came before it.
@@ -94,13 +89,14 @@ export class Share {
     toast(t("share.remixed"));
   }
 
-  /** Download the player with the view and the part of the run that the embed code has. */
-  async savePlayer() {
+  /** Download one of the room's files. A plain link wouldn't send a class's access token. @param {string} file */
+  async save(file) {
     const { room } = this.app.connection;
     if (!this.shared) return toast(t("share.failed"));
-    const query = playerOptions({ until: String(this.at_us) });
-    const response = await fetchFrom(`r/${room}/player.html?${query}`);
-    if (response.ok) download(await response.blob(), "quorumscope.html");
+    const query = file === "player.html" ? playerOptions({}) : new URLSearchParams();
+    query.set("until", String(this.at_us));
+    const response = await fetchFrom(`r/${room}/${file}?${query}`);
+    if (response.ok) download(await response.blob(), `quorumscope-${file}`);
     else toast((await response.json()).error.sentence);
   }
 }

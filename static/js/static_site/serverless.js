@@ -1,7 +1,7 @@
 /** Runs before each page of a site without a server, and does what the server would (webapp/static_site). */
 import { canRunPython } from "../compatibility/python.js";
 import { readBoot } from "../lib/boot.js";
-import { byId, download, setText, toast } from "../lib/dom.js";
+import { byId, setText, toast } from "../lib/dom.js";
 import { languageFor } from "../lib/languages.js";
 import { showLink } from "../lib/theme.js";
 import { inLanguage } from "../lib/urls.js";
@@ -30,7 +30,6 @@ function start() {
   const requested = languageFor([new URLSearchParams(location.search).get("lang")]);
   if (requested && requested !== document.documentElement.lang)
     return location.replace(inLanguage(requested, home.href, root.href));
-  document.addEventListener("click", (event) => saveDownload(event, engine, home));
   if (document.getElementById("toasts")) {
     engine.addEventListener("unsaved", () => toast(t("local.unsaved")));
     engine.addEventListener("locked", () => toast(t("local.locked")));
@@ -84,24 +83,6 @@ function warnAboutPython() {
   const warning = byId("old-browser");
   if (document.documentElement.classList.contains("has-scripts")) setText(warning, t("local.unsupported"));
   warning.hidden = false;
-}
-
-/**
- * Let the engine answer a link to one of a room's files.
- *  @param {MouseEvent} event  @param {LocalEngine} engine  @param {URL} home
- */
-function saveDownload(event, engine, home) {
-  const link = /** @type {HTMLAnchorElement | null} */ (/** @type {Element} */ (event.target).closest("a[download]"));
-  if (!link?.href.startsWith(`${home}r/`)) return;
-  event.preventDefault();
-  engine
-    .fetch(link.href.slice(home.href.length))
-    .then(async (response) => {
-      if (!response.ok) return toast((await response.json()).error.sentence);
-      const roomAndFile = link.pathname.split(/\//).slice(-2);
-      download(await response.blob(), roomAndFile.join("."));
-    })
-    .catch(() => toast(t("share.failed")));
 }
 
 /** @param {ServiceWorker | null | undefined} worker */

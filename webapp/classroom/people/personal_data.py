@@ -202,7 +202,7 @@ class StudentData:
         def erased(value: str) -> str:
             return self._pseudonym if entry.at_us in self._written.get(value, ()) else self.without_name(value)
 
-        return _change_value(entry, erased)
+        return change_value(entry, erased)
 
     def _erased(self, event: Event) -> Event:
         """Return an event without the student's data. Most of their own are replaced. In others, only texts change."""
@@ -244,8 +244,8 @@ class StudentData:
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
         if entry.actor in self._member_ids:
-            return structs.replace(_change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
-        return _change_value(entry, self.without_name)
+            return structs.replace(change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
+        return change_value(entry, self.without_name)
 
     def rounds(self, room_entries: Iterable[Entry]) -> Iterator[None]:
         """Note what the student has written, and yield whenever it's time to erase that. Usually, that's once."""
@@ -272,7 +272,7 @@ def _pattern_for(names: set[str]) -> re.Pattern[str]:
     return re.compile(rf"(?<!\w)(?:{alternatives})(?!\w)", re.IGNORECASE)
 
 
-def _change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
+def change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
     """Change the value that an entry of a room's log writes, if any."""
     # Whatever its type is, because it may be from another version of the engine.
     command = msgspec.json.decode(entry.command)

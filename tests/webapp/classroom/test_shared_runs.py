@@ -1,0 +1,100 @@
+"""The links and files of a class's runs name no student."""
+
+import base64
+import json
+import zlib
+
+import pytest
+
+from tests.support.assignments import OWN_LESSON
+from tests.support.classroom import Class, Person, call, new_class
+from tests.support.clients import Client
+from tests.support.http_client import fetch
+from tests.support.server import Server
+from tests.support.shown_runs import unpacked
+
+pytestmark = pytest.mark.server
+
+PRIVATE = ("Zelda", "zelda", "Quux", "S4711", '"actor":"m1"')
+
+
+def write_as_student(known: Class, teacher: Person, mode: str, value: str) -> None:
+    """Let Zelda write, and make the teacher's room the one where she did."""
+    with Person(known.server, known.join("Zelda Quux")) as zelda:
+        zelda.does("set_student_id", student_id="S4711")
+        teacher.mode(mode)
+        room = zelda.takes_place()
+        zelda.do("write", client=zelda.own["client"] or "A", key="x", value=value)
+    if mode == "solo":
+        teacher.does("set_stage", room=room)
+    teacher.join(room)
+
+
+def files_of(server: Server, room: str, token: str | None) -> list[str]:
+    log, operations, player = (
+        call(server, "GET", f"r/{room}/{name}", token=token).text
+        for name in ("log.jsonl", "operations.jsonl", "player.html")
+    )
+    table = player.partition("</table>")[0]
+    return [log, operations, table + json.dumps(unpacked(player)["boot"]["part"])]
+
+
+def check_anonymous(text: str) -> None:
+    assert "hi, student-1 (student-1)" in text
+    assert [word for word in PRIVATE if word in text] == []
+
+
+@pytest.mark.parametrize("mode", ["together", "solo"])
+def test_a_link_and_the_files_have_no_name(server: Server, mode: str) -> None:
+    known = new_class(server)
+    known.go_live()
+    with Person(server, known.token) as teacher, Client(server) as stranger:
+        write_as_student(known, teacher, mode, "hi, zelda (S4711)")
+        shared = teacher.ask("share", {})
+        for text in files_of(server, teacher.room, known.token):
+            check_anonymous(text)
+        known.do("end_live")
+
+        check_anonymous(zlib.decompress(base64.urlsafe_b64decode(shared["packed"] + "==")).decode())
+        stranger.enter("unpack", packed=shared["packed"])
+        assert stranger.ask("digest", {})["digest"] == shared["digest"]
+
+
+def test_a_recording_has_no_name_and_is_erased_with_its_student_and_its_class(server: Server) -> None:
+    known = new_class(server)
+    known.go_live()
+    with Person(server, known.token) as teacher:
+        write_as_student(known, teacher, "together", "hi, Zelda (Quux) from Hyrule")
+        # They're all different, so that the log doesn't compress into a link.
+        for number in range(2, 202):
+            chances = {name: number**power % 1 for name, power in (("loss", -1), ("duplicate", 0.4), ("reorder", 0.2))}
+            teacher.do("link", source="n1", target="n2", **chances)
+        run = teacher.ask("share", {})["run"]
+    for text in (*files_of(server, run, None), fetch(server, f"r/{run}/history").text):
+        check_anonymous(text)
+
+    assert known.call("DELETE", "members/m1").status == 200
+    assert "Hyrule" not in fetch(server, f"r/{run}/log.jsonl").text
+    assert known.call("DELETE").status == 200
+    assert fetch(server, f"run/{run}").status == 404
+
+
+def test_a_fruit_stays_even_if_a_student_has_its_name(server: Server) -> None:
+    known = new_class(server)
+    known.go_live()
+    with Person(server, known.token) as teacher:
+        write_as_student(known, teacher, "together", "berry")
+        known.join("Halle Berry")
+        assert '"berry"' in call(server, "GET", f"r/{teacher.room}/log.jsonl", token=known.token).text
+
+
+@pytest.mark.slow
+def test_the_run_of_a_teachers_own_lesson_opens_without_its_class(server: Server) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter=known.add_chapter(OWN_LESSON), place=0)
+    with Person(server, known.token) as teacher, Client(server) as stranger:
+        teacher.join(teacher.view["stage"])
+        shared = teacher.ask("share", {})
+        assert known.call("DELETE").status == 200
+        stranger.enter("unpack", packed=shared["packed"])
+        assert stranger.ask("digest", {})["digest"] == shared["digest"]
