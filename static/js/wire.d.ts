@@ -802,6 +802,15 @@ export interface ClusterState {
 }
 
 /**
+ * The full state of a cluster at a moment, and that of its comparison cluster.
+ */
+export interface ClusterStill {
+  readonly at_us: number;
+  readonly changes: Change[];
+  readonly comparison: Change[] | null;
+}
+
+/**
  * Something about whole `columns` of a platform's gradebook, with their `labels` if we can read them.
  */
 export interface ColumnNote {
@@ -1976,13 +1985,16 @@ export interface LectureChapter {
  * A question of a lecture. Teachers get its `tally`, and a student their own `choice` and `first_choice`.
  *
  * Attributes:
+ *     number: Among all questions of the class, from 1.
  *     topic: The title of the item during which it was asked, or "".
  *     story: The paragraphs that lead to a lesson's prediction.
  *     choices: Their labels, unless there's a `card`, which has them.
  *     is_secret: Whether it has a right answer that wasn't shown live, or that an assignment hides. Then only teachers
  *         get `right`, `why`, and `possible`.
+ *     has_cluster: Whether the reader can request its `QuestionCluster`, and `has_replay` whether that has a link.
  */
 export interface LectureQuestion {
+  readonly number: number;
   readonly asked_ms: number;
   readonly topic: string;
   readonly text: string;
@@ -1997,6 +2009,8 @@ export interface LectureQuestion {
   readonly tally: VoteCounts | null;
   readonly choice: number | null;
   readonly first_choice: number | null;
+  readonly has_cluster: boolean;
+  readonly has_replay: boolean;
 }
 
 /**
@@ -2710,6 +2724,17 @@ export interface QuestionCard {
   readonly asks: Sentence;
   readonly choices: (readonly [string, Sentence])[];
   readonly situation: Sentence | null;
+}
+
+/**
+ * A question's cluster as the class saw it when it voted, and its run up to the answer.
+ *
+ * Either is null if it's secret or gone. `key` is that of the operation that the class voted on.
+ */
+export interface QuestionCluster {
+  readonly still: ClusterStill | null;
+  readonly replay: Shared | null;
+  readonly key: string | null;
 }
 
 /**
@@ -4231,6 +4256,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `${infer WithoutQuery}?${string}` ? HttpAnswer<WithoutQuery> :
   Request extends `GET classes/${string}/lectures/${string}/answers` ? LectureSummary :
   Request extends `GET classes/${string}/members/${string}/results` ? StudentDetails :
+  Request extends `GET classes/${string}/polls/${string}/cluster` ? QuestionCluster :
   Request extends `GET classes/${string}/assignments/${string}/${string}` ? AssignedQuestion :
   Request extends `POST classes/${string}/assignments/${string}/${string}` ? HandInReceipt :
   Request extends `POST classes/${string}/tickets/${string}/${string}` ? AssignedTicket :

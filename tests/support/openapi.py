@@ -97,6 +97,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("post", "/classes/cookies", _JSON, body=WantedCookies),
     _in_class("get", "/lectures/<lecture>"),
     _in_class("get", "/lectures/<lecture>/answers"),
+    _in_class("get", "/polls/<number>/cluster"),
     _in_class("get", "/results"),
     Endpoint("get", "/classes/<class_id>/results.csv", "text/csv", CsvArguments, with_key=True),
     Endpoint("get", "/classes/<class_id>/code.zip", "application/zip", with_key=True),

@@ -201,6 +201,7 @@ class FullClass:
             "slug": self.slug,
             "lecture": "1",
             "content_id": self.overlay,
+            "number": "1",
             "key": TICKETS if "/tickets/" in rule else key,
             **dict.fromkeys(("chapter", "chapter_id"), CHAPTER),
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),

@@ -5,7 +5,9 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.checks.history import Note
+from engine.model.changes import Change
 from engine.model.sentence import Sentence
+from engine.model.units import Us
 from engine.worksheets.worksheet import WorksheetView
 from webapp.assignments.results import ItemResult, Lateness
 from webapp.classroom.answers import ListedLecture
@@ -13,6 +15,7 @@ from webapp.classroom.lecture.projections import VoteCounts
 from webapp.classroom.model.chapters import QuestionPicture
 from webapp.course.on_call import TicketView
 from webapp.lessons.question import QuestionCard, RightAnswer
+from webapp.rooms.answers import Shared
 
 
 class StudentIdentity(Struct, frozen=True):
@@ -221,13 +224,16 @@ class LectureQuestion(Struct, frozen=True):
     """A question of a lecture. Teachers get its ``tally``, and a student their own ``choice`` and ``first_choice``.
 
     Attributes:
+        number: Among all questions of the class, from 1.
         topic: The title of the item during which it was asked, or "".
         story: The paragraphs that lead to a lesson's prediction.
         choices: Their labels, unless there's a ``card``, which has them.
         is_secret: Whether it has a right answer that wasn't shown live, or that an assignment hides. Then only teachers
             get ``right``, ``why``, and ``possible``.
+        has_cluster: Whether the reader can request its ``QuestionCluster``, and ``has_replay`` whether that has a link.
     """
 
+    number: int
     asked_ms: int
     topic: str
     text: str
@@ -242,6 +248,27 @@ class LectureQuestion(Struct, frozen=True):
     tally: VoteCounts | None = None
     choice: int | None = None
     first_choice: int | None = None
+    has_cluster: bool = False
+    has_replay: bool = False
+
+
+class ClusterStill(Struct, frozen=True):
+    """The full state of a cluster at a moment, and that of its comparison cluster."""
+
+    at_us: Us
+    changes: list[Change]
+    comparison: list[Change] | None
+
+
+class QuestionCluster(Struct, frozen=True):
+    """A question's cluster as the class saw it when it voted, and its run up to the answer.
+
+    Either is null if it's secret or gone. ``key`` is that of the operation that the class voted on.
+    """
+
+    still: ClusterStill | None
+    replay: Shared | None
+    key: str | None
 
 
 class LectureSummary(Struct, frozen=True):

@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from math import inf
+from typing import NamedTuple
 
 from msgspec import structs
 
@@ -20,9 +21,11 @@ from webapp.classroom.model.chapters import (
     chapter_number,
 )
 from webapp.classroom.model.coursework import has_one_answer
+from webapp.classroom.model.events import RoomMoment
 from webapp.classroom.model.lectures import Lecture, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
+from webapp.classroom.people.access import hold_of
 from webapp.classroom.registry import Classes
 from webapp.i18n.catalog import Language
 from webapp.lessons.experiment import BrokenLesson
@@ -52,7 +55,8 @@ def for_teacher(context: SummaryContext, lecture_id: str) -> LectureSummary:
     def described(number: int) -> LectureQuestion:
         current = read_state()
         poll = current.lectures.polls[number - 1]
-        return structs.replace(_question(context, current, poll, now_ms), tally=_tally(context, current, poll))
+        question = _question(context, current, poll, now_ms)
+        return _with_cluster(structs.replace(question, tally=_tally(context, current, poll)), _moments(poll))
 
     questions = map(described, sorted(ranks, key=lambda number: ranks[number]))
     chapters = list(_chapters(context, state, lecture))
@@ -77,6 +81,7 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
         if question.is_secret:
             # The title of a question's item could give its answer away, too.
             question = structs.replace(question, right=None, why=None, possible=(), topic="")
+        question = _with_cluster(question, _moments_for_student(current, poll, now_ms))
         choice = _own_choice(poll.choices, own_ids)
         return structs.replace(question, choice=choice, first_choice=_own_choice(poll.votes[0], own_ids))
 
@@ -85,6 +90,48 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
         chapter for chapter in _chapters(context, state, lecture) if chapter.number or chapter.due_ms is not None
     ]
     return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
+
+
+class Moments(NamedTuple):
+    """The moment of a question's still, and the end of its replay. None: the reader gets none."""
+
+    still: RoomMoment | None = None
+    end: RoomMoment | None = None
+
+
+def cluster_of(state: ClassState, number: str, member_id: str | None, now_ms: int) -> tuple[Poll, Moments]:
+    """Return a question, and what a teacher or a student who voted may see. Raises Refused("unknown_poll")."""
+    polls = state.lectures.polls
+    is_known = number.isdecimal() and len(number) < 10 and 1 <= int(number) <= len(polls)
+    poll = polls[int(number) - 1] if is_known else None
+    if poll is None or (member_id and not poll.has_vote_of(state.people.identities(member_id))):
+        raise Refused("unknown_poll", "number")
+    return poll, _moments_for_student(state, poll, now_ms) if member_id else _moments(poll)
+
+
+def _moments(poll: Poll) -> Moments:
+    if not (poll.has_cluster and poll.voted_at):
+        return Moments()
+    end = poll.answered_at or poll.voted_at
+    # A teacher may show the answer, or move on, before the cluster has got there.
+    if poll.asked.until_us:
+        end = structs.replace(end, at_us=max(end.at_us, poll.asked.until_us))
+    return Moments(poll.voted_at, end)
+
+
+def _moments_for_student(state: ClassState, poll: Poll, now_ms: int) -> Moments:
+    """Leave out what could give away an answer. Any link opens a copy, in which a student can try things."""
+    if _is_hidden_homework(state, poll.item, now_ms):
+        # Not even a still: in a later question about the same cluster, the homework's operation has run.
+        return Moments()
+    is_voting_on_run = hold_of(state) == "voting"
+    if is_voting_on_run or _is_secret(state, poll, now_ms):
+        return Moments(_moments(poll).still)
+    return _moments(poll)
+
+
+def _with_cluster(question: LectureQuestion, moments: Moments) -> LectureQuestion:
+    return structs.replace(question, has_cluster=moments.still is not None, has_replay=moments.end is not None)
 
 
 def _find(state: ClassState, lecture_id: str) -> Lecture:
@@ -141,6 +188,7 @@ def _question(context: SummaryContext, state: ClassState, poll: Poll, now_ms: in
     # The title of a teacher's own question is its text.
     is_own_question = isinstance(poll.item, QuestionItem) and not poll.item.name
     return LectureQuestion(
+        number=poll.number,
         asked_ms=poll.asked_ms,
         topic=context.item_title(poll.item) if poll.item and not is_own_question else "",
         text=texts.question,
@@ -148,7 +196,7 @@ def _question(context: SummaryContext, state: ClassState, poll: Poll, now_ms: in
         picture=_picture(context, poll),
         card=asked.card,
         choices=[texts.labels.get(choice, choice) for choice in asked.choices],
-        is_secret=asked.right is not None and (not poll.is_answered or _is_hidden_homework(state, poll, now_ms)),
+        is_secret=_is_secret(state, poll, now_ms),
         right=asked.right,
         why=asked.why,
         possible=asked.possible,
@@ -171,12 +219,17 @@ def _texts(context: SummaryContext, poll: Poll) -> PredictionTexts:
     return PredictionTexts(context.language.words["lecture.lost_question"], [], {})
 
 
-def _is_hidden_homework(state: ClassState, poll: Poll, now_ms: int) -> bool:
+def _is_secret(state: ClassState, poll: Poll, now_ms: int) -> bool:
+    is_homework = poll.asked.operation is not None and _is_hidden_homework(state, poll.item, now_ms)
+    return poll.asked.right is not None and (not poll.is_answered or is_homework)
+
+
+def _is_hidden_homework(state: ClassState, asked: Item | None, now_ms: int) -> bool:
     """Return True if any assignment has the same question, and hides its answer."""
-    if poll.item is None or poll.asked.operation is None or not has_one_answer(poll.item):
+    if asked is None or not has_one_answer(asked):
         return False
     return any(
-        item.content == poll.item.content and results.is_hidden(state, chapter_id, item, now_ms)
+        item.content == asked.content and results.is_hidden(state, chapter_id, item, now_ms)
         for chapter_id, items in results.assigned(state).items()
         for item in items.values()
     )

@@ -10,6 +10,7 @@ from engine.model.outcomes import Refused
 from webapp.accounts.views import with_account
 from webapp.assignments import answers, lectures, results
 from webapp.assignments.hand_ins import HandIns, Proof, TicketWork, WorksheetWork
+from webapp.assignments.question_clusters import QuestionClusters
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.model.state import ReadState
@@ -36,7 +37,7 @@ from webapp.server.pieces import lazy
 from webapp.server.requests import register_status
 from webapp.server.site import Site, arguments, body, site
 
-register_status(404, "not_assigned", "unknown_lecture")
+register_status(404, "not_assigned", "unknown_lecture", "unknown_poll")
 register_status(409, "already_answered")
 
 feature = Feature("assignments")
@@ -55,6 +56,7 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
 @feature.setup
 def _set_up(site: Site) -> None:
     site.add(HandIns(site[Classes], site[Classes].run_job, site.secret("questions")))
+    site.add(QuestionClusters(site[Rooms], site.policy.anonymized, site.secret("recordings")))
 
 
 # Students
@@ -230,6 +232,23 @@ def own_answers(class_id: str, lecture: str) -> JsonResponse[answers.LectureSumm
     """Return a student's votes in a lecture, with the right answers that they may know."""
     access = allowed(class_id, "hand_in")
     return responses.large_json(lectures.for_student(_summary_context(class_id), lecture, access.actor))
+
+
+@feature.get("/classes/<class_id>/polls/<number>/cluster")
+def question_cluster(class_id: str, number: str) -> JsonResponse[answers.QuestionCluster]:
+    """Return the cluster of a question that was asked live, to a teacher or to a student who voted on it."""
+    access = allowed(class_id, "review")
+    classes = site()[Classes]
+    classroom = classes.read(class_id)
+    poll, moments = lectures.cluster_of(classroom.state, number, access.member, classes.wall_ms())
+    # A class whose logs were rewritten is read again, and its own log is longer then.
+    edition = classroom.stored_seq
+    clusters = site()[QuestionClusters]
+    # Both are JSON already.
+    still: Any = moments.still and clusters.still(moments.still, edition)
+    replay: Any = moments.end and clusters.link(moments.end, edition)
+    operation = poll.asked.operation
+    return JsonResponse(answers.QuestionCluster(still, replay, operation.key if operation else None))
 
 
 def _summary_context(class_id: str) -> lectures.SummaryContext:

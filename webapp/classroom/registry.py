@@ -19,6 +19,7 @@ from msgspec import Struct
 
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
+from engine.model.units import Us
 from webapp.classroom import handlers
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.lecture.live import LiveClasses
@@ -573,6 +574,7 @@ class Classes:
             )
             wall_ms = self.wall_ms()
             at_us = self.rooms.clock_us(stage)
+            new_events = [self._with_stage(event, stage, at_us) for event in new_events]
             entries = [
                 ClassEntry(seq, wall_ms, actor, stage, at_us, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(new_events, start=state.seq + 1)
@@ -588,6 +590,12 @@ class Classes:
             classroom.apply(entries, new_events)
             if any(isinstance(event, _CHANGES_ACCESS) for event in new_events):
                 self._disconnect_revoked(classroom)
+
+    def _with_stage(self, event: Event, room: str, at_us: Us) -> Event:
+        """Add the class cluster's moment to a question's event, so that the lecture's summary can show it."""
+        if not isinstance(event, events.QuestionAsked | events.QuestionAdvanced):
+            return event
+        return msgspec.structs.replace(event, stage=events.RoomMoment(room, at_us, self.rooms.log_length(room)))
 
     def _disconnect_revoked(self, classroom: Classroom) -> None:
         """Disconnect everyone whose access token is no longer valid."""

@@ -78,8 +78,9 @@ class Quotas:
 class RunCache[T]:
     """The latest things that save a replay. Each counts for the network that has last used it, and is evictable."""
 
-    def __init__(self, quotas: Quotas) -> None:
+    def __init__(self, quotas: Quotas, count_max: int = CACHED_RUNS_MAX) -> None:
         self._quotas = quotas
+        self._count_max = count_max
         self._cached: dict[Hashable, tuple[T, Reservation]] = {}
 
     def get(self, key: Hashable) -> T | None:
@@ -91,7 +92,7 @@ class RunCache[T]:
         self._cached[key] = value, reservation
         reservation.move(address, "")
         reservation.record(size, partial(self._remove, key))
-        if len(self._cached) > CACHED_RUNS_MAX:
+        if len(self._cached) > self._count_max:
             self._remove(next(iter(self._cached)))
 
     def clear(self) -> None:

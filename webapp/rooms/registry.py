@@ -205,6 +205,13 @@ class Rooms:
             room = self._loaded(room_id)
             return room.now_us if room else self.row(room_id).clock_us
 
+    def log_length(self, room_id: str) -> int:
+        """Return the number of a room's log entries, without loading it. Raises Refused("unknown_room")."""
+        with self.lock:
+            if room := self.owned.get(room_id):
+                return room.run.seq
+            return next(length for row, length in self.branch_tree(room_id) if row.id == room_id)
+
     def log(self, room_id: str, until_us: Us | None = None) -> tuple[RoomRow, list[Entry]]:
         """Return a room or recording and its log, up to a time or until now. Raises Refused("unknown_room")."""
         entries: list[Entry] = []

@@ -1,6 +1,7 @@
 /** The summary of a lecture, for a teacher or a student. */
 import { nothing } from "lit";
 import { studentSummary, teacherSummary } from "../classroom/lecture_summary.js";
+import { QuestionClusters } from "../classroom/question_clusters.js";
 import { entrance } from "../classroom/sign_in.js";
 import { assignForWeek, mayRetry, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
@@ -15,6 +16,7 @@ const REFRESH_MS = 20_000;
 const { class_id: id, lecture, role, accounts } = startReadingPage();
 const isTeacher = role === "teacher";
 const requests = await entrance.enterClass(id, role, Boolean(accounts?.signed_in));
+const clusters = new QuestionClusters(requests);
 let latestRequest = 0;
 
 async function load() {
@@ -29,7 +31,8 @@ async function load() {
     return;
   }
   const assign = (/** @type {string} */ chapter) => requests.do(assignForWeek(chapter, summary.now_ms)).then(load);
-  show(isTeacher ? teacherSummary(summary, assign) : studentSummary(summary, id, t("lecture.title")), byId("lecture"));
+  if (isTeacher) show(teacherSummary(summary, clusters, assign), byId("lecture"));
+  else show(studentSummary(summary, clusters, id, t("lecture.title")), byId("lecture"));
 }
 
 if (requests.token) {

@@ -2,6 +2,7 @@
  * What a lecture leaves behind: its questions with the votes, and what to do next.
  *
  * @import { LectureChapter, LectureQuestion, LectureSummary, VoteCounts } from "../wire.js"
+ * @import { QuestionClusters } from "./question_clusters.js"
  */
 import { html, nothing } from "lit";
 import { reason } from "../course/story.js";
@@ -12,8 +13,8 @@ import { t } from "../lib/words.js";
 import { button } from "./forms.js";
 import { cardStory, pollTexts, votes } from "./poll.js";
 
-/** @param {LectureSummary} summary @param {(chapter: string) => unknown} assign */
-export function teacherSummary(summary, assign) {
+/** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {(chapter: string) => unknown} assign */
+export function teacherSummary(summary, clusters, assign) {
   const { chapters, questions, now_ms } = summary;
   const isSharedLaptop = "shared" in document.documentElement.dataset;
   const warning = isSharedLaptop ? ` ${t("lecture.keep_running")}` : "";
@@ -25,11 +26,11 @@ export function teacherSummary(summary, assign) {
     return nextStep(chapter, t("lecture.assign_about") + warning, action);
   };
   return html`${heading(t("lecture.title"), summary)}${chapters.map(homework)}
-    ${questionList(t("lecture.hardest_first"), t("lecture.no_questions"), questions)}`;
+    ${questionList(t("lecture.hardest_first"), t("lecture.no_questions"), questions, clusters)}`;
 }
 
-/** @param {LectureSummary} summary @param {string} classId @param {string} title */
-export function studentSummary(summary, classId, title) {
+/** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {string} classId @param {string} title */
+export function studentSummary(summary, clusters, classId, title) {
   const { chapters, questions, now_ms } = summary;
   const link = (/** @type {string} */ label, /** @type {string} */ path) =>
     html`<a class="button primary" href=${urlOf(path)}>${label}</a>`;
@@ -39,7 +40,7 @@ export function studentSummary(summary, classId, title) {
       : nextStep(chapter, deadline(chapter.due_ms, now_ms), link(t("lecture.open_assignment"), `class/${classId}`));
   const course = nextStep(null, t("lecture.no_homework"), link(t("lecture.open_course"), "course"));
   return html`${heading(title, summary)}${chapters.length ? chapters.map(homework) : course}
-    ${questionList(t("lecture.your_answers"), t("lecture.no_answers"), questions)}`;
+    ${questionList(t("lecture.your_answers"), t("lecture.no_answers"), questions, clusters)}`;
 }
 
 /** @param {string} text @param {LectureSummary} summary */
@@ -57,14 +58,18 @@ function nextStep(chapter, text, action = nothing) {
   </section>`;
 }
 
-/** @param {string} title @param {string} ifEmpty @param {readonly LectureQuestion[]} questions */
-function questionList(title, ifEmpty, questions) {
+/**
+ * @param {string} title @param {string} ifEmpty
+ * @param {readonly LectureQuestion[]} questions @param {QuestionClusters} clusters
+ */
+function questionList(title, ifEmpty, questions, clusters) {
   if (!questions.length) return html`<p>${ifEmpty}</p>`;
-  return html`<h2>${title}</h2><ol class="lecture-questions">${questions.map(questionCard)}</ol>`;
+  const cards = questions.map((question) => questionCard(question, clusters.figureOf(question)));
+  return html`<h2>${title}</h2><ol class="lecture-questions">${cards}</ol>`;
 }
 
-/** @param {LectureQuestion} asked */
-function questionCard(asked) {
+/** @param {LectureQuestion} asked @param {unknown} cluster */
+function questionCard(asked, cluster) {
   const { topic, text, story, picture, card, tally, is_secret } = asked;
   const { question, choices } = pollTexts({ ...asked, step: null }, null);
   // The time tells apart a question that was asked twice.
@@ -76,6 +81,7 @@ function questionCard(asked) {
     <h3>${question}</h3>
     ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
     ${paragraphs.map((paragraph) => html`<p>${paragraph}</p>`)}${card ? cardStory(card) : nothing}
+    ${cluster}
     ${tally ? votes(choices, tally) : ownChoices(choices, asked)}
     ${tally?.first_counts ? html`<small>${t("lecture.two_votes")}</small>` : nothing}
     ${reason(asked)}

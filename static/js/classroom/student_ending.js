@@ -11,6 +11,7 @@ import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { studentSummary } from "./lecture_summary.js";
+import { QuestionClusters } from "./question_clusters.js";
 
 /** Delay before answers that didn't arrive are requested again. */
 const RETRY_MS = 3000;
@@ -20,6 +21,8 @@ export class StudentEnding {
   constructor(classroom, frame) {
     this.classroom = classroom;
     this.frame = frame;
+    this.requests = new ClassRequests(classroom.id, classroom.token);
+    this.clusters = new QuestionClusters(this.requests);
     this.root = createElement("main", "lecture");
     this.root.tabIndex = -1;
     // Space and End have to scroll, instead of moving the hidden cluster's clock.
@@ -50,12 +53,12 @@ export class StudentEnding {
 
   /** @param {string} lecture @param {string} wanted as in `loadedFor` */
   async load(lecture, wanted) {
-    const { id, token } = this.classroom;
-    const summary = await new ClassRequests(id, token).ask(`lectures/${lecture}/answers`);
+    const { id } = this.classroom;
+    const summary = await this.requests.ask(`lectures/${lecture}/answers`);
     if (wanted !== this.loadedFor) return;
     if ("error" in summary) return void setTimeout(() => this.load(lecture, wanted), RETRY_MS);
     show(
-      html`${studentSummary(summary, id, t("student.ended"))}
+      html`${studentSummary(summary, this.clusters, id, t("student.ended"))}
         <p><a href=${urlOf(`class/${id}`)}>${t("student.assignments")}</a></p>`,
       this.root,
     );

@@ -1,5 +1,5 @@
 /**
- * A small picture of another room's current state.
+ * A picture of another room at one moment.
  *
  * @import { Frame } from "../wire.js"
  * @import { Shown } from "../model/picture_types.js"
@@ -11,23 +11,26 @@ import { Timeline } from "../model/timeline.js";
 import { Stage } from "./stage.js";
 
 export class Thumbnail {
-  /** @param {{ key: string }} app it has the key that the picture is about */
-  constructor(app) {
+  /**
+   * @param {{ key: string }} app it has the key that the picture is about
+   * @param {{ isSmall?: boolean }} [options] a small one has no words, and screen readers skip it
+   */
+  constructor(app, { isSmall = true } = {}) {
     this.app = app;
     this.box = createElement("div", "stage thumbnail");
-    this.box.setAttribute("aria-hidden", "true");
+    if (isSmall) this.box.setAttribute("aria-hidden", "true");
     /** @type {Shown | null} */
     this.view = null;
-    this.stage = new Stage(this.box, { onResize: () => this.draw() }, { isSmall: true });
+    this.stage = new Stage(this.box, { onResize: () => this.draw() }, { isSmall, isPicture: true });
   }
 
-  /** @param {Frame} frame a keyframe */
-  show(frame) {
+  /** @param {Pick<Frame, "now_us" | "changes">} frame a keyframe @param {{ hidesThreshold?: boolean }} [hidden] */
+  show(frame, hidden = {}) {
     const timeline = new Timeline();
     const at_us = frame.now_us;
     timeline.begin(frame.changes, at_us);
     const scene = sceneAt(timeline, at_us, this.app.key);
-    this.view = scene && { at_us, isMoving: false, timeline, scene, selection: new Selection() };
+    this.view = scene && { ...hidden, at_us, isMoving: false, timeline, scene, selection: new Selection() };
     this.draw();
   }
 

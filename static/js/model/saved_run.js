@@ -2,9 +2,8 @@
  * A run as webapp/player/standalone.py saves it, for the player or for an image.
  *
  * @import { Change, Sentence } from "../wire.js"
- * @import { Timeline } from "./timeline.js"
  *
- * @typedef {{ keyframe: Change[], changes: Change[], from_us: number, to_us: number }} RunPart
+ * @typedef {{ keyframe: Change[], changes: Change[], from_us: number, to_us: number, comparison?: RunPart | null }} RunPart
  *
  * @typedef {object} ShownVerdict
  * @property {string} headline
@@ -13,6 +12,15 @@
  * @property {number} at_us
  * @property {string | null} operation
  */
+import { Timeline } from "./timeline.js";
+
+/** @param {Omit<RunPart, "to_us">} part */
+export function timelineOf({ keyframe, changes, from_us }) {
+  const timeline = new Timeline();
+  timeline.begin(keyframe, from_us);
+  timeline.append(changes);
+  return timeline;
+}
 
 /**
  * The stage shows one key: the verdict's, or that of the last operation.

@@ -7,7 +7,7 @@
  */
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine, fetchFrom } from "../lib/http.js";
-import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
+import { checkNetwork, copy, recordingUrl, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { milliseconds, t } from "../lib/words.js";
 import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
@@ -99,11 +99,6 @@ export class Share {
     if (response.ok) download(await response.blob(), `quorumscope-${file}`);
     else toast((await response.json()).error.sentence);
   }
-}
-
-/** @param {Shared} shared @param {string} query */
-function recordingUrl({ packed, run }, query) {
-  return sharedUrlOf(packed ? `run?${query}#${packed}` : `run/${run}?${query}`);
 }
 
 /** @param {Shared} shared @param {boolean} isRunning */

@@ -50,8 +50,12 @@ const linkedKey = query.get("key")?.slice(0, 32);
 if (linkedKey) app.showKey(linkedKey);
 
 app.start([...parts(app), new Scenarios(app)]);
-if (query.has("replay"))
-  void import("../rooms/time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));
+if (query.has("replay")) {
+  const from_us = Number(query.get("replay")) || 0;
+  void import("../rooms/time/recording.js").then(({ RecordingAutoplay }) =>
+    app.add(new RecordingAutoplay(app, from_us)),
+  );
+}
 
 /** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
 let teaching;

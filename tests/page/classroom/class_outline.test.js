@@ -41,6 +41,8 @@ test("a lecture ends with its summary, and students who come later are welcomed"
   await anna.shows(".lecture h1", "The live class has ended");
   await anna.shows(".lecture [data-own]", "B Your vote");
   await anna.shows(".lecture-next", "Practice this chapter");
+  for (const page of [teacher, anna]) await until(() => page.all(".question-cluster g.node").length >= 5);
+  assert.match(anna.one(".question-cluster a").href, /\/run\?replay=\d+&key=x#./);
   const ben = await week.student("Ben");
   await ben.shows("#cover", "You’re in, Ben");
 

@@ -206,6 +206,14 @@ class MemberPlaced(_Event, frozen=True):
     client: str | None = None
 
 
+class RoomMoment(Struct, frozen=True):
+    """A room at a time, after ``seq`` log entries. While its clock rests, many commands have the same time."""
+
+    room: str
+    at_us: Us
+    seq: int
+
+
 class QuestionAsked(_Event, frozen=True):
     """A question with a ``card``, the prediction in a lesson's ``step``, or only a teacher's ``text``.
 
@@ -214,6 +222,7 @@ class QuestionAsked(_Event, frozen=True):
         operation: What the class votes on. It starts when the class cluster's log has ``seq`` entries.
         until_us: When the class cluster will have shown the answer. Nothing may change it until then.
         possible: The results that can happen, if the answer is that it depends.
+        stage: Where the class cluster was. It's added when the event is stored, since version 4.0.
     """
 
     choices: tuple[str, ...]
@@ -226,10 +235,14 @@ class QuestionAsked(_Event, frozen=True):
     seq: int = 0
     until_us: Us | None = None
     possible: tuple[Sentence, ...] = ()
+    stage: RoomMoment | None = None
 
 
 class QuestionAdvanced(_Event, frozen=True):
+    """The question has reached a later phase. For ``stage``, see QuestionAsked."""
+
     phase: Phase
+    stage: RoomMoment | None = None
 
 
 class Voted(_Event, frozen=True):

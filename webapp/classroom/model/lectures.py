@@ -19,6 +19,7 @@ from webapp.classroom.model.chapters import (
     ChallengeItem,
     ClassChapter,
     Item,
+    LessonItem,
     QuestionItem,
 )
 from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
@@ -31,7 +32,13 @@ LEFT_MAX = 20
 
 
 class Poll(Struct):
-    """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes."""
+    """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes.
+
+    Attributes:
+        has_cluster: Whether the class had a cluster in front of it.
+        voted_at: That cluster as the class saw it when it voted, if that's known.
+        answered_at: That cluster when the class got the answer.
+    """
 
     number: int
     asked: QuestionAsked
@@ -40,6 +47,9 @@ class Poll(Struct):
     phase: Phase = "voting"
     votes: list[dict[str, int]] = field(default_factory=lambda: [{}])
     is_answered: bool = False
+    has_cluster: bool = False
+    voted_at: events.RoomMoment | None = None
+    answered_at: events.RoomMoment | None = None
 
     @property
     def choices(self) -> dict[str, int]:
@@ -52,6 +62,15 @@ class Poll(Struct):
 
     def has_vote_of(self, member_ids: Collection[str]) -> bool:
         return any(member_id in vote for vote in self.votes for member_id in member_ids)
+
+    def note_stage(self, event: events.QuestionAdvanced) -> None:
+        """Remember the class cluster's moment. Call this before the phase changes."""
+        # During the vote, an operation's messages set off, and a lesson's cluster arrives at its step. But after a
+        # question in the teacher's own words, any change may already be the answer.
+        if self.is_voting and (self.asked.card or self.asked.step):
+            self.voted_at = event.stage
+        if event.phase == "answered":
+            self.answered_at = event.stage
 
 
 class Live(Struct):
@@ -95,6 +114,18 @@ class Live(Struct):
     def cluster_mode(self) -> Mode:
         """The mode for the class's clusters. A challenge has its own board."""
         return "watch" if isinstance(self.item, ChallengeItem) else self.mode
+
+    @property
+    def shows_cluster(self) -> bool:
+        """Whether the class cluster is on the screens. Other items leave that of an earlier one behind them."""
+        match self.item:
+            case None:
+                return self.chapter is None
+            case QuestionItem(name=name, operation=operation, is_by_hand=is_by_hand):
+                return bool(name or operation) and not is_by_hand
+            case BeTheNodeItem():
+                return self.run is not None
+        return isinstance(self.item, LessonItem | SandboxItem | ChallengeItem)
 
     @property
     def own_question(self) -> QuestionItem | None:
@@ -241,6 +272,9 @@ class Lectures:
                 # A question about the previous cluster's run ends with it.
                 if live.poll and live.poll.asked.until_us is not None:
                     live.poll = None
+                # After a jump to a prediction, its cluster only begins here.
+                if live.poll and live.poll.asked.step and live.poll.is_voting:
+                    live.poll.voted_at = None
             case ModeChanged():
                 self._change_mode(event)
             case MemberPlaced(member_id, room, None):
@@ -249,8 +283,11 @@ class Lectures:
                 live.clients[member_id] = client
             case QuestionAsked():
                 live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
+                live.poll.has_cluster = live.shows_cluster
+                live.poll.voted_at = event.stage
                 self.polls.append(live.poll)
             case events.QuestionAdvanced(phase) if live.poll:
+                live.poll.note_stage(event)
                 live.poll.phase = phase
                 if phase == "voting_again":
                     live.poll.votes.append({})

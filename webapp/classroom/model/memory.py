@@ -28,7 +28,7 @@ PICTURE_BYTES = 200
 _MEMBER_BYTES = 700
 _VERSION_BYTES = 400
 _ITEM_BYTES = 500
-_POLL_BYTES = 510
+_POLL_BYTES = 530
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
 _DELIVERY_BYTES = 340
@@ -46,7 +46,7 @@ _VALUE_BYTES = 64
 _REPLACING = (
     events.ClassNamed | events.DoorSet | events.LinkReplaced | events.MemberLinkReplaced | events.ClaimChanged
     | events.LiveChanged | events.StepChanged | events.StageChanged | events.ModeChanged
-    | events.MemberPlaced | events.QuestionAdvanced | events.ActivityAdvanced | events.GroupJoined
+    | events.MemberPlaced | events.ActivityAdvanced | events.GroupJoined
     | events.MessageAnswered | events.WhatIfChanged
 )  # fmt: skip
 
@@ -72,6 +72,8 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return _VERSION_BYTES + size_of(event) + sum(map(_item_bytes, chapter.items))
         case events.QuestionAsked():
             return _POLL_BYTES + size_of(event)
+        case events.QuestionAdvanced(stage=stage):
+            return size_of(stage)
         case events.LateWorkCounted(receipts=receipts):
             return size_of(event) + 2 * _ENTRY_BYTES * len(receipts)
         case events.GradeSent(_, user, line_item) | events.GradeRefused(_, user, line_item):

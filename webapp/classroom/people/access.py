@@ -149,7 +149,7 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         mode=live.cluster_mode,
         where=_where(state, rooms, access, room),
         is_mine=client is not None and client == live.clients.get(access.actor),
-        hold=_hold(state),
+        hold=hold_of(state),
         is_live=live.is_on,
     )
     reason = why_not(access.role, action, situation)
@@ -157,7 +157,7 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         raise Refused(reason)
 
 
-def _hold(state: ClassState) -> Hold:
+def hold_of(state: ClassState) -> Hold:
     """Return whether an open question about the class cluster's run keeps people from changing it, and its phase."""
     hold = _hold_of(state.live.poll)
     interrupts_vote = _hold_of(state.lectures.interrupted_vote) == "voting"

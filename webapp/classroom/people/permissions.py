@@ -126,6 +126,7 @@ TABLE: dict[str, Rules] = {
     **_for_teachers("", "manage"),
     **_for_teachers("", "share_overlay", _live),
     **_each("", "identify", YES, YES, YES),
+    **_each("", "review", YES, YES),
     **_each("", "hand_in", "students_only", YES),
 }
 

@@ -10,9 +10,10 @@ import { faster, pacingOf } from "../../model/pacing.js";
 
 /** @implements {Part} */
 export class RecordingAutoplay {
-  /** @param {App} app */
-  constructor(app) {
+  /** @param {App} app @param {number} from_us a later start, such as the moment of a class's vote */
+  constructor(app, from_us) {
     this.app = app;
+    this.from_us = from_us;
     /** @type {"loading" | "playing" | "over"} */
     this.phase = "loading";
   }
@@ -31,13 +32,15 @@ export class RecordingAutoplay {
     const { playhead, run } = this.app;
     const timelines = run.comparison ? [run.timeline, run.comparison] : [run.timeline];
     this.phase = "playing";
-    const from_us = run.loadsInParts ? run.timeline.from_us : run.starts_us;
+    const earliest_us = run.loadsInParts ? run.timeline.from_us : run.starts_us;
+    const from_us = Math.max(earliest_us, Math.min(this.from_us, playhead.present()));
     playhead.seek(from_us);
     const firstSpeed = playhead.speed;
     const pacing = pacingOf(timelines, playhead.present(), firstSpeed);
     // The viewer may change the speed.
     playhead.pacing = (at_us) => faster(pacing, playhead.speed / firstSpeed)(at_us);
     playhead.play();
-    toast(t(from_us > 0 ? "share.replaying_latest" : "share.replaying"));
+    if (this.from_us > 0) toast(t("share.replaying_part"));
+    else toast(t(from_us > 0 ? "share.replaying_latest" : "share.replaying"));
   }
 }

@@ -242,6 +242,7 @@ ACCOUNT_FORMS = routes("POST", """
 
 STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
 FOR_MEMBERS = routes("GET", "/classes/<class_id>/item /classes/<class_id>/overlays/<content_id> /classes/<class_id>/me")
+FOR_TEACHERS_AND_STUDENTS = {"GET /classes/<class_id>/polls/<number>/cluster"}
 WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
 WITH_LAUNCH = routes("POST", """
@@ -295,6 +296,8 @@ class Guarded(FullClass):
         if action in OF_ROOMS:
             return self.invalid | dict.fromkeys(self.foreign, "not_in_class")
         allowed = {"student" if action in FOR_STUDENTS else "teacher"}
+        if action in FOR_TEACHERS_AND_STUDENTS:
+            allowed.add("student")
         others = () if action in FOR_MEMBERS else self.valid.keys() - allowed
         errors = ROLE_ERRORS | ({"student": "no_claim"} if action == "answer_claim" else {})
         return self.invalid | {self.valid[role]: errors[role] for role in others}
@@ -321,7 +324,7 @@ def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Guarded]:
 def test_every_route_has_a_rule(guarded: Guarded) -> None:
     provider = {f"QUORUMSCOPE_OIDC_{name}": "https://id.example" for name in ("ISSUER", "CLIENT_ID", "CLIENT_SECRET")}
     found = guarded.site.routes() | guarded.site.routes(QUORUMSCOPE_ACCOUNTS="oidc", **provider)
-    of_classes = [*PAGES, *OF_ROOMS, *FOR_TEACHERS, *STUDENTS_ROUTES, *FOR_MEMBERS]
+    of_classes = [*PAGES, *OF_ROOMS, *FOR_TEACHERS, *STUDENTS_ROUTES, *FOR_MEMBERS, *FOR_TEACHERS_AND_STUDENTS]
     of_classes += [*WITH_TOKEN_IN_BODY, *WITH_CODE, *WITH_LAUNCH, *WITH_SESSION]
     assert sorted(found) == sorted([*PUBLIC, *ACCOUNT_FORMS, *SIGNING_OUT, *of_classes])
     # The benchmark of a large class measures these.
@@ -331,7 +334,7 @@ def test_every_route_has_a_rule(guarded: Guarded) -> None:
 @pytest.mark.slow
 def test_every_route_refuses_everyone_who_may_not_use_it_whatever_their_cookies(guarded: Guarded) -> None:
     with guarded.unchanged():
-        for route in sorted(OF_ROOMS | FOR_TEACHERS | STUDENTS_ROUTES | FOR_MEMBERS):
+        for route in sorted(OF_ROOMS | FOR_TEACHERS | STUDENTS_ROUTES | FOR_MEMBERS | FOR_TEACHERS_AND_STUDENTS):
             for token, code in guarded.refusals(route).items():
                 answer = guarded.send(route, token, cookies=guarded.cookies)
                 assert answer.status_code == 403, (route, code)

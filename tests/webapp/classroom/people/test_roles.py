@@ -69,7 +69,7 @@ INSIDE: dict[str, dict[str, Any]] = {
     "rename": {"room": "nosuchroom", "name": "x"},
 }
 ELSEWHERE = ("join", "peek", "copy")
-OVER_HTTP = ("history", "download", "item", "manage", "share_overlay", "identify", "hand_in")
+OVER_HTTP = ("history", "download", "item", "manage", "share_overlay", "identify", "review", "hand_in")
 
 # All answers that the table can give.
 SITUATIONS = [

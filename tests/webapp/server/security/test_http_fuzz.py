@@ -30,7 +30,7 @@ def known(server: Server) -> Iterator[dict[str, str]]:
             "name": "five-masters",
         }
         tokens = {"teacher": own_class.token, "student": own_class.join("Anna")}
-        yield ids | tokens | {"chapter": CHAPTER, "chapter_id": CHAPTER, "key": QUESTION, "lecture": "1"}
+        yield ids | tokens | {"chapter": CHAPTER, "chapter_id": CHAPTER, "key": QUESTION, "lecture": "1", "number": "1"}
 
 
 @pytest.mark.slow
