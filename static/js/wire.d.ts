@@ -1331,14 +1331,14 @@ export interface EmbedOptions {
   readonly theme: "auto" | "dark" | "light";
   readonly width: number | null;
   readonly height: number | null;
-  readonly scenario: string | null;
-  readonly run: string | null;
-  readonly seed: number;
-  readonly settings: string;
   readonly speed: number;
   readonly running: boolean;
   readonly paused: boolean;
   readonly loop: boolean;
+  readonly scenario: string | null;
+  readonly run: string | null;
+  readonly seed: number;
+  readonly settings: string;
   readonly controls: string;
   readonly task: string;
   readonly goal: string;

@@ -116,6 +116,28 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
 
 
 @pytest.mark.slow
+def test_the_saved_player_loops_and_it_and_the_images_have_both_clusters(
+    server: Server, open_page: Open, tmp_path: Path
+) -> None:
+    page = a_run(server, open_page)
+    page.evaluate("quorumscope.connection.command({ type: 'compare', settings: { type: 'configure', w: 5 } })")
+    page.wait_for_selector("#stage-other g.node")
+    open_dialog(page)
+    unfold(page, "Download images and data")
+    for view in ("stage", "spacetime"):
+        assert {"w = 3", "w = 5"} <= texts(ElementTree.fromstring(content(take(page, f"[data-export={view}-svg]"))))
+    unfold(page, "Embed in a page or slide")
+    page.fill("#embed-lasts", "0.05")
+    take(page, "#export-player").save_as(tmp_path / "run.html")
+
+    page.goto((tmp_path / "run.html").as_uri())
+    expect(page.locator(".stage-title")).to_have_text(["w = 3", "w = 5"])
+    # It plays without a click, and starts over.
+    for moment in ("> 9000", "< 5000"):
+        page.wait_for_function(f"document.getElementById('embed').quorumscope.view.at_us {moment}")
+
+
+@pytest.mark.slow
 def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=1, step="guess")

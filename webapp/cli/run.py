@@ -418,7 +418,7 @@ def _save_run(path: Path, playable: Playable, player: PlayerOptions, verdict: Sh
 
 
 def _page_of(playable: Playable, player: PlayerOptions, verdict: ShownVerdict | None) -> str:
-    part = playable.record_with(verdict, player)
+    part = playable.record_both(verdict, player)
     return standalone_page(part, playable.until_us, verdict, part.table(), player)
 
 

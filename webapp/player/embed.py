@@ -5,7 +5,7 @@ person who has embedded it.
 """
 
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Any, TypeAlias, get_args
 
 import msgspec
@@ -25,8 +25,7 @@ from engine.simulation import SEED_MAX
 from webapp.arguments import checked_settings
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import mark_hidden
-from webapp.player.options import THEMES, VIEWS, PlayerOptions
-from webapp.runs.commands import SPEED_DEFAULT, Speed
+from webapp.player.options import THEMES, VIEWS, PlaybackOptions
 from webapp.runs.jobs import HistoryPart
 from webapp.runs.replay import adopted, numbering_refusals, pack, replay_strictly, run_of, unpack
 from webapp.runs.run import WORK_MAX, Run
@@ -57,17 +56,13 @@ AHEAD_BEATS = 24
 TRAFFIC_WORK_MAX = 80_000
 
 
-class EmbedOptions(PlayerOptions, frozen=True):
+class EmbedOptions(PlaybackOptions, frozen=True):
     """The attributes of ``<quorum-scope>``, which are also the parameters of the player's address."""
 
     scenario: str | None = None
     run: str | None = None
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] = 1
     settings: _Text = ""
-    speed: Speed = SPEED_DEFAULT
-    running: bool = False
-    paused: bool = False
-    loop: bool = False
     controls: _Text = "time open"
     task: _Text = ""
     goal: _Text = ""
@@ -252,7 +247,8 @@ class EmbedReplay:
 
         self.has_traffic_ahead = self.run.traffic is not None and bool(options.running or moves)
         if self.has_traffic_ahead:
-            self._run_ahead()
+            for until_us in times_ahead(self.run):
+                self._advance(until_us)
         elif moves:
             self._settle(move_times_us[-1])
         self.row = structs.replace(self.row, clock_us=self.run.now_us)
@@ -278,14 +274,6 @@ class EmbedReplay:
             self._play([entry], move.at_us)
             self.entries.append(entry)
 
-    def _run_ahead(self) -> None:
-        """Play to the end of a fast-forward, which only takes a few seconds to watch, and then some beats."""
-        run = self.run
-        while run.traffic and run.traffic.pace == "fast":
-            self._advance(run.now_us + run.traffic.beat_us)
-        if run.traffic:
-            self._advance(run.now_us + AHEAD_BEATS * run.traffic.beat_us)
-
     def _settle(self, moved_us: Us) -> None:
         """Give the cluster's timers time to react to the last move, then wait for all operations and messages."""
         run = self.run
@@ -295,6 +283,14 @@ class EmbedReplay:
             if not _is_busy(run) or run.next_event_us is None:
                 return
             until_us = run.next_event_us
+
+
+def times_ahead(run: Run) -> Iterator[Us]:
+    """Yield each time to play to: through a fast-forward, which only takes a few seconds to watch, then some beats."""
+    while run.traffic and run.traffic.pace == "fast":
+        yield run.now_us + run.traffic.beat_us
+    if run.traffic:
+        yield run.now_us + AHEAD_BEATS * run.traffic.beat_us
 
 
 def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:

@@ -8,7 +8,7 @@ from engine.model.outcomes import Refused
 from webapp.i18n.catalog import Language
 from webapp.player import jobs
 from webapp.player.embed import EmbedRequest
-from webapp.player.options import PlayerOptions
+from webapp.player.options import PlaybackOptions
 from webapp.rooms.endpoints import readable_log, replays_quickly
 from webapp.rooms.requests import Moment
 from webapp.runs.endpoints import PACKED_BYTES_MAX
@@ -24,7 +24,7 @@ class BlankPlayers(Struct, frozen=True):
     json_for: Callable[[Language], bytes]
 
 
-class PlayerArguments(PlayerOptions, frozen=True, forbid_unknown_fields=True):
+class PlayerArguments(PlaybackOptions, frozen=True, forbid_unknown_fields=True):
     until: Moment | None = None
 
 

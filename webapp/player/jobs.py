@@ -6,6 +6,8 @@ from typing import Literal
 import msgspec
 from msgspec import structs
 
+from engine.model.commands import Traffic
+from engine.model.units import Us
 from webapp.player.embed import (
     TRAFFIC_WORK_MAX,
     EmbedOptions,
@@ -13,13 +15,14 @@ from webapp.player.embed import (
     EmbedRequest,
     for_this_engine,
     parse_options,
+    times_ahead,
 )
-from webapp.player.options import PlayerOptions
+from webapp.player.options import PlaybackOptions
 from webapp.runs.jobs import HistoryEnd, HistoryPart, history_end
-from webapp.runs.replay import pack
+from webapp.runs.replay import pack, replay
 from webapp.runs.run import Run
 from webapp.server.jobs import Answer, Emit, Job
-from webapp.store.log_store import Entry, RoomRow
+from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 
 class EmbedEnd(HistoryEnd, frozen=True):
@@ -58,14 +61,31 @@ class ExportPlayer(Job, frozen=True):
 
     row: RoomRow
     entries: list[Entry]
-    options: PlayerOptions
+    options: PlaybackOptions
     blank: bytes
 
     def run(self, emit: Emit) -> Answer:
         # Without a server, every import delays the first picture.
         from webapp.player.standalone import BlankPlayer, Playable
 
-        until_us = self.row.clock_us
-        part = Playable(self.row, self.entries, until_us, partial(Run, self.row)).record_with(None, self.options)
+        entries, until_us, options = self.entries, self.row.clock_us, self.options
+        if options.running:
+            _, end_us = options.range_us(until_us)
+            entries, until_us = _with_traffic_ahead(self.row, entries, end_us)
+            # A file has no engine, so it starts over much sooner than an embed.
+            options = structs.replace(options, to_ms=None, loop=True)
+        playable = Playable(self.row, entries, until_us, partial(Run, self.row))
+        part = playable.record_both(None, options)
         blank = msgspec.json.decode(self.blank, type=BlankPlayer)
-        return {"page": blank.page_of(part, until_us, None, part.table(), self.options)}
+        return {"page": blank.page_of(part, until_us, None, part.table(), options)}
+
+
+def _with_traffic_ahead(row: RoomRow, entries: list[Entry], end_us: Us) -> tuple[list[Entry], Us]:
+    """Return a log whose traffic continues after ``end_us``, and the time to which an embed first plays it."""
+    entries = [entry for entry in entries if entry.at_us <= end_us]
+    run = replay(row, entries, end_us)
+    if not run.traffic:
+        entries.append(run.apply(NOBODY, run.as_requested(Traffic("steady"))))
+    for until_us in times_ahead(run):
+        replay(row, (), until_us, run=run)
+    return entries, run.now_us

@@ -8,6 +8,7 @@ from engine.model.outcomes import Refused
 from engine.model.spelling import suggestion
 from engine.model.units import MS, Us
 from webapp.arguments import checked_fields
+from webapp.runs.commands import SPEED_DEFAULT, Speed
 
 _View: TypeAlias = Literal["stage", "spacetime", "both"]
 _Theme: TypeAlias = Literal["auto", "light", "dark"]
@@ -31,6 +32,15 @@ class PlayerOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to
         """Return the first and the last moment to show of a run that ends at ``end_us``."""
         to_us = end_us if self.to_ms is None else min(end_us, round(self.to_ms * MS))
         return round(self.from_ms * MS), to_us
+
+
+class PlaybackOptions(PlayerOptions, frozen=True):
+    """How a run plays, too. An embed and a file from Share have these in common."""
+
+    speed: Speed = SPEED_DEFAULT
+    running: bool = False
+    paused: bool = False
+    loop: bool = False
 
 
 DEFAULT_OPTIONS = PlayerOptions()

@@ -23,12 +23,12 @@ from engine.model.sentence import Sentence
 from engine.model.units import MS, Us
 from webapp.i18n.catalog import ENGLISH, counted
 from webapp.player.options import DEFAULT_OPTIONS, PlayerOptions
-from webapp.runs.commands import COMMAND_DECODER
+from webapp.runs.commands import COMMAND_DECODER, Compare
 from webapp.runs.operation_rows import run_rows
-from webapp.runs.replay import replay, stream
-from webapp.runs.run import Run
+from webapp.runs.replay import replay, run_of, stream
+from webapp.runs.run import Run, last_comparison
 from webapp.server.jobs.plugins import described_protocols
-from webapp.store.log_store import Entry, RoomRow
+from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # A page has about this many changes at most, since a notebook saves every output. That's a few hundred operations.
 CHANGES_MAX = 10_000
@@ -116,12 +116,16 @@ def _fault_phrase(kind: FaultKind, targets: Sequence[str]) -> str:
 
 
 class RunPart(Struct, frozen=True):
-    """A part of a run. ``keyframe`` has the state at ``from_us``, unless that's the start. The ``changes`` follow."""
+    """A part of a run. ``keyframe`` has the state at ``from_us``, unless that's the start. The ``changes`` follow.
+
+    ``comparison`` is the same part of the comparison cluster's run.
+    """
 
     keyframe: list[Change]
     changes: list[Change]
     from_us: Us
     to_us: Us
+    comparison: RunPart | None = None
 
     def table(self) -> list[tuple[str, ...]]:
         """Return the first operations as rows."""
@@ -180,6 +184,27 @@ class Playable(Struct, frozen=True):
             if wanted_us <= part.to_us:
                 return part
         return first_part
+
+    def record_both(self, verdict: ShownVerdict | None, options: PlayerOptions) -> RunPart:
+        """Like ``record_with``, and add the comparison cluster that the run has at its end, if any."""
+        part = self.record_with(verdict, options)
+        _, end_us = options.range_us(self.until_us)
+        entries = [entry for entry in self.entries if entry.at_us <= end_us]
+        compare = last_comparison(entries)
+        if compare is None:
+            return part
+
+        # It has the same commands from the start, whenever it was added. That may be after the part.
+        run = self.new_run()
+        others = [entry for entry in entries if not isinstance(COMMAND_DECODER.decode(entry.command), Compare)]
+        log = [Entry(1, 0, NOBODY, msgspec.json.encode(compare).decode()), *others]
+        keyframe: list[Change] = []
+        if part.from_us:
+            replay(self.row, log, part.from_us, run=run)
+            keyframe = run.present()[1] or []
+        batches = run_of(self.row, log[run.seq :], part.to_us, run)
+        changes = [change for _, compared in batches for change in compared or ()]
+        return structs.replace(part, comparison=RunPart(keyframe, changes, part.from_us, part.to_us))
 
     @property
     def _has_traffic(self) -> bool:

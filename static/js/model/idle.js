@@ -18,16 +18,23 @@ const STEADY_FRAME_MS = { usual: 80, rushing: 1000 };
 
 /**
  * Return the frames that lead up to a moment, as far back as they fit.
- * @param {Timeline} timeline @param {number} to_us
+ * @param {Timeline} timeline @param {number} to_us @param {Timeline} [other] a second cluster next to it
  */
-export function framesOf(timeline, to_us) {
+export function framesOf(timeline, to_us, other) {
+  const timelines = other ? [timeline, other] : [timeline];
+  /** @param {number} at_us @returns {number | undefined} */
+  const momentBefore = (at_us) => {
+    const moments_us = timelines.flatMap((side) => side.momentBefore(at_us) ?? []);
+    return moments_us.length ? Math.max(...moments_us) : undefined;
+  };
   /** @type {AnimationFrame[]} */
   const frames = [];
   for (let at_us = Math.floor(to_us); at_us >= timeline.from_us;) {
-    const flights_us = movingAt(timeline, at_us).map(({ sent_us, due_us }) => due_us - sent_us);
+    const moving = timelines.flatMap((side) => movingAt(side, at_us));
+    const flights_us = moving.map(({ sent_us, due_us }) => due_us - sent_us);
     const steadySpeed = steadySpeedAt(timeline, at_us, null);
     const isStill = flights_us.length === 0 && steadySpeed === null;
-    if (isStill) at_us = timeline.momentBefore(at_us + 1) ?? at_us;
+    if (isStill) at_us = momentBefore(at_us + 1) ?? at_us;
     if (frames.length === FRAMES_MAX) {
       // Don't start in the middle of an operation, unless that's all there is.
       const start = frames.slice(0, -1).findIndex((frame) => frame.isStill);
@@ -42,7 +49,7 @@ export function framesOf(timeline, to_us) {
     }
     frames.unshift({ at_us, isStill });
     // Never step over an event.
-    const before_us = timeline.momentBefore(at_us) ?? at_us - 1;
+    const before_us = momentBefore(at_us) ?? at_us - 1;
     at_us = isStill ? at_us - 1 : Math.max(before_us, Math.floor(at_us - Math.min(...flights_us) / FLIGHT_FRAMES));
   }
   return frames;

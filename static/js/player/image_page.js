@@ -23,9 +23,8 @@ import { t, useWords, withClientNames } from "../lib/words.js";
 import { captionOf } from "../model/caption.js";
 import { framesOf } from "../model/idle.js";
 import { pictureOf } from "../model/picture.js";
-import { keyOfResult } from "../model/saved_run.js";
+import { keyOfResult, timelineOf } from "../model/saved_run.js";
 import { Selection } from "../model/selection.js";
-import { Timeline } from "../model/timeline.js";
 
 const NO_CAPTION = { headline: [], detail: "", staleRead: null };
 /** Sharp enough for print. */
@@ -48,9 +47,7 @@ export async function drawImage(request) {
   const { format, part, options } = request;
   useProtocols(request.protocols);
   document.documentElement.dataset.theme = options.theme === "dark" ? "dark" : "light";
-  const timeline = new Timeline();
-  timeline.begin(part.keyframe, part.from_us);
-  timeline.append(part.changes);
+  const timeline = timelineOf(part);
   const stage = new OffscreenStage(timeline, keyOfResult(timeline, request.verdict), STAGE_SIZE, new Selection());
   try {
     if (format === "gif") return await drawGif(stage, request);

@@ -11,7 +11,8 @@
  * @property {RunPart} part
  * @property {ShownVerdict | null} verdict
  * @property {string} note which part of a long run this is
- * @property {Pick<EmbedOptions, "view" | "theme" | "width" | "height">} options
+ * @property {Pick<EmbedOptions, "view" | "theme" | "width" | "height"> & Partial<EmbedOptions>} options only those from
+ *   Share say how it plays
  * @property {Protocol[]} protocols
  * @property {Record<string, string>} words
  * @property {PlayerRemote} remote
@@ -22,8 +23,7 @@ import { byId, setText } from "../lib/dom.js";
 import { useProtocols } from "../lib/protocols.js";
 import { t, useWords, withClientNames } from "../lib/words.js";
 import { quorumSizes } from "../model/quorum_titles.js";
-import { keyOfResult } from "../model/saved_run.js";
-import { Timeline } from "../model/timeline.js";
+import { keyOfResult, timelineOf } from "../model/saved_run.js";
 import { followNotebookTheme, ownFrame } from "./host.js";
 import { Player } from "./player.js";
 
@@ -34,18 +34,18 @@ useProtocols(protocols);
 startAnnouncer();
 followNotebookTheme(options.theme);
 
-const { keyframe, changes, from_us, to_us } = part;
-const timeline = new Timeline();
-timeline.begin(keyframe, from_us);
-timeline.append(changes);
+const { from_us, to_us } = part;
+const timeline = timelineOf(part);
+const comparison = part.comparison ? timelineOf(part.comparison) : null;
 
 const player = new Player(
-  { timeline, from_us, to_us, title: t("lesson.quiet"), moves: [], copy: "", verdict },
-  { ...options, controls: "time views operations", speed: null, paused: true, loop: false, task: "" },
+  { timeline, comparison, from_us, to_us, title: t("lesson.quiet"), moves: [], copy: "", verdict },
+  { speed: null, paused: true, loop: false, ...options, controls: "time views operations", task: "" },
   remote,
 );
 export const app = player.app;
-app.add({ draw: ({ scene }) => setText(byId("cluster"), titleOf(scene)) });
+// Two clusters have their own titles.
+if (!comparison) app.add({ draw: ({ scene }) => setText(byId("cluster"), titleOf(scene)) });
 setText(byId("run-notes"), note);
 if (options.width) app.root.style.maxWidth = `${options.width}px`;
 if (options.height) app.root.style.maxHeight = `${options.height}px`;

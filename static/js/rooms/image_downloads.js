@@ -1,11 +1,20 @@
 /**
  * The buttons that save the moment on screen as an image (templates/rooms/parts/image_downloads.html).
  *
- * @import { App } from "../app.js"
+ * @import { App, View } from "../app.js"
  */
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { milliseconds, t } from "../lib/words.js";
 import { framesOf } from "../model/idle.js";
+import { sideNames } from "./analysis/comparison_titles.js";
+
+/** Return the space-time diagram of each cluster. @param {View} view */
+async function spacetimePictureOf(view) {
+  const { spacetimePicture } = await import("../draw/export/pictures.js");
+  const { sideBySide } = await import("../draw/export/sides.js");
+  const sides = view.other ? [view, { ...view, ...view.other }] : [view];
+  return sideBySide(await Promise.all(sides.map((side) => spacetimePicture(side))), sideNames(view));
+}
 
 export class ImageDownloads {
   /** @param {App} app @param {HTMLElement} box contains the buttons */
@@ -26,31 +35,39 @@ export class ImageDownloads {
   /** @param {string} what a view and a format, or "gif" */
   async export(what) {
     if (what === "gif") return this.exportGif();
-    const { save, spacetimePicture } = await import("../draw/export/pictures.js");
+    const { save } = await import("../draw/export/pictures.js");
     const [name = "", format = ""] = what.split("-");
     const { view } = this.app;
     if (!view) return;
-    const picture = name === "stage" ? await this.stagePicture() : await spacetimePicture(view);
+    const picture = name === "stage" ? await this.stagePicture(view) : await spacetimePictureOf(view);
     await save(picture, name, format);
   }
 
-  /** Return the stage as it looks now, with its caption. */
-  async stagePicture() {
-    const { OffscreenStage, STAGE_SIZE } = await import("../draw/export/stage.js");
-    const { timeline, key, selection, playhead } = this.app;
-    const offscreen = new OffscreenStage(timeline, key, STAGE_SIZE, selection);
+  /** Return the stage as it looks now, with its caption. @param {View} view */
+  async stagePicture(view) {
+    const { STAGE_SIZE } = await import("../draw/export/stage.js");
+    const { OffscreenStages } = await import("../draw/export/sides.js");
+    const { selection, playhead } = this.app;
+    const offscreen = new OffscreenStages(this.clustersIn(view), STAGE_SIZE, selection);
     const picture = offscreen.at(playhead.now(), false);
     offscreen.close();
     return picture;
   }
 
+  /** @param {View} view */
+  clustersIn(view) {
+    const { timeline, key } = this.app;
+    return { timelines: view.other ? [timeline, view.other.timeline] : [timeline], names: sideNames(view), key };
+  }
+
   /** Export the last events before the moment on screen as a GIF, and say which time it covers. */
   async exportGif() {
     const { gif } = await import("../draw/export/gif.js");
-    const { timeline, key, playhead } = this.app;
+    const { timeline, playhead, view } = this.app;
+    if (!view) return;
     // A saved run opens at its start, where nothing leads up to the moment yet.
     const isAtStart = playhead.now() <= timeline.from_us;
-    const frames = framesOf(timeline, isAtStart ? playhead.present() : playhead.now());
+    const frames = framesOf(timeline, isAtStart ? playhead.present() : playhead.now(), view.other?.timeline);
     const bar = byId("gif-progress", HTMLProgressElement);
     const state = byId("gif-state", HTMLElement);
     const from_us = frames[0]?.at_us ?? 0;
@@ -62,8 +79,7 @@ export class ImageDownloads {
     let result = "";
     try {
       const blob = await gif(
-        timeline,
-        key,
+        this.clustersIn(view),
         frames,
         (part) => (bar.value = part),
         () => current === this.exportNumber,

@@ -40,8 +40,7 @@ export class Share {
   async open() {
     const { connection, playhead } = this.app;
     void checkNetwork();
-    byId("share-first-only").hidden = !this.app.other;
-    byId("share-files-first-only").hidden = !this.app.other;
+    byId("share-history-first-only").hidden = !this.app.other;
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();
@@ -76,7 +75,9 @@ export class Share {
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? recordingUrl(shared, ["replay", ...keyQuery].join("&")) : "";
-    field("share-embed").value = shared ? embedCode(shared, this.isRunning) : "";
+    const options = shared && playerOptions(shared, this.isRunning);
+    field("share-embed").value = shared && options ? embedCode(shared, options) : "";
+    byId("share-starts-over").hidden = !options?.has("running");
   }
 
   /** Open a copy of the run up to this moment. */
@@ -93,7 +94,7 @@ export class Share {
   async save(file) {
     const { room } = this.app.connection;
     if (!this.shared) return toast(t("share.failed"));
-    const query = file === "player.html" ? playerOptions({}) : new URLSearchParams();
+    const query = file === "player.html" ? playerOptions(this.shared, this.isRunning) : new URLSearchParams();
     query.set("until", String(this.at_us));
     const response = await fetchFrom(`r/${room}/${file}?${query}`);
     if (response.ok) download(await response.blob(), `quorumscope-${file}`);
@@ -101,30 +102,26 @@ export class Share {
   }
 }
 
-/** @param {Shared} shared @param {boolean} isRunning */
-function embedCode(shared, isRunning) {
-  const source = playerUrl(shared, isRunning).replaceAll("&", "&amp;");
+/** @param {Shared} shared @param {URLSearchParams} options */
+function embedCode({ packed, run }, options) {
+  const address = sharedUrlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
+  const source = address.replaceAll("&", "&amp;");
   return `<iframe src="${source}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`;
 }
 
-/** Return the player's address, with the options from the dialog. @param {Shared} shared @param {boolean} isRunning */
-function playerUrl({ packed, run, at_us }, isRunning) {
+/** Return the dialog's options, for both the embed and the saved file. @param {Shared} shared @param {boolean} isRunning */
+function playerOptions({ packed, at_us }, isRunning) {
   const lasts_s = Math.min(10, Math.max(0.001, Number(field("embed-lasts").value) || 1));
-  const options = playerOptions({ speed: String(Number((0.001 / lasts_s).toPrecision(3))) });
-  const reachesEnd = !options.has("to") || 1000 * Number(options.get("to")) >= at_us;
+  const speed = String(Number((0.001 / lasts_s).toPrecision(3)));
+  const options = new URLSearchParams({ view: field("embed-view").value, speed });
+  const from = Number(field("embed-from").value);
+  const to = Number(field("embed-to").value);
+  if (from > 0) options.set("from", String(from));
+  if (to > from) options.set("to", String(to));
+  const reachesEnd = to <= from || 1000 * to >= at_us;
   // A run that's stored on the server can't be continued.
   if (isRunning && reachesEnd && packed) options.set("running", "1");
   else if (field("embed-loop").checked) options.set("loop", "1");
-  return sharedUrlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
-}
-
-/** Return the options that an embed and a saved file have in common. @param {Record<string, string>} more */
-function playerOptions(more) {
-  const from = Number(field("embed-from").value);
-  const to = Number(field("embed-to").value);
-  const options = new URLSearchParams({ view: field("embed-view").value, ...more });
-  if (from > 0) options.set("from", String(from));
-  if (to > from) options.set("to", String(to));
   return options;
 }
 

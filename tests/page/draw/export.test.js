@@ -228,7 +228,8 @@ test("a GIF of a run that's canceled leaves nothing in the page", async (context
     sizes = [...document.querySelectorAll(".stage.offscreen")].map(({ style }) => `${style.width} ${style.height}`);
     return false;
   };
-  assert.equal(await gif(await timelineOf("overlap"), "x", [{ at_us: 0 }], () => {}, shouldContinue), null);
+  const clusters = { timelines: [await timelineOf("overlap")], names: [], key: "x" };
+  assert.equal(await gif(clusters, [{ at_us: 0 }], () => {}, shouldContinue), null);
   assert.deepEqual([sizes, document.querySelectorAll(".offscreen").length], [["720px 420px"], 0]);
 });
 

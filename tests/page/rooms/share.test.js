@@ -185,11 +185,26 @@ function openPlayer(address) {
   return openPage(address, { isReady: (page) => page.all("#clock").length > 0 && page.text("#clock") !== "" });
 }
 
-test("the dialog says that the player leaves out a comparison", async () => {
+test("a saved file gets the options of the embed code, and only the history leaves out a comparison", async () => {
   const page = await written();
   await page.command({ type: "compare", settings: { type: "configure", w: 1 } });
   await until(() => page.app.other);
   await share(page);
-  assert.equal(page.document.getElementById("share-first-only").hidden, false);
-  assert.equal(page.document.getElementById("share-files-first-only").hidden, false);
+  assert.equal(page.document.getElementById("share-history-first-only").hidden, false);
+  await page.press("#share-dialog summary", "Embed in a page or slide");
+  await page.fill("#embed-from", "1");
+  await page.fill("#embed-lasts", "0.5");
+  const requested = [];
+  page.window.fetch = async (url) => void requested.push(new URL(url));
+  await page.press("#export-player");
+  await until(() => requested.length);
+  const { until: _, lang, ...options } = Object.fromEntries(requested[0].searchParams);
+  const embed = new URL(
+    page
+      .one("#share-embed")
+      .value.match(/src="([^"]+)"/)[1]
+      .replaceAll("&amp;", "&"),
+  );
+  assert.deepEqual(options, Object.fromEntries(embed.searchParams));
+  assert.deepEqual([options.loop, options.speed, options.from], ["1", "0.002", "1"]);
 });

@@ -3,13 +3,13 @@
  * is the same on any machine, however slow.
  *
  * @import { AnimationFrame } from "../../model/idle.js"
- * @import { Timeline } from "../../model/timeline.js"
  * @import { SvgImage } from "./pictures.js"
+ * @import { Clusters } from "./sides.js"
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
 import { Selection } from "../../model/selection.js";
 import { raster } from "./pictures.js";
-import { OffscreenStage } from "./stage.js";
+import { OffscreenStages } from "./sides.js";
 
 const FRAMES_PER_S = 15;
 const SIZE = { width: 720, height: 420 };
@@ -18,16 +18,15 @@ const COLORS = 127;
 const HOLD_MS = 2000;
 
 /**
- * @param {Timeline} timeline
- * @param {string} key
+ * @param {Clusters} clusters
  * @param {AnimationFrame[]} frames
  * @param {(part: number) => void} onProgress
  * @param {() => boolean} shouldContinue
  * @returns {Promise<Blob | null>} null: canceled
  */
-export async function gif(timeline, key, frames, onProgress, shouldContinue) {
-  const offscreen = new OffscreenStage(timeline, key, SIZE, new Selection());
-  offscreen.keepRoomForStrip(frames);
+export async function gif(clusters, frames, onProgress, shouldContinue) {
+  const offscreen = new OffscreenStages(clusters, SIZE, new Selection());
+  for (const stage of offscreen.stages) stage.keepRoomForStrip(frames);
   try {
     return await animation(frames, ({ at_us, isStill }) => offscreen.at(at_us, !isStill), onProgress, shouldContinue);
   } finally {
