@@ -60,7 +60,7 @@ def down(page: Page, *nodes: str) -> None:
 
 
 @pytest.mark.browser(quick=True)
-def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_28_controls(server: Server, open_page: Open) -> None:
+def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(server: Server, open_page: Open) -> None:
     page = open_page(server.address, LAPTOP, ready=bool)
     page.locator("header").get_by_role("link", name="Teach").click()
     page.wait_for_load_state()
@@ -83,8 +83,8 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_28_controls(s
     expect(page.locator("g.client[data-client=A]")).to_contain_text("apple")
     settled(page)
     controls = page.evaluate(CONTROLS)
-    assert len(controls) <= 28, controls
-    for control in ("#live-next", "#try", "#live-ask", "#set-w", "#set-r", "#all-settings", "#share"):
+    assert len(controls) <= 27, controls
+    for control in ("#live-next", "#try", "#live-ask", "#set-w", "#set-r", "#all-settings"):
         expect(page.locator(control)).to_be_in_viewport(ratio=1)
     press(page, "All settings…")
     for control in ("#set-n", "#add-node", "#strategy", "#guarantees", "#history"):

@@ -143,6 +143,7 @@ def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, 
     known.do("go_to_item", chapter="replication", place=1, step="guess")
     address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
     teacher = open_page(address, ready=lambda page: offers(page, "Run it"))
+    teacher.click("#more > summary")
     teacher.click("#share")
     expect(teacher.locator("#share-run")).to_have_value(re.compile("#"))
     expect(teacher.locator("#share-room, #share-remix").locator("visible=true")).to_have_count(0)

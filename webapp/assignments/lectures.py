@@ -25,7 +25,6 @@ from webapp.classroom.model.events import RoomMoment
 from webapp.classroom.model.lectures import Lecture, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
-from webapp.classroom.people.access import hold_of
 from webapp.classroom.registry import Classes
 from webapp.i18n.catalog import Language
 from webapp.lessons.experiment import BrokenLesson
@@ -124,7 +123,8 @@ def _moments_for_student(state: ClassState, poll: Poll, now_ms: int) -> Moments:
     if _is_hidden_homework(state, poll.item, now_ms):
         # Not even a still: in a later question about the same cluster, the homework's operation has run.
         return Moments()
-    is_voting_on_run = hold_of(state) == "voting"
+    open_polls = [live.poll for live in (state.live, *state.lectures.left) if live.poll]
+    is_voting_on_run = any(other.is_voting and other.awaits_run for other in open_polls)
     if is_voting_on_run or _is_secret(state, poll, now_ms):
         return Moments(_moments(poll).still)
     return _moments(poll)

@@ -559,8 +559,7 @@ class LiveClasses:
         if poll is None or not phase_events:
             return
 
-        is_about_cluster = poll.asked.until_us is not None
-        starts_clock = is_about_cluster and not poll.is_answered and phase != "voting_again"
+        starts_clock = poll.awaits_run and phase != "voting_again"
         # After a crash, the operation may be missing. It comes first, so that there's no answer without its run.
         if starts_clock and phase != "closed":
             self._start_operation(access, room, poll.asked)
@@ -587,7 +586,7 @@ class LiveClasses:
         """Let students watch or try. Trying closes the question, and must wait if that's about the cluster's run."""
         live = state.live
         students_try = mode != "watch"
-        awaits_run = live.poll is not None and not live.poll.is_answered and live.poll.asked.until_us is not None
+        awaits_run = live.poll is not None and live.poll.awaits_run
         if students_try and (awaits_run or live.activity):
             raise Refused("not_now")
         if mode == "together":

@@ -19,7 +19,6 @@ from webapp.classroom.model.chapters import (
     ChallengeItem,
     ClassChapter,
     Item,
-    LessonItem,
     QuestionItem,
 )
 from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
@@ -59,6 +58,11 @@ class Poll(Struct):
     @property
     def is_voting(self) -> bool:
         return self.phase in ("voting", "voting_again")
+
+    @property
+    def awaits_run(self) -> bool:
+        """Whether it's about its cluster's run, which hasn't shown the answer yet."""
+        return self.asked.until_us is not None and not self.is_answered
 
     def has_vote_of(self, member_ids: Collection[str]) -> bool:
         return any(member_id in vote for vote in self.votes for member_id in member_ids)
@@ -114,18 +118,6 @@ class Live(Struct):
     def cluster_mode(self) -> Mode:
         """The mode for the class's clusters. A challenge has its own board."""
         return "watch" if isinstance(self.item, ChallengeItem) else self.mode
-
-    @property
-    def shows_cluster(self) -> bool:
-        """Whether the class cluster is on the screens. Other items leave that of an earlier one behind them."""
-        match self.item:
-            case None:
-                return self.chapter is None
-            case QuestionItem(name=name, operation=operation, is_by_hand=is_by_hand):
-                return bool(name or operation) and not is_by_hand
-            case BeTheNodeItem():
-                return self.run is not None
-        return isinstance(self.item, LessonItem | SandboxItem | ChallengeItem)
 
     @property
     def own_question(self) -> QuestionItem | None:
@@ -283,7 +275,7 @@ class Lectures:
                 live.clients[member_id] = client
             case QuestionAsked():
                 live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
-                live.poll.has_cluster = live.shows_cluster
+                live.poll.has_cluster = live.room is not None
                 live.poll.voted_at = event.stage
                 self.polls.append(live.poll)
             case events.QuestionAdvanced(phase) if live.poll:

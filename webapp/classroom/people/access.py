@@ -12,7 +12,6 @@ from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
-from webapp.classroom.model.lectures import Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.permissions import YES, Hold, Role, Situation, Where, why_not
 from webapp.rooms.registry import Rooms
@@ -149,7 +148,7 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         mode=live.cluster_mode,
         where=_where(state, rooms, access, room),
         is_mine=client is not None and client == live.clients.get(access.actor),
-        hold=hold_of(state),
+        hold=_hold(state),
         is_live=live.is_on,
     )
     reason = why_not(access.role, action, situation)
@@ -157,17 +156,13 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         raise Refused(reason)
 
 
-def hold_of(state: ClassState) -> Hold:
+def _hold(state: ClassState) -> Hold:
     """Return whether an open question about the class cluster's run keeps people from changing it, and its phase."""
-    hold = _hold_of(state.live.poll)
-    interrupts_vote = _hold_of(state.lectures.interrupted_vote) == "voting"
-    return "interrupted" if hold == "none" and interrupts_vote else hold
-
-
-def _hold_of(poll: Poll | None) -> Hold:
-    if poll is None or poll.asked.until_us is None or poll.is_answered:
-        return "none"
-    return "voting" if poll.is_voting else "running"
+    poll = state.live.poll
+    if poll and poll.awaits_run:
+        return "voting" if poll.is_voting else "running"
+    interrupted = state.lectures.interrupted_vote
+    return "interrupted" if interrupted and interrupted.awaits_run else "none"
 
 
 def _where(state: ClassState, rooms: Rooms, access: Access, room: str | None) -> Where:

@@ -7,7 +7,7 @@
  */
 import { html, render } from "lit";
 import { announce } from "../../lib/announcer.js";
-import { byId, isRendered } from "../../lib/dom.js";
+import { byId } from "../../lib/dom.js";
 import { joinSentences, t, withPeriod } from "../../lib/words.js";
 
 export const SIGNS = { ok: "✓", violated: "⚠", unknown: "?" };
@@ -39,7 +39,9 @@ export class VerdictChip {
     for (const type of ["pointerenter", "focus", "click"])
       this.chip.addEventListener(type, () => void this.loadReason());
     this.box = byId("verdict-why", HTMLElement);
-    this.box.addEventListener("toggle", () => {
+    this.isOpen = false;
+    this.box.addEventListener("toggle", ({ newState }) => {
+      this.isOpen = newState === "open";
       this.chip.classList.remove("new");
       app.wake();
     });
@@ -47,7 +49,7 @@ export class VerdictChip {
 
   /** @returns {Overlay | null} */
   get overlay() {
-    if (!isRendered(this.box)) return null;
+    if (!this.isOpen) return null;
     return { element: this.box, shown: { kind: "verdict" }, close: () => this.box.togglePopover(false) };
   }
 

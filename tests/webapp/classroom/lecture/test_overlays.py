@@ -33,7 +33,9 @@ def test_the_class_gets_the_latest_content_while_it_is_live(server: Server) -> N
     assert known.call("GET", f"overlays/{first}", token=student).error["code"] == "unknown_overlay"
     assert known.call("GET", f"overlays/{latest}", token=new_class(server).token).error["code"] == "bad_token"
 
-    too_large = CHART | {"cluster": CHART["cluster"] | {"latency": "a" * CONTENT_BYTES_MAX}}
+    point = [1 / 3] * 3
+    curve = {"curve": [point] * (CONTENT_BYTES_MAX // 55), "t_visibility_ms": 1, "read_ms": 1, "write_ms": 1}
+    too_large = CHART | {"curve": curve}
     assert known.call("POST", "overlays", {"content": too_large}).error["code"] == "large_overlay"
     assert "content" in known.ask("GET", f"overlays/{latest}")
     known.do("end_live")
