@@ -135,7 +135,7 @@ SCRIPT_LAYERS = (
     {"page.js", "parts.js"},
     {"lessons"},
     {"classroom"},
-    {"accounts", "assignments", "sandbox"},
+    {"accounts", "assignments", "preparation", "sandbox"},
     {"lti"},
 )
 

@@ -14,6 +14,7 @@ from webapp.histories.views import feature as histories
 from webapp.lab.views import feature as lab
 from webapp.lessons.views import feature as lessons
 from webapp.player.views import feature as player
+from webapp.preparation.views import feature as preparation
 from webapp.rooms.broadcast import Viewer
 from webapp.rooms.views import feature as rooms
 from webapp.runs.views import feature as runs
@@ -38,6 +39,7 @@ FEATURES = (
     accounts,
     classroom,
     assignments,
+    preparation,
 )
 
 

@@ -1854,11 +1854,12 @@ export interface ItemResult {
 }
 
 /**
- * An item of a chapter, for teachers. Results are stored under its `key`.
+ * An item of a chapter, for teachers. Results are stored under its `key`. A lesson's `name` is its slug.
  */
 export interface ItemSummary {
   readonly key: string;
   readonly kind: string;
+  readonly name: string;
   readonly title: string;
   readonly notes: string;
   readonly is_optional: boolean;
@@ -2043,6 +2044,13 @@ export interface LessonItem {
   readonly name?: string;
   readonly title?: string;
   readonly notes?: string;
+}
+
+/**
+ * The steps of a lesson, by their IDs.
+ */
+export interface LessonNotes {
+  readonly steps: Record<string, StepNotes>;
 }
 
 /**
@@ -3662,6 +3670,23 @@ export interface StepCommand {
 }
 
 /**
+ * What only a teacher gets of a step.
+ *
+ * Attributes:
+ *     notes: Paragraphs of HTML, or "".
+ *     right: The ID of a prediction's right choice.
+ *     taps: The solution of its worksheet, or "".
+ *     still_us: The moment of the scripted run that stands for the step.
+ */
+export interface StepNotes {
+  readonly notes: string;
+  readonly right: string | null;
+  readonly taps: string;
+  readonly minutes: number;
+  readonly still_us: number;
+}
+
+/**
  * Something that happens in a question's story. `at_us` is None if only its order matters.
  */
 export interface StoryEvent {
@@ -4254,6 +4279,7 @@ export interface States {
 /** The JSON that answers a request such as "GET guarantees?n=3", or each line of its stream. */
 export type HttpAnswer<Request extends string> =
   Request extends `${infer WithoutQuery}?${string}` ? HttpAnswer<WithoutQuery> :
+  Request extends `GET classes/${string}/lessons/${string}/runs/${string}` ? HistoryPart | (HistoryEnd & { readonly done: true }) :
   Request extends `GET classes/${string}/lectures/${string}/answers` ? LectureSummary :
   Request extends `GET classes/${string}/members/${string}/results` ? StudentDetails :
   Request extends `GET classes/${string}/polls/${string}/cluster` ? QuestionCluster :
@@ -4264,6 +4290,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `DELETE classes/${string}/members/${string}` ? Deleted :
   Request extends `GET classes/${string}/chapters/${string}` ? ClassChapter :
   Request extends `GET classes/${string}/lectures/${string}` ? LectureSummary :
+  Request extends `GET classes/${string}/lessons/${string}` ? LessonNotes :
   Request extends `GET classes/${string}/overlays/${string}` ? OverlayContent :
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
   Request extends `POST classes/${string}/solutions/${string}` ? JudgedSolution :

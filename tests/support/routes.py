@@ -199,6 +199,7 @@ class FullClass:
             "code": self.known.code,
             "member": member,
             "slug": self.slug,
+            "step": "guess",
             "lecture": "1",
             "content_id": self.overlay,
             "number": "1",

@@ -46,10 +46,11 @@ class AnswerKey(Struct, frozen=True):
 
 
 class ItemSummary(Struct, frozen=True):
-    """An item of a chapter, for teachers. Results are stored under its ``key``."""
+    """An item of a chapter, for teachers. Results are stored under its ``key``. A lesson's ``name`` is its slug."""
 
     key: str
     kind: str
+    name: str
     title: str
     notes: str
     is_optional: bool

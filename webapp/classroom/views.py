@@ -575,6 +575,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         return answers.ItemSummary(
             key=item.key,
             kind=item.kind,
+            name=item.name,
             title=item_title(item),
             notes=item.notes,
             is_optional=item.key in optional,

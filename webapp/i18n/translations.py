@@ -39,7 +39,7 @@ class SourceText(NamedTuple):
 
 
 # Only the teacher's pages have these sentences, and those pages stay in English.
-_FOR_TEACHERS = ("editor.", "results.")
+_FOR_TEACHERS = ("editor.", "preparation.", "results.")
 
 
 def sentences() -> Iterator[SourceText]:

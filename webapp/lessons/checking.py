@@ -26,7 +26,7 @@ from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, FORMER_CONTROLS, UNSURE, Expected, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, Player, RefusedCue, ScriptRun, StepResults, begins_us, shown
 from webapp.lessons.maps import MOVES_MAX, Explorer, HintFile, TooManyMoves, YamlProblems, fingerprint, saved_hints
-from webapp.lessons.prose import CONDITIONAL, TERMS, Element, applies
+from webapp.lessons.prose import BLOCKS, CONDITIONAL, TERMS, Element, applies
 from webapp.runs.scenarios import text_of
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
@@ -137,8 +137,7 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
         yield ".select", f"{step.select} isn't met"
     yield from ((".excerpt", f"{goal} isn't met") for goal in step.excerpt_goals if not player.has_met(goal))
 
-    section = lesson.prose.sections[step.id]
-    marks = _SHOWN_MEASURES(section)
+    marks = _shown_measures(lesson, step)
     if not step.numbers and not marks:
         return
     results = player.results
@@ -159,11 +158,17 @@ def ending_problems(lesson: Lesson, step: LessonStep, player: Player) -> YamlPro
     yield from _outdated_numbers(lesson, step, results)
 
 
+def _shown_measures(lesson: Lesson, step: LessonStep) -> list[Element]:
+    """Return the marks for the run's results in a step's text and in its notes."""
+    texts = [lesson.prose.sections[step.id], lesson.prose.notes.get(step.id)]
+    return [mark for text in texts if text is not None for mark in _SHOWN_MEASURES(text)]
+
+
 def _outdated_numbers(lesson: Lesson, step: LessonStep, results: list[StepResults]) -> YamlProblems:
     """Check that the numbers of earlier steps still have their expected values where a text shows them again."""
     earlier_steps = lesson.experiment.steps[: lesson.experiment.place(step.id)]
     numbers = {number.id: number for earlier in earlier_steps for number in earlier.numbers}
-    for mark in _SHOWN_MEASURES(lesson.prose.sections[step.id]):
+    for mark in _shown_measures(lesson, step):
         result = results[-1] if mark.get("side") else results[0]
         if (number := numbers.get(mark.get("of"))) and _is_displayed(mark, results[0]):
             actual = result.measures[number.id].value
@@ -741,6 +746,7 @@ def reference_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     yield from _figure_problems(lesson)
     yield from _side_problems(lesson)
     yield from _feedback_problems(lesson)
+    yield from _early_numbers_in_notes(lesson)
 
 
 def _unknown_marks(lesson: Lesson) -> Iterator[LessonProblem]:
@@ -750,7 +756,7 @@ def _unknown_marks(lesson: Lesson) -> Iterator[LessonProblem]:
     goals = {
         step.id: [goal.id for goal in step.impossible or step.tasks] for step in lesson.experiment.steps if step.is_goal
     }
-    for element in prose.root.iter(*_REFERRING_TAGS):
+    for element in prose.elements(*_REFERRING_TAGS):
         name = element.get("of")
         if element.tag == "q-goal" and name not in goals.get(element.xpath("string(ancestor::section/@id)"), ()):
             yield prose.problem(element, f"this step has no goal {name}")
@@ -776,10 +782,23 @@ def _figure_problems(lesson: Lesson) -> Iterator[LessonProblem]:
 def _side_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     has_comparison = lesson.experiment.scenario.comparison is not None
     allowed_sides = (None, "comparison") if has_comparison else (None,)
-    for element in lesson.prose.root.iter(*_REFERRING_TAGS):
+    for element in lesson.prose.elements(*_REFERRING_TAGS):
         if element.get("side") not in allowed_sides:
             reason = "side can only be `comparison`, and this needs a comparison cluster: `scenario.comparison`"
             yield lesson.prose.problem(element, reason)
+
+
+def _early_numbers_in_notes(lesson: Lesson) -> Iterator[LessonProblem]:
+    """Check that notes show only what's measured by their step. A later step's measure still has another value."""
+    measured: set[str] = set()
+    for step in lesson.experiment.steps:
+        # A puzzle has its own cluster, and nothing checks its endings.
+        measured = set() if step.kind == "puzzle" else measured | {number.id for number in step.numbers}
+        if step.id not in lesson.prose.notes:
+            continue
+        for mark in _SHOWN_MEASURES(lesson.prose.notes[step.id]):
+            if (name := mark.get("of")) not in measured:
+                yield lesson.prose.problem(mark, f"{name} isn't measured in this step, so a note can't show it")
 
 
 def _feedback_problems(lesson: Lesson) -> Iterator[LessonProblem]:
@@ -805,7 +824,7 @@ def _unexplained_numbers(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings unless ``stated`` has exactly the numbers in the text."""
     stated = lesson.experiment.stated
     numbers_in_text = set()
-    for block in lesson.prose.blocks():
+    for block in lesson.prose.elements(*BLOCKS):
         for number in _NUMBER.findall("".join(_WRITTEN(block))):
             numbers_in_text.add(number.lower())
             if number.lower() not in stated:

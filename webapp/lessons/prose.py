@@ -20,7 +20,7 @@ Element: TypeAlias = Any
 
 # Only BLOCKS contain text, and only INLINE elements can be inside them. FRAMES contain blocks.
 BLOCKS = frozenset({"h1", "h2", "h3", "p", "li", "td", "th", "figcaption"})
-FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody", "tr", "figure", "img"})
+FRAMES = frozenset({"article", "section", "aside", "ul", "ol", "table", "thead", "tbody", "tr", "figure", "img"})
 MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number", "q-run", "q-goal"})
 INLINE = MARKS | {"strong", "em", "code", "cite", "sup", "sub", "br", "a"}
 
@@ -58,6 +58,8 @@ class Prose:
 
     Attributes:
         sections: By the ID of their step, in order.
+        notes: The teacher's notes, by the ID of their step. They aren't in ``root``, so that no page, search, or
+            translation can take them for the learners' text.
         problems: Markup that isn't allowed. If there's any, the text can be checked further, but must never be shown.
     """
 
@@ -82,6 +84,16 @@ class Prose:
         self.claim = plain(claim)
         self.minutes = int(self.root.get("data-minutes", "5"))
         self.sections: dict[str, Element] = {section.get("id", ""): section for section in sections}
+        self.notes: dict[str, Element] = {}
+        for step_id, section in self.sections.items():
+            for aside in section.findall("aside"):
+                section.remove(aside)
+                self.notes[step_id] = aside
+
+    def elements(self, *tags: str) -> Iterator[Element]:
+        """Yield the elements of the text and then of the notes: those with these tags, or else all."""
+        for part in (self.root, *self.notes.values()):
+            yield from part.iter(*tags)
 
     def problem(self, element: Element, reason: str) -> LessonProblem:
         return LessonProblem(self.file, element.sourceline or 1, reason)
@@ -120,6 +132,8 @@ class Prose:
         yield from _nesting_errors(element)
         if tag == "section":
             yield from self._section_errors(element)
+        if tag == "aside":
+            yield from _note_errors(element)
         if element.get("class") not in ("claim", "topics", "real-name", None):
             yield "class must be claim, topics, or real-name"
         if tag == "img":
@@ -155,6 +169,17 @@ def _nesting_errors(element: Element) -> Iterator[str]:
         loose_texts = [element.text, *(child.tail for child in element)]
         if any(text and text.strip() for text in loose_texts):
             yield f"text in <{tag}> must be inside a paragraph"
+
+
+def _note_errors(aside: Element) -> Iterator[str]:
+    """Check that a step has its notes in one place, and that they use nothing that only a learner's page can show."""
+    step = aside.getparent()
+    if step is None or step.tag != "section" or aside.getnext() is not None:
+        yield "an <aside> must be the last element of a <section>"
+    if any(line.tag != "p" or set(line.attrib) - {"data-if", "data-unless"} for line in aside):
+        yield "an <aside> can only contain <p>, and those can only have data-if and data-unless"
+    if aside.xpath(".//q-goal | .//q-term"):
+        yield "an <aside> can't contain <q-goal> or <q-term>"
 
 
 def _image_errors(image: Element) -> Iterator[str]:

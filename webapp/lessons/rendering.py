@@ -17,16 +17,30 @@ from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, applies, plain, s
 GOAL_CLASSES = "card small accent goal"
 
 
-def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Element:
-    """Return a translated copy of a step's text, as HTML for the page. It starts hidden."""
-    section = copy.deepcopy(lesson.prose.sections[step.id])
-    for block in list(section.iter(*BLOCKS)):
+def _render_blocks(original: Element, lesson: Lesson, language: Language) -> Element:
+    """Return a translated copy of a step's text or its notes, with the places that the page fills in from its run."""
+    text = copy.deepcopy(original)
+    for block in list(text.iter(*BLOCKS)):
         # The block's attributes stay.
         _move_content(_translated(block, lesson, language), to=block)
-    for mark in list(section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")) + section.findall(
-        ".//q-node[@of]"
-    ):
+    for mark in [*text.iter("q-client", "q-goal", "q-number", "q-run", "q-term"), *text.findall(".//q-node[@of]")]:
         _render_mark(mark, lesson, language)
+    for element in text.xpath(".//*[@data-if or @data-unless]"):
+        element.set("data-applies", "false")
+    return text
+
+
+def render_notes(lesson: Lesson, step: LessonStep) -> str:
+    """Return a step's notes as paragraphs of HTML, or "". Only teachers may get them."""
+    if step.id not in lesson.prose.notes:
+        return ""
+    lines = _render_blocks(lesson.prose.notes[step.id], lesson, ENGLISH)
+    return "".join(etree.tostring(line, encoding="unicode", method="html", with_tail=False) for line in lines)
+
+
+def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Element:
+    """Return a translated copy of a step's text, as HTML for the page. It starts hidden."""
+    section = _render_blocks(lesson.prose.sections[step.id], lesson, language)
     for figure in section.findall(".//figure[@data-figure]"):
         _render_figure(figure, lesson)
 
@@ -34,8 +48,6 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     if lesson.experiment.is_graded and step is lesson.experiment.steps[-1]:
         _render_puzzle(section, lesson, step, language)
     _render_goals(section, step, language)
-    for element in section.xpath(".//*[@data-if or @data-unless]"):
-        element.set("data-applies", "false")
     for kind in CONDITIONAL:
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})

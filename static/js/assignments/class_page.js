@@ -137,14 +137,15 @@ class ClassPage {
   }
 
   /**
-   * Return the rows about the whole class: teaching live, the assignment, its hardest question, and how many are done.
+   * Return the rows about the whole class: preparing, teaching live, the assignment, its hardest question, and how many are done.
    */
   chapterRows() {
     const missed = new Map(this.summary.chapters.map((chapter) => [chapter, this.mostMissed(chapter)]));
     const hasMissed = [...missed.values()].some(Boolean);
     const missedHead = html`${t("results.again")}<small>${t("results.again_about")}</small>`;
     const sumsHead = html`<span>${t("results.title")}</span> <span>${t("results.points")}</span>`;
-    return html`${this.row(t("live.title"), (chapter) => this.liveCell(chapter), "actions")}
+    return html`${this.row(t("preparation.title"), (chapter) => this.lessonLinks(chapter), "lessons")}
+      ${this.row(t("live.title"), (chapter) => this.liveCell(chapter), "actions")}
       ${this.row(t("assignment.title"), (chapter) => this.assignmentCell(chapter), "actions")}
       ${hasMissed ? this.row(missedHead, (chapter) => missed.get(chapter), "again") : nothing}
       ${this.row(sumsHead, (chapter) => this.finished(chapter), "sums")}`;
@@ -211,6 +212,15 @@ class ClassPage {
     const address = urlOf(number ? `course/${id}` : `teach/${this.requests.id}/chapter#chapter=${id}`);
     return html`<th scope="col"><a href=${address}>${this.pictures.get(`picture-${id}`)}
       <span><small>${number ? t("class.chapter_number", { number }) : t("class.own_chapter")}</small> ${title}</span></a></th>`;
+  }
+
+  /** Link to the teacher's page of each lesson. A column only has room for numbers. @param {ChapterSummary} chapter */
+  lessonLinks({ items }) {
+    const link = (/** @type {ItemSummary} */ { name, title }) => {
+      const [label] = title.match(/^\d+\.\d+/) ?? [title];
+      return html`<a href=${urlOf(`teach/${this.requests.id}/lessons/${name}`)} title=${title} aria-label=${title}>${label}</a> `;
+    };
+    return items.filter(({ kind }) => kind === "lesson").map(link);
   }
 
   /** @param {ChapterSummary} chapter */

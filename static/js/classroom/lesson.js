@@ -79,6 +79,11 @@ class ClassCard extends Card {
   }
 
   /** @override */
+  get showsTitles() {
+    return this.mayGo;
+  }
+
+  /** @override */
   get furthest() {
     return this.course.steps.length - 1;
   }
@@ -311,7 +316,7 @@ export class LiveLesson {
     if (step.kind === "by_hand") return { label: t("live.to_worksheet"), go };
     if (claimedBefore(course.steps, place + 1)) return { label: t("live.to_reason"), go };
     if (step.kind === "predict") return { label: t("live.to_question"), go };
-    return { label: t("live.next_step"), go };
+    return { label: t("live.next_step", { title: card.titles[place] }), go };
   }
 
   /** Whether the class has seen how a prediction turns out. @param {string | null} step */

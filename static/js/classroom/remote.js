@@ -180,8 +180,7 @@ export class Remote {
     if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
     if (view.item?.is_what_if) return this.inWhatIf(view);
     const place = view.item?.place ?? -1;
-    const resume = view.item?.is_detour ? this.afterDetour() : undefined;
-    const onward = resume ?? this.toItem(place + 1) ?? this.ending();
+    const onward = this.onward(view);
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
     const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
@@ -189,6 +188,12 @@ export class Remote {
     const move = nextMoveIn(lesson?.worksheet ?? questionWorksheet(classroom));
     if (move) return { back, next: move, other: lesson?.other ?? onward };
     return { back, next: this.inItem(view) ?? onward, other: lesson?.other };
+  }
+
+  /** Return the way out of the current item. @param {ClassView} view @returns {TeacherAction} */
+  onward({ item }) {
+    const resume = item?.is_detour ? this.afterDetour() : undefined;
+    return resume ?? this.toItem((item?.place ?? -1) + 1) ?? this.ending();
   }
 
   /** Continue where the class stopped last time. */

@@ -7,6 +7,7 @@ import { Scenarios } from "../rooms/settings/scenarios.js";
 import { openClass, turnToLessons } from "./classroom.js";
 import { LiveLesson } from "./lesson.js";
 import { Remote } from "./remote.js";
+import { TeacherNotes } from "./teacher_notes.js";
 import { TeacherScreen } from "./teacher_screen.js";
 
 /** @type {import("../app.js").Boot} */
@@ -18,5 +19,6 @@ if (opened) {
   const screen = new TeacherScreen(app, classroom, requests);
   const lesson = boot.lesson ? new LiveLesson(app, classroom, boot.lesson) : null;
   const remote = new Remote(app, classroom, screen, lesson);
-  app.start([...parts(app), lesson ?? new Scenarios(app), screen, screen.view, screen.gallery, remote]);
+  const notes = new TeacherNotes(screen, remote, lesson);
+  app.start([...parts(app), lesson ?? new Scenarios(app), screen, screen.view, screen.gallery, remote, notes]);
 } else location.replace(urlOf(`teach/${boot.class_id}`));

@@ -178,9 +178,7 @@ export class TeacherScreen {
       ? html`<section class="card form">${worksheet.text}${worksheet.buttons}</section>`
       : this.results(view);
     show([this.students(view), view.poll ? this.poll(view.poll, view) : results], byId("live-panel"));
-    const notes = this.notes(view);
-    byId("live-notes").hidden = !notes;
-    setText(byId("live-notes-text"), notes);
+    setText(byId("live-notes-text"), this.notes(view));
     for (const listener of this.listeners) listener();
   }
 

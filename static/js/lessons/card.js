@@ -26,6 +26,7 @@ export class Card {
     this.card = byId("lesson", HTMLElement);
     this.frame = new Frame(byId("main", HTMLElement));
     this.sections = /** @type {HTMLElement[]} */ ([...byId("prose", HTMLElement).querySelectorAll("[data-step]")]);
+    this.titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
     makeGoalsFocusable(this.card);
     makeToolbar(this.frame.part("actions"), t("frame.actions"));
     // On a laptop, it can be between a task and the actions.
@@ -203,8 +204,8 @@ export class Card {
     this.sections[place].toggleAttribute("data-tests-reason", this.testsReason(place));
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
     if (!this.story?.contains(this.note)) this.placeRemarks();
-    const titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
-    this.frame.showSteps({ place, count: steps.length, reached: this.furthest, titles, go: (i) => this.go(i) });
+    const { titles, showsTitles, furthest: reached } = this;
+    this.frame.showSteps({ place, count: steps.length, reached, titles, showsTitles, go: (i) => this.go(i) });
     this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
     this.choices.show();
     // After the written hints, the worksheet can make the next tap. A puzzle never gives one away.
@@ -294,6 +295,11 @@ export class Card {
     if (step.kind === "goal" && isDone && this.mayBegin && this.coach.moveCount === 0)
       return t("lesson.reached_before");
     return step.is_puzzle && wasSolved && !isDone ? t("lesson.solved_before") : "";
+  }
+
+  /** Whether the menu lists the steps by their titles. */
+  get showsTitles() {
+    return false;
   }
 
   /** The last step that the learner can open. */

@@ -214,19 +214,23 @@ export function markGoals(prose, timeline) {
   }
 }
 
-/** Fill in the numbers, names, and figures from the run, and choose the paragraphs that apply to it. @param {HTMLElement} prose @param {App["run"]} run */
-export function showNumbers(prose, { timeline, comparison }) {
+/**
+ * Fill in the numbers, names, and figures from the run, and choose the paragraphs that apply to it.
+ * @param {HTMLElement} prose @param {Pick<App["run"], "timeline" | "comparison">} run @param {number} [at_us]
+ */
+export function showNumbers(prose, { timeline, comparison }, at_us = Infinity) {
   showFigures(prose, { timeline, comparison });
   for (const element of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-number]"))) {
     const run = element.dataset.side === "comparison" ? comparison : timeline;
     const { number = "", after } = element.dataset;
     // Before the counting starts, 0 would look like a result.
-    const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
-    const measure = isCounting ? run?.at("measure", number, Infinity) : null;
+    const isCounting = !after || run?.at("goal", after, at_us)?.done_us != null;
+    const measure = isCounting ? run?.at("measure", number, at_us) : null;
+    element.toggleAttribute("data-unmeasured", measure?.value == null);
     if (element.classList.contains("nodes")) showNodes(element, numberText(measure?.value ?? null));
     else setText(element, numberText(measure?.value ?? null));
   }
-  const isZero = (/** @type {string} */ number) => !timeline.at("measure", number, Infinity)?.value;
+  const isZero = (/** @type {string} */ number) => !timeline.at("measure", number, at_us)?.value;
   for (const { dataset } of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-applies]")))
     dataset.applies = String(!(dataset.if && isZero(dataset.if)) && !(dataset.unless && !isZero(dataset.unless)));
   for (const table of prose.querySelectorAll("table")) sizeBars(table);
@@ -360,7 +364,7 @@ function hasChangedSince(timeline, at_us) {
  * @param {Timeline} timeline
  * @param {Thing} thing
  */
-function endOf(timeline, { id }) {
+export function endOf(timeline, { id }) {
   return timeline.at("operation", id, Infinity)?.responded_us ?? null;
 }
 
@@ -371,7 +375,7 @@ function endOf(timeline, { id }) {
  * @param {string} entity
  * @returns {Thing | null}
  */
-function thingOf(timeline, entity) {
+export function thingOf(timeline, entity) {
   const id = timeline.at("verdict", entity, Infinity)?.witness[0] ?? entity;
   for (const name of [id, id.split(/[/@]/)[0] ?? id]) {
     const kind = KINDS.find((candidate) => timeline.versions(candidate, name).length > 0);

@@ -9,6 +9,7 @@
  * @property {number} count
  * @property {number} [reached] the last step that the learner can open; default: all
  * @property {string[]} [titles]
+ * @property {boolean} [showsTitles] whether the menu has room for them. Otherwise, it has numbers
  * @property {(place: number) => void} go
  */
 import { html, nothing } from "lit";
@@ -102,7 +103,7 @@ export class Frame {
   }
 
   /** Show the progress, and list the steps in the menu. @param {Steps} steps */
-  showSteps({ place, count, reached = count - 1, titles = [], go }) {
+  showSteps({ place, count, reached = count - 1, titles = [], showsTitles = false, go }) {
     const progress = { place: place + 1, steps: count };
     setText(this.part("count"), t("lesson.count", progress));
     this.opener.setAttribute("aria-label", t("frame.count", progress));
@@ -113,9 +114,10 @@ export class Frame {
       const label = title ? t("frame.titled_step", { place: i + 1, title }) : t("frame.step", { place: i + 1 });
       return html`<li><button class="button ${i === place ? "primary" : ""}" type="button" title=${label}
         aria-label=${label} aria-current=${i === place ? "step" : nothing} ?disabled=${i > reached}
-        @click=${() => go(i)}>${i + 1}</button></li>`;
+        @click=${() => go(i)}>${i + 1}${showsTitles && title ? html` <span>${title}</span>` : nothing}</button></li>`;
     };
     const list = this.part("steps");
+    list.classList.toggle("titled", showsTitles);
     show(Array.from({ length: count }, item), list);
     /** @type {HTMLElement} */ (list.parentElement).hidden = false;
   }

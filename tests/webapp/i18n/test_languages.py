@@ -89,7 +89,8 @@ def test_the_built_in_translations_have_no_errors() -> None:
 def test_every_code_is_in_the_template_once_and_plurals_are_one_message() -> None:
     found = {message.context: message for message in (*sentences(), *scenarios())}
     assert len(found) == sum(1 for _ in (*sentences(), *scenarios()))
-    folded = {code for code in ENGLISH.words if code not in found and not code.startswith(("editor.", "results."))}
+    for_teachers = ("editor.", "preparation.", "results.")
+    folded = {code for code in ENGLISH.words if code not in found and not code.startswith(for_teachers)}
     assert "cost.trips.one" in folded
     assert {code.rpartition(".")[2] for code in folded} == {"one"}
     # Here, "one" is a setting's value and not a plural form.

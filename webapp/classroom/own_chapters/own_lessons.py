@@ -82,7 +82,7 @@ class ParsedLessons:
 
 def _parsed_with_size(slug: str, files: LessonFiles, html: str) -> tuple[Lesson, int]:
     lesson = parsed(slug, structs.replace(files, html=html))
-    nodes = sum(1 + len(element.attrib) for element in lesson.prose.root.iter())
+    nodes = sum(1 + len(element.attrib) for element in lesson.prose.elements())
     # The parser's buffers grow by doubling.
     tree_bytes = 2 * len(html.encode()) + _NODE_BYTES * nodes
     return lesson, tree_bytes + size_of((files, lesson.experiment, lesson.title, lesson.prose.claim))
@@ -131,10 +131,10 @@ def _excesses(lesson: Lesson) -> Iterator[LessonProblem]:
     experiment = lesson.experiment
     if len(json.encode(experiment)) > EXPERIMENT_MAX:
         yield lesson.yaml.problem("$", f"the experiment is too large. The limit is {EXPERIMENT_MAX} bytes as JSON")
-    if prose.root.xpath("count(//*)") > ELEMENTS_MAX:
+    if sum(1 for _ in prose.elements()) > ELEMENTS_MAX:
         yield prose.problem(prose.root, f"the text has too many tags. The limit is {ELEMENTS_MAX}")
     numbers = {number.id: number for step in experiment.steps for number in step.numbers}
-    for mark in prose.root.iter("q-run"):
+    for mark in prose.elements("q-run"):
         number = numbers.get(mark.get("of"))
         expected = None
         if number is not None:

@@ -133,7 +133,7 @@ def test_a_chapter_with_a_bad_lesson_is_refused(server: Server) -> None:
     known = new_class(server)
     hostile = FILES | {"html": with_markup("<script/>")}
     (problem,) = known.ask("POST", "lesson", hostile)["problems"]
-    assert (problem["file"], problem["line"]) == (".html", 17)
+    assert (problem["file"], problem["line"]) == (".html", 22)
     for items, code in (
         ([ITEM | {"files": hostile}], "broken_lesson"),
         ([ITEM | {"files": FILES | {"html": " " * (HTML_MAX + 1)}}], "invalid"),

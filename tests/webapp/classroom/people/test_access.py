@@ -215,7 +215,7 @@ PAGES = routes("GET", """
     /account /teach /teach/<class_id> /teach/<class_id>/chapter /teach/<class_id>/live /teach/<class_id>/live/<slug>
     /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
-    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
+    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug> /teach/<class_id>/lessons/<slug>
     /teach/<class_id>/lectures/<lecture> /class/<class_id>/lectures/<lecture> /class/<class_id>/frame
 """)  # fmt: skip
 
@@ -229,6 +229,7 @@ FOR_TEACHERS = routes("GET", """
     /classes/<class_id>/export /classes/<class_id>/members/<member>
     /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
     /classes/<class_id>/lectures/<lecture> /classes/<class_id>/gradebook
+    /classes/<class_id>/lessons/<slug> /classes/<class_id>/lessons/<slug>/runs/<step>
 """) | routes("POST", """
     /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
     /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/question

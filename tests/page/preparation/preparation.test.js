@@ -1,0 +1,66 @@
+/** What a teacher has to prepare with, and has at hand in class: notes, titles, and what comes next. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { does, newClass } from "../../support/page/classes.js";
+import { openPage } from "../../support/page/page.js";
+
+const week = await newClass({ chapter: "replication", place: 4, step: "write" });
+const pressLarge = (/** @type {any} */ teacher, /** @type {string} */ label) =>
+  teacher.press("#live-next[aria-disabled=false]", label);
+
+test("the class's page leads to a lesson with stills, right answers, and the notes of the scripted run", async () => {
+  const page = await openPage(`teach/${week.id}#teacher=${week.token}`, {
+    isReady: (grid) => grid.all(".lessons a").length,
+  });
+  await page.press(".lessons a", "1.5");
+  await page.shows("#about", "About 16 minutes");
+  assert.equal(page.all(".prepared-step").length, 10);
+  assert.match(page.text("[data-step=read] .step-notes"), /bring back n4 and n5/);
+  assert.match(page.text("[data-step=read] .solution"), /It can’t be done.*Restart n4/);
+  assert.match(page.one(".right-answer").parentElement.textContent, /Any three replies/);
+  // Each step has the cluster of its own moment, and the puzzle has its own run.
+  const down = (/** @type {string} */ step) =>
+    page.all(`[data-step=${step}] .node[data-status=down]`).map(({ dataset }) => dataset.node);
+  await page.shows("[data-step=puzzle] .stage", "nut");
+  assert.deepEqual(["claim", "write", "puzzle"].map(down), [[], ["n4", "n5"], ["n1", "n2", "n4"]]);
+});
+
+test("live notes name the nodes that the class has crashed, and the teacher sees what comes next", async () => {
+  const teacher = await week.teacher();
+  const mia = await week.student("Mia");
+  await teacher.command({ type: "set_speed", speed: 0.1 });
+  await teacher.shows("#live-step-notes", "how many nodes Ada can do without");
+  await teacher.shows("#live-upcoming", "Next step: Now do your worst");
+  await teacher.press(".frame-opener");
+  assert.equal(teacher.texts(".frame-steps button").at(-1), "10 Your turn: Ben cuts a corner");
+  await teacher.press(".frame-opener");
+
+  await teacher.command({ type: "crash", node: "n1" });
+  await teacher.command({ type: "crash", node: "n3" });
+  await teacher.command({ type: "write", client: "A", key: "x", value: "pear" });
+  await pressLarge(teacher, "Next step: Now do your worst");
+  await teacher.shows("#live-step-notes", "bring back n1 and n3");
+  await mia.shows("#prose", "n1 and n3 still say nut");
+  assert.doesNotMatch(mia.document.body.innerHTML, /bring back/);
+  assert.equal(mia.document.querySelector(".frame-steps span"), null);
+
+  await does(teacher, "go_to_step", { step: "puzzle" });
+  await teacher.shows("#live-upcoming", "Next: Sandbox");
+
+  // In a teacher's own lesson, a line waits for its number.
+  const skeleton = (/** @type {string} */ kind) =>
+    readFileSync(new URL(`../../../webapp/content/lessons/skeleton.${kind}`, import.meta.url), "utf8");
+  const notes = '<aside><p>Ask who is down.</p><p>Point at <q-node of="crashed"/>.</p></aside>';
+  const measure = "{id: crashed, kind: node, where: {status: down}, together: true, what: list, of: id}";
+  const files = {
+    html: skeleton("html").replace("Crash one first.</p>", `$&${notes}`),
+    yaml: skeleton("yaml").replace("    kind: do\n", `$&    numbers: [${measure}]\n`),
+  };
+  await week.assign({ kind: "lesson", title: "Mine", files });
+  await does(teacher, "go_to_item", { chapter: "c1", place: 0, step: "write" });
+  await teacher.shows("#live-step-notes", "Ask who is down.");
+  assert.deepEqual(teacher.texts("#live-step-notes p"), ["Ask who is down."]);
+  await pressLarge(teacher, "Crash n1");
+  await teacher.shows("#live-step-notes", "Point at n1.");
+});

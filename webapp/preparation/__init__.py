@@ -1,0 +1,1 @@
+"""A lesson as its teacher prepares it: its steps with stills, right answers, and notes."""
