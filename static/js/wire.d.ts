@@ -534,6 +534,7 @@ export type Change =
  * Attributes:
  *     number: Its place in the course, from 1, or null for a teacher's own.
  *     items: What the live class goes through. Those that are `assigned` can differ.
+ *     short_plan: The places of its items for a lecture of 50 minutes, if it has such a plan.
  *     extras: The items that a teacher can add to the assignment.
  *     saved_ms: When each version of a teacher's own chapter was saved.
  *     left: The places of the items that the live class has left. They continue as they were.
@@ -545,6 +546,7 @@ export interface ChapterSummary {
   readonly number: number | null;
   readonly items: ItemSummary[];
   readonly assigned: ItemSummary[];
+  readonly short_plan: readonly number[];
   readonly extras: ItemSummary[];
   readonly saved_ms: number[];
   readonly is_live: boolean;
@@ -682,6 +684,7 @@ export interface ClassToken {
  * - `ended`: The lecture that has ended in the last four hours, unless the class is live again.
  * - `stage`: The room of the class cluster.
  * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
+ * - `plan`: Null unless the class was started with `is_short`.
  * - `members` and `here`: The number of students, and how many of them are connected.
  * - `interrupts_vote`: Whether the class has left an open vote for “What if?”, so nothing should give its answer away.
  * - `has_tried`: Whether students have had their turn in this step.
@@ -701,6 +704,7 @@ export interface ClassView {
   readonly stage: string;
   readonly chapter: string | null;
   readonly item: ItemView | null;
+  readonly plan: Plan | null;
   readonly step: string | null;
   readonly mode: "solo" | "together" | "watch";
   readonly members: number;
@@ -2676,6 +2680,14 @@ export interface PhaseState {
 }
 
 /**
+ * The only items that a lecture goes through, by their `places` in a `chapter`. Any other is a detour.
+ */
+export interface Plan {
+  readonly chapter: string;
+  readonly places: readonly number[];
+}
+
+/**
  * The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
  *
  * - `choices`: The teacher's texts, or IDs from the card or lesson.
@@ -3645,12 +3657,15 @@ export interface StalenessEnd {
 /**
  * Go live with a `chapter`, or else with a copy of the sandbox in a `room`.
  *
+ * If it `is_short`, and the chapter has a plan for 50 minutes, every item outside of that plan is a detour.
+ *
  * Refusals: `unknown_chapter`, `unknown_room`.
  */
 export interface StartLive {
   readonly type: "start_live";
   readonly chapter?: string | null;
   readonly room?: string | null;
+  readonly is_short?: boolean;
 }
 
 /**

@@ -63,6 +63,7 @@ class ChapterSummary(Struct, frozen=True):
     Attributes:
         number: Its place in the course, from 1, or null for a teacher's own.
         items: What the live class goes through. Those that are ``assigned`` can differ.
+        short_plan: The places of its items for a lecture of 50 minutes, if it has such a plan.
         extras: The items that a teacher can add to the assignment.
         saved_ms: When each version of a teacher's own chapter was saved.
         left: The places of the items that the live class has left. They continue as they were.
@@ -74,6 +75,7 @@ class ChapterSummary(Struct, frozen=True):
     number: int | None
     items: list[ItemSummary]
     assigned: list[ItemSummary]
+    short_plan: tuple[int, ...]
     extras: list[ItemSummary]
     saved_ms: list[int]
     is_live: bool

@@ -595,6 +595,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         number=chapters.chapter_number(chapter_id),
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
+        short_plan=chapters.SHORT_PLANS.get(chapter_id, ()),
         extras=lazy(map(described_by_key, extra_keys)),
         saved_ms=[version.saved_ms for version in state.coursework.versions.get(chapter_id, ())],
         is_live=state.live.chapter == chapter_id,

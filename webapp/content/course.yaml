@@ -3,11 +3,12 @@
 # A lesson's challenges, incidents, and lab exercises are optional. `questions` has kinds from
 # webapp/course/question_kinds.py, each with the lesson that a wrong answer leads to, unless the choice names another.
 # Each lesson has at least one, which needs the lesson's rule.
-# Only a live class has the `sandbox` and `be_the_node`.
+# Only a live class has the `sandbox`, `be_the_node`, and `short_plan`: the lessons for a lecture of 50 minutes.
 chapters:
   - name: replication
     sandbox: five-nodes
     be_the_node: true
+    short_plan: [five-masters, version-numbers, read-by-majority]
     lessons:
       - {slug: one-leader, exercises: [one-node]}
       - {slug: five-masters, exercises: [write-to-all]}

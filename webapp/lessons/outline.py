@@ -24,6 +24,7 @@ class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
 
     ``questions`` has the slug of the lesson that explains each kind.
     Taught live, it also has the starting point ``sandbox``, and maybe the activity Be the node.
+    ``short_plan`` has the slugs of the lessons for a lecture of 50 minutes. They must work without the others.
     """
 
     name: str
@@ -32,6 +33,7 @@ class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
     reading: dict[str, str]
     sandbox: str
     be_the_node: bool = False
+    short_plan: tuple[str, ...] = ()
 
     @property
     def is_on_call(self) -> bool:

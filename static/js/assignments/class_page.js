@@ -214,12 +214,11 @@ class ClassPage {
       <span><small>${number ? t("class.chapter_number", { number }) : t("class.own_chapter")}</small> ${title}</span></a></th>`;
   }
 
-  /** Link to the teacher's page of each lesson. A column only has room for numbers. @param {ChapterSummary} chapter */
+  /** Link to the teacher's page of each lesson. @param {ChapterSummary} chapter */
   lessonLinks({ items }) {
-    const link = (/** @type {ItemSummary} */ { name, title }) => {
-      const [label] = title.match(/^\d+\.\d+/) ?? [title];
-      return html`<a href=${urlOf(`teach/${this.requests.id}/lessons/${name}`)} title=${title} aria-label=${title}>${label}</a> `;
-    };
+    const link = (/** @type {ItemSummary} */ item) =>
+      html`<a href=${urlOf(`teach/${this.requests.id}/lessons/${item.name}`)} title=${item.title}
+        aria-label=${item.title}>${shortTitle(item)}</a> `;
     return items.filter(({ kind }) => kind === "lesson").map(link);
   }
 
@@ -230,11 +229,20 @@ class ClassPage {
       progress && !items.slice(progress.place + 1).some(isTaught);
     const isNext = chapter === chapters.find((candidate) => !isOver(candidate));
     const { progress } = chapter;
+    const shortPlan = chapter.short_plan.length ? this.shortPlanButton(chapter) : nothing;
     // Teachers come here during a lecture, too. A class that no one has ended starts again next week.
     if (chapter.is_live && progress && this.summary.now_ms - progress.at_ms < LECTURE_MS)
-      return html`<a class="button primary" href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>`;
+      return html`<a class="button primary" href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>${shortPlan}`;
     return html`${button(t("class.teach_live"), () => this.goLive({ type: "start_live", chapter: chapter.id }), isNext ? "primary" : "")}
-      ${progress ? this.lectureLink(chapter, t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })) : nothing}`;
+      ${progress ? this.lectureLink(chapter, t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })) : nothing}
+      ${shortPlan}`;
+  }
+
+  /** @param {ChapterSummary} chapter */
+  shortPlanButton({ id, items, short_plan }) {
+    const start = () => this.goLive({ type: "start_live", chapter: id, is_short: true });
+    const lessons = short_plan.map((place) => shortTitle(items[place])).join(", ");
+    return html`<div class="short-plan">${button(t("class.short_plan"), start, "small")}<small>${lessons}</small></div>`;
   }
 
   /** Link to the summary of a chapter's latest lecture. @param {ChapterSummary} chapter @param {string} label */
@@ -305,6 +313,9 @@ function showSignInHelp() {
     byId("class"),
   );
 }
+
+/** A column only has room for a lesson's number. A teacher's own has none. @param {ItemSummary} item */
+const shortTitle = ({ title }) => title.match(/^\d+\.\d+/)?.[0] ?? title;
 
 /** @param {ItemSummary} item */
 const hasMark = ({ is_graded, kind }) => is_graded || kind === "exercise";

@@ -26,6 +26,7 @@ import { nextMoveIn, questionWorksheet } from "./live_worksheet.js";
 import { isVoting } from "./poll.js";
 import { meaningOf, onProjectorKey } from "./presenter_keys.js";
 import { QuestionForm } from "./question_form.js";
+import { placeAfter, placeBefore, taughtItems } from "./running_order.js";
 
 /**
  * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.
@@ -176,14 +177,13 @@ export class Remote {
       };
       return { next: { label: t("live.resume_copies"), go: resume } };
     }
-    if (isBeforeStart(view)) return this.beginning();
+    if (isBeforeStart(view)) return this.beginning(view);
     if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
     if (view.item?.is_what_if) return this.inWhatIf(view);
-    const place = view.item?.place ?? -1;
     const onward = this.onward(view);
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
-    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
+    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(placeBefore(view)));
     if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
     const move = nextMoveIn(lesson?.worksheet ?? questionWorksheet(classroom));
     if (move) return { back, next: move, other: lesson?.other ?? onward };
@@ -191,16 +191,16 @@ export class Remote {
   }
 
   /** Return the way out of the current item. @param {ClassView} view @returns {TeacherAction} */
-  onward({ item }) {
-    const resume = item?.is_detour ? this.afterDetour() : undefined;
-    return resume ?? this.toItem((item?.place ?? -1) + 1) ?? this.ending();
+  onward(view) {
+    const resume = view.item?.is_detour ? this.afterDetour() : undefined;
+    return resume ?? this.toItem(placeAfter(view)) ?? this.ending();
   }
 
-  /** Continue where the class stopped last time. */
-  beginning() {
+  /** Continue where the class stopped last time. A plan is for one lecture, so it starts over. @param {ClassView} view */
+  beginning(view) {
     const { chapter } = this.screen;
-    const first = this.toItem(0, "live.start");
-    const resume = chapter && this.toBookmark(chapter);
+    const first = this.toItem(placeAfter(view), "live.start");
+    const resume = chapter && !view.plan && this.toBookmark(chapter);
     if (!resume) return { next: first ?? this.ending() };
     return { next: resume, other: first && { ...first, label: t("live.start_over") } };
   }
@@ -355,12 +355,12 @@ export class Remote {
   showPosition() {
     const { chapter, interruptedItem } = this.screen;
     const current = interruptedItem ?? this.screen.item;
-    const count = chapter?.items.filter(isTaught).length ?? 0;
-    const number = current ? (chapter?.items.indexOf(current) ?? 0) + 1 : 0;
+    const taught = taughtItems(chapter, this.classroom.classView);
+    const number = current ? taught.indexOf(current) + 1 : 0;
     const kind = t(`item.${current?.kind ?? "sandbox"}`);
-    const position = number > count ? kind : t("live.place", { number, count, kind });
+    const position = number ? t("live.place", { number, count: taught.length, kind }) : kind;
     if (interruptedItem) setText(byId("live-place"), t("what_if.title"));
-    else setText(byId("live-place"), number ? position : t("live.outline"));
+    else setText(byId("live-place"), current ? position : t("live.outline"));
     setText(byId("live-title"), current?.title ?? (chapter ? chapterName(chapter) : kind));
   }
 

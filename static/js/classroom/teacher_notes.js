@@ -59,7 +59,7 @@ export class TeacherNotes {
   get upcoming() {
     const { classroom, step, summary } = this.screen;
     const view = classroom.classView;
-    if (!view?.item || !summary) return "";
+    if (!view?.item || view.item.is_what_if || !summary) return "";
     const title = step && this.lesson?.card?.titles[this.lesson.course.steps.indexOf(step) + 1];
     if (title) return t("live.next_step", { title });
     const { label, isFinal } = this.remote.onward(view);

@@ -3,16 +3,13 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { does, newClass } from "../../support/page/classes.js";
-import { openPage } from "../../support/page/page.js";
 
 const week = await newClass({ chapter: "replication", place: 4, step: "write" });
 const pressLarge = (/** @type {any} */ teacher, /** @type {string} */ label) =>
   teacher.press("#live-next[aria-disabled=false]", label);
 
 test("the class's page leads to a lesson with stills, right answers, and the notes of the scripted run", async () => {
-  const page = await openPage(`teach/${week.id}#teacher=${week.token}`, {
-    isReady: (grid) => grid.all(".lessons a").length,
-  });
+  const page = await week.classPage();
   await page.press(".lessons a", "1.5");
   await page.shows("#about", "About 16 minutes");
   assert.equal(page.all(".prepared-step").length, 10);

@@ -39,6 +39,16 @@ class Class {
     return this.open(`teach/${this.id}/live#teacher=${this.token}`);
   }
 
+  /** Open the teacher's page with the grid. */
+  classPage() {
+    return openPage(`teach/${this.id}#teacher=${this.token}`, { isReady: (page) => page.all(".class-grid").length });
+  }
+
+  /** Send a teacher's command without a page. @param {object} command */
+  send(command) {
+    return post(`classes/${this.id}/commands`, { command }, this.token);
+  }
+
   /** Return the access token of a viewer. @returns {Promise<string>} */
   async projector() {
     const answer = await fetch(`${SERVER}classes/${this.id}`, { headers: { Authorization: `Bearer ${this.token}` } });
@@ -49,8 +59,7 @@ class Class {
   async assign(...items) {
     const chapter = { quorumscope_chapter: 1, title: "Week 3", items };
     const { id } = await post(`classes/${this.id}/chapters`, chapter, this.token);
-    const command = { type: "assign", chapter: id, due_ms: Date.now() + 3_600_000 };
-    await post(`classes/${this.id}/commands`, { command }, this.token);
+    await this.send({ type: "assign", chapter: id, due_ms: Date.now() + 3_600_000 });
   }
 
   /** Add a student and open their page. @param {string} name */

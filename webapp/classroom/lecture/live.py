@@ -95,8 +95,8 @@ class LiveClasses:
         with self._commanding[access.class_id, access.role]:
             state = self.state_of(access.class_id)
             match command:
-                case commands.StartLive(chapter_id, room):
-                    self._start(access, state, chapter_id, room)
+                case commands.StartLive():
+                    self._start(access, state, command)
                 case commands.GoToItem(after=after) if after not in (None, state.live.started):
                     pass  # Another teacher has already moved on.
                 case commands.GoToItem():
@@ -160,14 +160,14 @@ class LiveClasses:
 
     # The class cluster
 
-    def _start(self, access: Access, state: ClassState, chapter_id: str | None, room: str | None) -> None:
+    def _start(self, access: Access, state: ClassState, command: commands.StartLive) -> None:
         """Go live with a chapter, or else with a copy of the sandbox in a room."""
-        if chapter_id is not None:
-            state.coursework.chapter(chapter_id)  # Refuses an unknown one.
-            self._record(access, state.live, [events.LiveChanged(True, chapter_id)])
+        if command.chapter is not None:
+            state.coursework.chapter(command.chapter)  # Refuses an unknown one.
+            self._record(access, state.live, [events.LiveChanged(True, command.chapter, command.is_short)])
             return
 
-        sandbox = None if room is None else self.rooms.row(room)
+        sandbox = None if command.room is None else self.rooms.row(command.room)
         if sandbox is None or sandbox.realm is not None:
             raise Refused("invalid", "room", reason="Expected a chapter, or a sandbox outside of any class")
         checkpoint = self._sharing.checkpoint(sandbox.id, sandbox.clock_us, None, access.class_id)
@@ -277,7 +277,8 @@ class LiveClasses:
         item = items[command.place]
         left = state.lectures.left_at(command.chapter, command.place)
         resumes = left is not None and command.step in (None, left.step) and not command.starts_over
-        started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour, resumes)
+        is_detour = command.is_detour or state.lectures.leaves_plan(command.chapter, command.place)
+        started = events.ItemStarted(command.chapter, command.place, item.key, is_detour, resumes)
         first_events = [] if resumes else self._begin_item(access, item, command.step)
 
         def is_edited(state_now: ClassState) -> bool:

@@ -18,7 +18,7 @@ from webapp.classroom.model.be_the_node import (
 from webapp.classroom.model.chapters import QuestionItem
 from webapp.classroom.model.commands import ComparedBranch, SharedOverlay, ShareView
 from webapp.classroom.model.events import LECTURE_MS, Door, Mode, Phase, ShownSolution
-from webapp.classroom.model.lectures import Live, Poll
+from webapp.classroom.model.lectures import Live, Plan, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.admission import PendingJoin
 from webapp.classroom.people.permissions import Role
@@ -88,6 +88,7 @@ class ClassView(Struct, frozen=True):
     - `ended`: The lecture that has ended in the last four hours, unless the class is live again.
     - `stage`: The room of the class cluster.
     - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
+    - `plan`: Null unless the class was started with `is_short`.
     - `members` and `here`: The number of students, and how many of them are connected.
     - `interrupts_vote`: Whether the class has left an open vote for “What if?”, so nothing should give its answer away.
     - `has_tried`: Whether students have had their turn in this step.
@@ -107,6 +108,7 @@ class ClassView(Struct, frozen=True):
     stage: str
     chapter: str | None
     item: ItemView | None
+    plan: Plan | None
     step: str | None
     mode: Mode
     members: int
@@ -180,7 +182,7 @@ class TeacherView(Struct, frozen=True):
 CLASS_VIEWS: tuple[type[Struct], ...] = (
     ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
     RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, Lie, ShownSolution,
-    EndedLecture, SharedOverlay, ComparedBranch,
+    EndedLecture, SharedOverlay, ComparedBranch, Plan,
 )  # fmt: skip
 
 
@@ -199,6 +201,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         stage=state.lectures.stage,
         chapter=live.chapter,
         item=_item_view(live),
+        plan=state.lectures.plan,
         step=live.step,
         mode=live.mode,
         members=len(state.people.students),

@@ -262,6 +262,13 @@ BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chap
 WHAT_IF = SandboxItem(name="what-if")
 """The class's item while it tries something on a branch of another item's cluster. It's in no chapter."""
 
+SHORT_PLANS = {
+    chapter.name: tuple(BUILT_IN[chapter.name].items.index(LessonItem(name=slug)) for slug in chapter.short_plan)
+    for chapter in outline.OUTLINE.chapters
+    if chapter.short_plan
+}
+"""The places of the items for a lecture of 50 minutes, by the ID of each chapter that has such a plan."""
+
 RETIRED = {item.key: item for item in (QuestionItem(name=name) for name in outline.OUTLINE.retired_questions)}
 """The questions that have left the course's chapters, by their keys."""
 

@@ -220,11 +220,14 @@ class Assign(_ClassCommand, frozen=True):
 class StartLive(_ClassCommand, frozen=True):
     """Go live with a `chapter`, or else with a copy of the sandbox in a `room`.
 
+    If it `is_short`, and the chapter has a plan for 50 minutes, every item outside of that plan is a detour.
+
     Refusals: ``unknown_chapter``, ``unknown_room``.
     """
 
     chapter: Key | None = None
     room: RoomId | None = None
+    is_short: bool = False
 
 
 class EndLive(_ClassCommand, frozen=True):

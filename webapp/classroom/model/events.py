@@ -137,10 +137,14 @@ class DataErased(_Event, frozen=True):
 
 
 class LiveChanged(_Event, frozen=True):
-    """The class has gone live with a chapter, or with only a sandbox (None). Or it has stopped being live."""
+    """The class has gone live with a chapter, or with only a sandbox (None). Or it has stopped being live.
+
+    If it ``is_short``, the class follows the chapter's plan for 50 minutes.
+    """
 
     is_on: bool
     chapter: str | None = None
+    is_short: bool = False
 
 
 class Attended(_Event, frozen=True):

@@ -14,6 +14,7 @@ from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
 from webapp.classroom.model.chapters import (
     RETIRED,
+    SHORT_PLANS,
     WHAT_IF,
     BeTheNodeItem,
     ChallengeItem,
@@ -151,6 +152,13 @@ class Bookmark(Struct, frozen=True):
     at_ms: int
 
 
+class Plan(Struct, frozen=True):
+    """The only items that a lecture goes through, by their `places` in a `chapter`. Any other is a detour."""
+
+    chapter: str
+    places: tuple[int, ...]
+
+
 class Lecture(Struct):
     """The time from going live until the end. If no one ends it, the next one begins after hours without teaching.
 
@@ -187,6 +195,7 @@ class Lectures:
         self.stage = ""
         self.live = Live()
         self.left: list[Live] = []
+        self.plan: Plan | None = None
         self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
         self.history: dict[str, Lecture] = {}
@@ -202,6 +211,10 @@ class Lectures:
         """The question whose vote is still open, if “What if?” has interrupted one."""
         poll = self.left[-1].poll if self.live.is_what_if else None
         return poll if poll and poll.is_voting else None
+
+    def leaves_plan(self, chapter_id: str, place: int) -> bool:
+        """Return True if the class follows a plan, and that doesn't have this item."""
+        return self.plan is not None and (chapter_id != self.plan.chapter or place not in self.plan.places)
 
     def room_of(self, member_id: str) -> str | None:
         """Return the room where a student is, or None if they still need a place."""
@@ -237,9 +250,14 @@ class Lectures:
                 # The course no longer has this chapter.
                 self.live = Live(started=seq)
                 self.left = []
-            case events.LiveChanged(is_on, chapter_id):
+            case events.LiveChanged(is_on, chapter_id, is_short):
                 self.live = Live(is_on, chapter_id, seq)
                 self.left = []
+                self.plan = None
+                if is_short and chapter_id is not None and chapter_id in SHORT_PLANS:
+                    self.plan = Plan(chapter_id, SHORT_PLANS[chapter_id])
+                    # A detour before its first item returns to that, and not to where a rehearsal stopped.
+                    self.progress[chapter_id] = Bookmark(self.plan.places[0], None, wall_ms)
             case events.MemberRemoved(member_id):
                 for item_live in (live, *self.left):
                     item_live.remove(member_id)
@@ -255,7 +273,8 @@ class Lectures:
                 live.origin = None
                 live.solutions = {}
                 live.run = live.solution = None
-                self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
+                if not live.is_detour:
+                    self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
             case events.StageChanged(room, run, solution):
                 self.stage = live.room = room
                 live.run = run

@@ -8,7 +8,7 @@ from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import BeTheNodeItem, ChallengeItem
 from webapp.classroom.model.events import LECTURE_MS
-from webapp.classroom.model.lectures import Bookmark, Live
+from webapp.classroom.model.lectures import Bookmark, Live, Plan
 from webapp.classroom.model.state import fold
 
 QUESTION = events.QuestionAsked(("A", "B"))
@@ -23,6 +23,17 @@ def test_a_new_class_is_open_and_not_live() -> None:
 def test_a_class_has_its_latest_title_and_door() -> None:
     state = fold([events.ClassNamed("Quorums"), events.DoorSet("closed"), events.DoorSet("ask")])
     assert (state.seq, state.title, state.people.door, state.people.door_changes) == (3, "Quorums", "ask", 2)
+
+
+def test_a_plan_is_in_the_log_until_the_class_goes_live_again_or_ends() -> None:
+    short = events.LiveChanged(True, "replication", is_short=True)
+    lectures = fold([short, events.ItemStarted("quorums", 1, "lesson-tune-w-r-n", is_detour=True)]).lectures
+    assert lectures.plan == Plan("replication", (1, 2, 4))
+    assert [lectures.leaves_plan("replication", place) for place in (2, 3)] == [False, True]
+    assert lectures.leaves_plan("quorums", 2)
+    without_plan = events.LiveChanged(True, "quorums", is_short=True)
+    for later in (events.LiveChanged(False), events.LiveChanged(True, "replication"), without_plan):
+        assert fold([short, later]).lectures.plan is None
 
 
 def test_a_replaced_link_has_its_id_or_else_a_count() -> None:
