@@ -537,7 +537,7 @@ export type Change =
  *     short_plan: The places of its items for a lecture of 50 minutes, if it has such a plan.
  *     extras: The items that a teacher can add to the assignment.
  *     saved_ms: When each version of a teacher's own chapter was saved.
- *     left: The places of the items that the live class has left. They continue as they were.
+ *     suspended: The places of the items that the live class has left. They continue as they were.
  *     due_ms: The deadline, or null if it isn't assigned.
  */
 export interface ChapterSummary {
@@ -551,7 +551,7 @@ export interface ChapterSummary {
   readonly saved_ms: number[];
   readonly is_live: boolean;
   readonly progress: Bookmark | null;
-  readonly left: number[];
+  readonly suspended: number[];
   readonly due_ms: number | null;
 }
 

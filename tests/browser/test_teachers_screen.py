@@ -50,6 +50,7 @@ def check_rule(hall: LectureHall) -> set[str]:
     things: list[dict[str, Any]] = teacher.evaluate(f"({LOOK}).openThings()")
     for thing in things:
         if thing["label"] == SHARED:
+            assert thing["heading"], thing
             for page in (hall.projector, hall.phone):
                 heading = page.locator(":is(#overlay, #counterexample) :is(h2, h3)", has_text=thing["heading"])
                 expect(heading.first).to_be_in_viewport()
@@ -154,6 +155,12 @@ def test_everything_in_a_lesson_is_on_the_projector_or_private(server: Server, o
         assert check_rule(hall) == {"inspector"}
         expect(hall.projector.locator("#overlay")).to_be_hidden()
 
+        # B works there, too, and doesn't outlast the lecture.
+        hall.teacher.keyboard.press("b")
+        expect(hall.projector.locator("#projector-blank")).to_be_visible()
+        hall.known.do("end_live")
+        expect(hall.projector.locator("#projector-blank")).to_be_hidden()
+
 
 def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(
     server: Server, open_page: Open, subtests: pytest.Subtests
@@ -232,7 +239,7 @@ def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(serve
         teacher.keyboard.press(".")
         expect(blank).to_be_visible()
         teacher.reload()
-        hall.press("Show the projector’s picture")
+        hall.press("Turn the projector back on")
         expect(blank).to_be_hidden()
 
 

@@ -109,7 +109,7 @@ def cluster_of(state: ClassState, number: str, member_id: str | None, now_ms: in
 
 
 def _moments(poll: Poll) -> Moments:
-    if not (poll.has_cluster and poll.voted_at):
+    if not poll.voted_at:
         return Moments()
     end = poll.answered_at or poll.voted_at
     # A teacher may show the answer, or move on, before the cluster has got there.
@@ -123,7 +123,7 @@ def _moments_for_student(state: ClassState, poll: Poll, now_ms: int) -> Moments:
     if _is_hidden_homework(state, poll.item, now_ms):
         # Not even a still: in a later question about the same cluster, the homework's operation has run.
         return Moments()
-    open_polls = [live.poll for live in (state.live, *state.lectures.left) if live.poll]
+    open_polls = [live.poll for live in (state.live, *state.lectures.suspended) if live.poll]
     is_voting_on_run = any(other.is_voting and other.awaits_run for other in open_polls)
     if is_voting_on_run or _is_secret(state, poll, now_ms):
         return Moments(_moments(poll).still)

@@ -66,7 +66,7 @@ class ChapterSummary(Struct, frozen=True):
         short_plan: The places of its items for a lecture of 50 minutes, if it has such a plan.
         extras: The items that a teacher can add to the assignment.
         saved_ms: When each version of a teacher's own chapter was saved.
-        left: The places of the items that the live class has left. They continue as they were.
+        suspended: The places of the items that the live class has left. They continue as they were.
         due_ms: The deadline, or null if it isn't assigned.
     """
 
@@ -80,7 +80,7 @@ class ChapterSummary(Struct, frozen=True):
     saved_ms: list[int]
     is_live: bool
     progress: Bookmark | None
-    left: list[int]
+    suspended: list[int]
     due_ms: int | None
 
 

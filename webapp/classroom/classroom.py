@@ -140,7 +140,7 @@ class Classroom(Loaded):
             self.state.apply(event, entry.wall_ms)
             if isinstance(event, LiveChanged):
                 self.raised_hands.clear()
-                self.overlay = None
+                self._clear_teacher_view()
         self._has_changed = self._has_roster_changed = True
 
     def _count(self, entry: ClassEntry, event: Event) -> None:
@@ -185,6 +185,12 @@ class Classroom(Loaded):
         """Show everyone where the teacher is looking."""
         self._teacher_view = TeacherView(self.state.lectures.stage, view)
         self._emit("teacher_view", self._teacher_view, everyone(self.row.id))
+
+    def _clear_teacher_view(self) -> None:
+        """End an overlay or a blank projector with its lecture, because the teacher's page is gone."""
+        self.overlay = None
+        if self._teacher_view is not None:
+            self.share_view(ShareView())
 
     def send_overview(self, access: Access, sid: str) -> None:
         """Send a connection everything that it can see of the class."""

@@ -600,7 +600,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         saved_ms=[version.saved_ms for version in state.coursework.versions.get(chapter_id, ())],
         is_live=state.live.chapter == chapter_id,
         progress=state.lectures.progress.get(chapter_id),
-        left=state.lectures.places_left(chapter_id),
+        suspended=state.lectures.suspended_places(chapter_id),
         due_ms=assignment.due_ms if assignment else None,
     )
 

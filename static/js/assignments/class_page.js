@@ -232,7 +232,7 @@ class ClassPage {
     const shortPlan = chapter.short_plan.length ? this.shortPlanButton(chapter) : nothing;
     // Teachers come here during a lecture, too. A class that no one has ended starts again next week.
     if (chapter.is_live && progress && this.summary.now_ms - progress.at_ms < LECTURE_MS)
-      return html`<a class="button primary" href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>${shortPlan}`;
+      return html`<a class="button primary" href=${urlOf(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>`;
     return html`${button(t("class.teach_live"), () => this.goLive({ type: "start_live", chapter: chapter.id }), isNext ? "primary" : "")}
       ${progress ? this.lectureLink(chapter, t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })) : nothing}
       ${shortPlan}`;

@@ -1,7 +1,7 @@
 /**
  * The one rule of the teacher's screen: what they open is either on the projector, or in their private column.
  *
- * This marks the overlay that the class gets with `data-shared`. teacher.css moves every other dialog, menu, and card to
+ * This marks the overlay that the class gets with `data-shared`. private.css moves every other dialog, menu, and card to
  * the private column. So a new dialog is private until its part has an `overlay`, and overlay_view.js can draw it.
  *
  * @import { App, Overlay } from "../app.js"
@@ -14,8 +14,11 @@
  * @property {string} id the server's name for it. Until that arrives, the previous one of the same kind, or ""
  * @property {"pending" | "done" | "failed"} state
  */
-import { reasonOf } from "../lib/class_requests.js";
+import { mayRetry, reasonOf } from "../lib/class_requests.js";
 import { toast } from "../lib/dom.js";
+
+/** Delay before a content that didn't arrive is sent again. */
+const RETRY_MS = 2000;
 
 /** If several are open, the first of these is on top. @type {SharedOverlay["kind"][]} */
 const TOP_FIRST = ["show_me", "verdict", "card", "chart"];
@@ -68,9 +71,16 @@ export class OverlaySharing {
     const upload = { content, joined, id: before?.content.kind === content.kind ? before.id : "", state: "pending" };
     this.upload = upload;
     const answer = await this.requests.ask("overlays", "POST", { content });
-    if ("error" in answer) toast(reasonOf(answer));
-    else upload.id = answer.id;
     upload.state = "error" in answer ? "failed" : "done";
+    if (!("error" in answer)) upload.id = answer.id;
+    else if (mayRetry(answer, Infinity)) setTimeout(() => this.forget(upload), RETRY_MS);
+    else toast(reasonOf(answer));
+    this.app.wake();
+  }
+
+  /** Let the next frame send a content again. @param {Upload} upload */
+  forget(upload) {
+    if (this.upload === upload) this.upload = null;
     this.app.wake();
   }
 

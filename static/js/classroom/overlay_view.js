@@ -24,7 +24,7 @@ export class OverlayView {
    * @param {Classroom} classroom
    * @param {object} listeners
    * @param {() => void} listeners.onClose called when the viewer closes it
-   * @param {() => void} [listeners.onDraw] called when it may have opened, closed, or changed its size
+   * @param {() => void} [listeners.onDraw] called when its size may have changed
    */
   constructor(app, classroom, { onClose, onDraw = () => {} }) {
     this.app = app;
@@ -107,7 +107,7 @@ export class OverlayView {
   draw(view) {
     const { box, shown } = this;
     const template = shown && this.templates[shown.kind]?.(view, shown, this.loaded.content);
-    if (!template && box.hidden) return this.onDraw();
+    if (!template && box.hidden) return;
     box.hidden = !template;
     box.dataset.kind = shown?.kind ?? "";
     show(template || nothing, byId("overlay-body"));
@@ -128,7 +128,7 @@ function followSteps(showMe, content, shown, before) {
   /** @type {HTMLElement | null} */ (dialog.querySelector(`.views [value=${view}]:not(:checked)`))?.click();
 
   const { playhead } = player.playback;
-  // Both pages play at the same pace, and the teacher's reports its progress.
+  // Both pages play at the same pace, so don't seek on every report.
   const isInStep = is_playing && before?.is_playing && before.place === place && (before.at_us ?? 0) <= at_us;
   if (isInStep) return;
   if (is_playing) player.playFrom(at_us);

@@ -13,7 +13,7 @@ import { ScreenLock } from "../lib/screen_lock.js";
 import { show } from "../lib/templates.js";
 import { milliseconds, t, textOr } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
-import { FURTHER_VIEWS, loadView } from "../rooms/views.js";
+import { showFurtherView } from "../rooms/views.js";
 import { OverlayView } from "./overlay_view.js";
 import { Following } from "./shared_view.js";
 
@@ -86,14 +86,12 @@ export class ProjectorStage {
     this.overlayView = new OverlayView(app, classroom, {
       // Only the teacher closes it.
       onClose: () => this.overlayView.followShowMe(),
-      onDraw: () => this.overlayView.box.hidden || fitText(this.overlayView.box),
+      onDraw: () => fitText(this.overlayView.box),
     });
     this.following = new AlwaysFollowing(app, classroom, this.overlayView);
     // The teacher chooses what it shows.
     app.element("strip").inert = true;
     this.isGoing = false;
-    /** The views whose code was requested. @type {Set<string>} */
-    this.loaded = new Set();
     this.sizes = "";
     for (const frame of [...Object.values(this.frames), byId("frame-figure")]) enlarge(frame);
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail));
@@ -146,10 +144,7 @@ export class ProjectorStage {
   show(view) {
     this.section.dataset.view = view;
     for (const [name, frame] of Object.entries(this.frames)) frame.hidden = name !== view;
-    for (const name in FURTHER_VIEWS) this.app.element(name).hidden = name !== view;
-    if (!(view in FURTHER_VIEWS) || this.loaded.has(view)) return this.app.redraw();
-    this.loaded.add(view);
-    void loadView(this.app, view);
+    showFurtherView(this.app, view);
   }
 }
 

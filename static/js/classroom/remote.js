@@ -270,7 +270,7 @@ export class Remote {
     const { chapter } = this.screen;
     const item = chapter?.items[place];
     if (!chapter || !item || !isTaught(item)) return undefined;
-    return this.command(t(chapter.left.includes(place) ? "live.continue" : code, { title: titleOf(item) }), {
+    return this.command(t(chapter.suspended.includes(place) ? "live.continue" : code, { title: titleOf(item) }), {
       type: "go_to_item",
       chapter: chapter.id,
       place,
@@ -324,11 +324,11 @@ export class Remote {
   }
 
   /** Return a menu entry for each item of a chapter. @param {ChapterSummary} chapter */
-  chapterEntries({ id, items, left }) {
+  chapterEntries({ id, items, suspended }) {
     return items.map((item, place) => {
       const isCurrent = item === this.screen.item;
       const go = () => this.classroom.do({ type: "go_to_item", chapter: id, place, is_detour: !isTaught(item) });
-      const about = left.includes(place) ? t("live.as_left") : noteOn(item);
+      const about = suspended.includes(place) ? t("live.as_left") : noteOn(item);
       return this.entry(titleOf(item), isCurrent ? t("live.restart") : about, go, isCurrent);
     });
   }

@@ -127,7 +127,8 @@ export class ViewSharing {
     const { app, classroom } = this;
     const since_ms = app.playhead.wall_ms() - this.reported_ms;
     this.overlays.update(this.isOnStage && document.body.dataset.stage === "cluster");
-    if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.accessError) return;
+    if (since_ms < REPORT_EVERY_MS || classroom.accessError) return;
+    if (!this.isOnStage) return this.reportBlank();
     const known = classroom.teacherView;
     if (!this.reported && known?.room === this.stage) {
       // A second teacher, or a page that was reloaded, starts where the class is.
@@ -142,6 +143,16 @@ export class ViewSharing {
     this.reported_in = app.joined;
     this.reported_ms = app.playhead.wall_ms();
     void classroom.do(shared.speed ? { ...shared, at_us: Math.max(0, Math.floor(app.playhead.now())) } : shared);
+  }
+
+  /** B also works during a visit to a student's copy. The rest stays as the class last saw it. */
+  reportBlank() {
+    const { app, classroom, isBlank } = this;
+    const known = classroom.teacherView;
+    if (known?.room !== this.stage || Boolean(known.view.is_blank) === isBlank) return;
+    this.reported_ms = app.playhead.wall_ms();
+    this.reported_in = null;
+    void classroom.do({ ...known.view, is_blank: isBlank });
   }
 
   /** @returns {ShareView} */

@@ -315,7 +315,7 @@ export class TeacherScreen {
   trying(view) {
     const { mode, item, poll, activity } = view;
     const isChallenge = item?.kind === "challenge";
-    const hasOpenQuestion = poll && poll.phase !== "answered";
+    const hasOpenQuestion = view.interrupts_vote || (poll && poll.phase !== "answered");
     if (isBeforeStart(view) || activity || hasOpenQuestion) return nothing;
     if (hasNoCluster(view) && !isChallenge) return nothing;
     // Some steps of a lesson have nothing to do.

@@ -17,15 +17,26 @@ import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
 
 /** By the class of its element. @type {Record<string, () => Promise<new (app: App) => Part>>} */
-export const FURTHER_VIEWS = {
+const FURTHER_VIEWS = {
   spacetime: async () => (await import("./time/spacetime.js")).SpaceTime,
   ring: async () => (await import("./ring.js")).Ring,
 };
 
-/** Add one of them to an app. It's only drawn while its element isn't hidden. @param {App} app @param {string} name */
-export async function loadView(app, name) {
-  const [Loaded] = await Promise.all([FURTHER_VIEWS[name]?.(), loadStyles(name)]);
+/** The elements of the views whose code was requested. @type {WeakSet<HTMLElement>} */
+const requested = new WeakSet();
+
+/** Show one of them, or none for the stage, and hide the others. @param {App} app @param {string} view */
+export function showFurtherView(app, view) {
+  for (const name in FURTHER_VIEWS) app.element(name).hidden = name !== view;
+  if (view in FURTHER_VIEWS && !requested.has(app.element(view))) void loadView(app, view);
+  app.redraw();
+}
+
+/** @param {App} app @param {string} name */
+async function loadView(app, name) {
   const box = app.element(name);
+  requested.add(box);
+  const [Loaded] = await Promise.all([FURTHER_VIEWS[name]?.(), loadStyles(name)]);
   const part = Loaded && new Loaded(app);
   app.add({
     draw: (view) => box.hidden || part?.draw?.(view),
@@ -42,8 +53,6 @@ export class Views {
     this.app = app;
     this.group = app.element("views");
     this.chosen = "stage";
-    /** @type {Set<string>} */
-    this.loaded = new Set();
     this.group.addEventListener("change", () => this.choose(this.field(":checked").value));
     // A lesson sets the view for each step, until the learner chooses another.
     if (app.canAct)
@@ -67,11 +76,8 @@ export class Views {
     const view = name in FURTHER_VIEWS ? name : "stage";
     this.field(`[value=${view}]`).checked = true;
     this.app.element("stages").hidden = view !== "stage";
-    for (const other in FURTHER_VIEWS) this.app.element(other).hidden = view !== other;
     /** @type {HTMLElement} */ (this.group.closest(".world")).dataset.view = view;
-    if (view !== "stage" && !this.loaded.has(view)) void loadView(this.app, view);
-    this.loaded.add(view);
-    this.app.redraw();
+    showFurtherView(this.app, view);
   }
 
   /** @param {View} view */

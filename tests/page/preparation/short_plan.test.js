@@ -5,6 +5,7 @@ import { does, newClass } from "../../support/page/classes.js";
 test("the large button and Page Up skip what the plan leaves out, also after detours", async () => {
   // A rehearsal has stopped in a lesson that the plan doesn't have.
   const week = await newClass({ chapter: "replication", place: 0 });
+  await week.send({ type: "end_live" });
   const teacher = await week.classPage();
   await teacher.press(".actions button", "50-minute plan");
   const offers = (/** @type {string} */ label) => teacher.shows("#live-next[aria-disabled=false]", label);

@@ -60,6 +60,19 @@ def test_a_link_and_the_files_have_no_name(server: Server, mode: str) -> None:
         assert stranger.ask("digest", {})["digest"] == shared["digest"]
 
 
+def test_no_name_stays_in_a_key_an_expected_value_or_a_longer_word(server: Server) -> None:
+    known = new_class(server)
+    known.go_live()
+    with Person(server, known.token) as teacher, Person(server, known.join("Zelda Quux")) as zelda:
+        teacher.mode("together")
+        teacher.join(zelda.takes_place())
+        zelda.do("cas", client=zelda.own["client"], key="zelda_k", expected="Zelda1", value="Quux")
+        log, *others = files_of(server, teacher.room, known.token)
+
+    assert all(f'"{text}"' in log for text in ("student-1_k", "student-11", "student-1"))
+    assert [word for word in PRIVATE for text in (log, *others) if word in text] == []
+
+
 def test_a_recording_has_no_name_and_is_erased_with_its_student_and_its_class(server: Server) -> None:
     known = new_class(server)
     known.go_live()

@@ -106,7 +106,7 @@ class LiveClasses:
                 case commands.SetWhatIf(True, at_us):
                     self._start_what_if(access, state.live, at_us)
                 case commands.SetWhatIf(False):
-                    self._switch_item(access, state.live, [events.WhatIfChanged(False)])
+                    self._end_what_if(access, state.live)
                 case commands.GoToStep(step):
                     self._record(access, state.live, self._step_events(state.live.item, step, state.live))
                 case commands.SetMode(mode):
@@ -275,18 +275,20 @@ class LiveClasses:
         if command.place >= len(items):
             raise Refused("unknown_item", "place")
         item = items[command.place]
-        left = state.lectures.left_at(command.chapter, command.place)
-        resumes = left is not None and command.step in (None, left.step) and not command.starts_over
+        suspended = state.lectures.suspended_at(command.chapter, command.place)
+        resumes = suspended is not None and command.step in (None, suspended.step) and not command.starts_over
         is_detour = command.is_detour or state.lectures.leaves_plan(command.chapter, command.place)
         started = events.ItemStarted(command.chapter, command.place, item.key, is_detour, resumes)
         first_events = [] if resumes else self._begin_item(access, item, command.step)
-
-        def is_edited(state_now: ClassState) -> bool:
-            # That can happen while the item's room is being created.
-            return state_now.coursework.chapter(command.chapter).items is not items
-
-        self._switch_item(access, live, [started, *first_events], is_edited)
-        if not resumes:
+        with self._locked(access) as state:
+            # The chapter may have been edited while the item's room was being created.
+            if state.coursework.chapter(command.chapter).items is not items:
+                raise Refused("not_now")
+            self._record(access, live, [started, *first_events])
+        self._pause_left_room(live)
+        if resumes:
+            self._continue_item(access.class_id)
+        else:
             self._show_question(access, state)
 
     def _start_what_if(self, access: Access, live: Live, at_us: Us | None) -> None:
@@ -301,28 +303,25 @@ class LiveClasses:
         branch = self._sharing.rewind(live.room, access.actor, branch_us, None, running=running)
         if self.rooms.current_run(branch).stops:
             self.rooms.submit(branch, access.actor, SetStops(()))
-        self._switch_item(access, live, [events.WhatIfChanged(True), StageChanged(branch)])
+        self._record(access, live, [events.WhatIfChanged(True), StageChanged(branch)])
+        self._pause_left_room(live)
 
-    def _switch_item(
-        self,
-        access: Access,
-        live: Live,
-        new_events: Sequence[Event],
-        is_outdated: Callable[[ClassState], bool] = lambda _state: False,
-    ) -> None:
-        """Store events that leave ``live``. Stop its room's clock, and continue that of an item that they resume."""
-        with self._locked(access) as state:
-            if is_outdated(state):
-                raise Refused("not_now")
-            self._record(access, live, new_events)
-        # The class has moved, so the command's answer stands. The teacher can still press Play.
+    def _end_what_if(self, access: Access, live: Live) -> None:
+        self._record(access, live, [events.WhatIfChanged(False)])
+        self._continue_item(access.class_id)
+
+    def _pause_left_room(self, live: Live) -> None:
+        """Stop an item's clock now. Its viewers take a moment to leave, and only a log keeps the time in a crash."""
+        # The class has moved, so the command's answer stands.
         with suppress(Refused):
-            # Viewers take a moment to leave, and only the log keeps the exact time across a crash.
             if live.room and self.rooms.current_run(live.room).pace.running:
                 self.rooms.submit(live.room, "class", Pause())
+
+    def _continue_item(self, class_id: str) -> None:
+        """Let the clock of a resumed item go on. If that's refused, the teacher can still press Play."""
         with suppress(Refused):
-            self.renew_stage(access.class_id)
-            room = self.state_of(access.class_id).live.room
+            self.renew_stage(class_id)
+            room = self.state_of(class_id).live.room
             if room and self._is_waiting_for_class(room):
                 self._run_clock(room)
 
@@ -588,7 +587,7 @@ class LiveClasses:
         live = state.live
         students_try = mode != "watch"
         awaits_run = live.poll is not None and live.poll.awaits_run
-        if students_try and (awaits_run or live.activity):
+        if students_try and (awaits_run or live.activity or state.lectures.interrupted_vote):
             raise Refused("not_now")
         if mode == "together":
             if isinstance(live.item, LessonItem | ChallengeItem):

@@ -28,15 +28,14 @@ from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode,
 _TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | events.WhatIfChanged | QuestionAsked
 
 # How many of the items that a live class has left can be resumed. No chapter of the course has as many.
-LEFT_MAX = 20
+SUSPENDED_MAX = 20
 
 
 class Poll(Struct):
     """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes.
 
     Attributes:
-        has_cluster: Whether the class had a cluster in front of it.
-        voted_at: That cluster as the class saw it when it voted, if that's known.
+        voted_at: The cluster as the class saw it when it voted, if it saw one, and that's known.
         answered_at: That cluster when the class got the answer.
     """
 
@@ -47,7 +46,6 @@ class Poll(Struct):
     phase: Phase = "voting"
     votes: list[dict[str, int]] = field(default_factory=lambda: [{}])
     is_answered: bool = False
-    has_cluster: bool = False
     voted_at: events.RoomMoment | None = None
     answered_at: events.RoomMoment | None = None
 
@@ -186,7 +184,7 @@ class Lectures:
     """The live lecture, where the class stopped in each chapter, and all lectures and questions so far.
 
     Attributes:
-        left: The items that this live class has left and can resume, the latest last. “What if?” returns to that one.
+        suspended: The items that this live class has left, the latest last. “What if?” returns to that one.
     """
 
     def __init__(self, chapters: Mapping[str, ClassChapter]) -> None:
@@ -194,7 +192,7 @@ class Lectures:
         self._chapters = chapters
         self.stage = ""
         self.live = Live()
-        self.left: list[Live] = []
+        self.suspended: list[Live] = []
         self.plan: Plan | None = None
         self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
@@ -209,7 +207,7 @@ class Lectures:
     @property
     def interrupted_vote(self) -> Poll | None:
         """The question whose vote is still open, if “What if?” has interrupted one."""
-        poll = self.left[-1].poll if self.live.is_what_if else None
+        poll = self.suspended[-1].poll if self.live.is_what_if else None
         return poll if poll and poll.is_voting else None
 
     def leaves_plan(self, chapter_id: str, place: int) -> bool:
@@ -224,13 +222,13 @@ class Lectures:
             return None
         return self.stage
 
-    def left_at(self, chapter_id: str, place: int) -> Live | None:
+    def suspended_at(self, chapter_id: str, place: int) -> Live | None:
         """Return a chapter's item as the class left it, or None if it hasn't, or the item has been edited since."""
-        return next((left for left in self.left if self._place_in(chapter_id, left) == place), None)
+        return next((live for live in self.suspended if self._place_in(chapter_id, live) == place), None)
 
-    def places_left(self, chapter_id: str) -> list[int]:
+    def suspended_places(self, chapter_id: str) -> list[int]:
         """Return the places of a chapter's items that the class can resume."""
-        places = (self._place_in(chapter_id, left) for left in self.left)
+        places = (self._place_in(chapter_id, live) for live in self.suspended)
         return [place for place in places if place is not None]
 
     def _place_in(self, chapter_id: str, live: Live) -> int | None:
@@ -249,23 +247,23 @@ class Lectures:
             ):
                 # The course no longer has this chapter.
                 self.live = Live(started=seq)
-                self.left = []
+                self.suspended = []
             case events.LiveChanged(is_on, chapter_id, is_short):
                 self.live = Live(is_on, chapter_id, seq)
-                self.left = []
+                self.suspended = []
                 self.plan = None
                 if is_short and chapter_id is not None and chapter_id in SHORT_PLANS:
                     self.plan = Plan(chapter_id, SHORT_PLANS[chapter_id])
                     # A detour before its first item returns to that, and not to where a rehearsal stopped.
                     self.progress[chapter_id] = Bookmark(self.plan.places[0], None, wall_ms)
             case events.MemberRemoved(member_id):
-                for item_live in (live, *self.left):
+                for item_live in (live, *self.suspended):
                     item_live.remove(member_id)
             case events.WhatIfChanged(is_on=True) if live.is_on:
-                self._leave()
+                self._suspend()
                 self.live = Live(True, live.chapter, seq, live.place, WHAT_IF, is_detour=True)
             case events.WhatIfChanged(is_on=False) if live.is_what_if:
-                self._resume(self.left[-1])
+                self._resume(self.suspended[-1])
             case events.ItemStarted():
                 self._start_item(event, seq, wall_ms)
             case events.StepChanged(step):
@@ -294,8 +292,7 @@ class Lectures:
                 live.clients[member_id] = client
             case QuestionAsked():
                 live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
-                live.poll.has_cluster = live.room is not None
-                live.poll.voted_at = event.stage
+                live.poll.voted_at = event.stage if live.room else None
                 self.polls.append(live.poll)
             case events.QuestionAdvanced(phase) if live.poll:
                 live.poll.note_stage(event)
@@ -340,35 +337,36 @@ class Lectures:
     def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
         chapter = self._chapters[event.chapter]
         place = chapter.place_now(event.key, event.place)
-        self._leave()
-        left = self.left_at(event.chapter, place)
-        if left and event.resumes:
-            self._resume(left)
+        self._suspend()
+        suspended = self.suspended_at(event.chapter, place)
+        if suspended and event.resumes:
+            self._resume(suspended)
         else:
-            if left:
+            if suspended:
                 self._forget_from(event.chapter, place)
             item = chapter.find(event.key, event.place) or RETIRED.get(event.key)
             activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
             self.live = Live(True, event.chapter, seq, item=item, activity=activity)
         self.live.place = place
         self.live.is_detour = event.is_detour
-        del self.left[:-LEFT_MAX]
+        del self.suspended[:-SUSPENDED_MAX]
         if not event.is_detour:
             self.progress[event.chapter] = Bookmark(place, self.live.step, wall_ms)
 
-    def _leave(self) -> None:
+    def _suspend(self) -> None:
         if not self.live.is_what_if:
-            self.left.append(self.live)
+            self.suspended.append(self.live)
 
     def _resume(self, live: Live) -> None:
-        self.left = [left for left in self.left if left is not live]
+        self.suspended = [other for other in self.suspended if other is not live]
         self.live = live
         self.stage = live.room or self.stage
 
     def _forget_from(self, chapter_id: str, place: int) -> None:
         """Forget an item that starts over, and those after it. They may be left over from a rehearsal."""
-        places = [self._place_in(chapter_id, left) for left in self.left]
-        self.left = [left for left, other in zip(self.left, places, strict=True) if other is None or other < place]
+        places = [self._place_in(chapter_id, live) for live in self.suspended]
+        pairs = zip(self.suspended, places, strict=True)
+        self.suspended = [live for live, other in pairs if other is None or other < place]
 
     def _change_mode(self, event: ModeChanged) -> None:
         live = self.live

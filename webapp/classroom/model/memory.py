@@ -19,7 +19,7 @@ EMPTY_CLASS_BYTES = 20_000
 # Each group in Be the node runs its own cluster.
 _GROUP_BYTES = 120_000
 # An item that the class has left, and each student's place in it.
-_LEFT_BYTES = 800
+_SUSPENDED_BYTES = 800
 _PLACE_BYTES = 160
 # A class only holds the digest of a picture.
 PICTURE_BYTES = 200
@@ -85,10 +85,10 @@ def added_bytes(state: ClassState, event: Event) -> int:
 
 def live_bytes(lectures: Lectures) -> int:
     """Return about how much the live class takes until it ends: its activities, and the items that it has left."""
-    activities = [live.activity for live in (lectures.live, *lectures.left) if live.activity]
+    activities = [live.activity for live in (lectures.live, *lectures.suspended) if live.activity]
     groups = sum(len(activity.groups) + 1 for activity in activities)
-    places = sum(len(left.copies) + len(left.clients) for left in lectures.left)
-    return _GROUP_BYTES * groups + _LEFT_BYTES * len(lectures.left) + _PLACE_BYTES * places
+    places = sum(len(live.copies) + len(live.clients) for live in lectures.suspended)
+    return _GROUP_BYTES * groups + _SUSPENDED_BYTES * len(lectures.suspended) + _PLACE_BYTES * places
 
 
 def _hand_in_bytes(state: ClassState, hand_in: HandedIn) -> int:

@@ -4,7 +4,7 @@ After that, the student has a number instead of a name. Results that the class h
 """
 
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import nullcontext
 from functools import partial
 from itertools import chain
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 # The version of the export format (docs/reference/files.md).
 EXPORT_VERSION = 2
 
+KEY_MAX = 32
 VALUE_MAX = 64
 
 # How many of a student's writes an erasure keeps in memory. Each takes up to 600 bytes.
@@ -272,16 +273,13 @@ def _pattern_for(names: set[str]) -> re.Pattern[str]:
     return re.compile(rf"(?<!\w)(?:{alternatives})(?!\w)", re.IGNORECASE)
 
 
-def change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
-    """Change the value that an entry of a room's log writes, if any."""
+def change_value(entry: Entry, change: Callable[[str], str], fields: Sequence[str] = ("value",)) -> Entry:
+    """Change the value that an entry of a room's log writes, if any, or its texts in these ``fields``."""
     # Whatever its type is, because it may be from another version of the engine.
     command = msgspec.json.decode(entry.command)
-    match command:
-        case {"value": str(value)}:
-            new_value = change(value)
-            if new_value != value:
-                return structs.replace(entry, command=_json({**command, "value": new_value[:VALUE_MAX]}))
-    return entry
+    texts = {field: command[field] for field in fields if isinstance(command.get(field), str)}
+    changed = {field: change(text)[: KEY_MAX if field == "key" else VALUE_MAX] for field, text in texts.items()}
+    return entry if changed == texts else structs.replace(entry, command=_json(command | changed))
 
 
 def _packed_to_fit(row: RoomRow, entries: list[Entry]) -> str:

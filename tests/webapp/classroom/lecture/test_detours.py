@@ -15,7 +15,7 @@ from tests.support.school import LESSONS, SANDBOX, Hall
 from tests.support.seeds import each_seed
 from webapp.classroom.model import commands as c
 from webapp.classroom.model.chapters import BUILT_IN, LessonItem
-from webapp.classroom.model.lectures import LEFT_MAX
+from webapp.classroom.model.lectures import SUSPENDED_MAX
 from webapp.classroom.people.access import Access
 from webapp.runs.commands import Pause, RunClock
 
@@ -137,7 +137,8 @@ def test_students_cannot_take_the_branch_of_an_open_vote_home(hall: Hall) -> Non
     for action in ("share", "download"):
         with pytest.raises(Refused, match="predict_first"):
             hall.classes.allow(anna, action)
-    hall.teach(BACK, c.AdvanceQuestion("answered"), WHAT_IF)
+    assert hall.refused(hall.teacher, c.SetMode("solo")) == "not_now"
+    hall.teach(BACK, c.AdvanceQuestion("answered"), WHAT_IF, c.SetMode("solo"))
     hall.classes.allow(anna, "download")
 
 
@@ -167,10 +168,10 @@ def test_an_item_is_as_the_class_left_it_until_it_starts_over(hall: Hall) -> Non
 
 def test_starting_over_forgets_the_later_items_of_a_rehearsal(hall: Hall) -> None:
     hall.teach(*(c.GoToItem("replication", place) for place in (0, 1, 2, 5)), c.GoToItem("quorums", 2), LESSON)
-    assert hall.state.lectures.places_left("replication") == [0, 2, 5]
+    assert hall.state.lectures.suspended_places("replication") == [0, 2, 5]
     hall.teach(LESSON)
-    assert hall.state.lectures.places_left("replication") == [0]
-    assert hall.state.lectures.places_left("quorums") == [2]
+    assert hall.state.lectures.suspended_places("replication") == [0]
+    assert hall.state.lectures.suspended_places("quorums") == [2]
 
 
 def test_an_item_that_has_moved_is_resumed_and_an_edited_one_is_not(hall: Hall) -> None:
@@ -200,9 +201,9 @@ def test_a_teachers_own_pause_stays_and_a_removed_student_loses_an_open_vote(hal
 
 
 def test_only_the_latest_items_are_kept(hall: Hall) -> None:
-    chapter = hall.save(*({"kind": "question", "title": f"Question {place}"} for place in range(LEFT_MAX + 3)))
-    hall.teach(*(c.GoToItem(chapter, place) for place in range(LEFT_MAX + 3)))
-    assert hall.state.lectures.places_left(chapter) == list(range(2, LEFT_MAX + 2))
+    chapter = hall.save(*({"kind": "question", "title": f"Question {place}"} for place in range(SUSPENDED_MAX + 3)))
+    hall.teach(*(c.GoToItem(chapter, place) for place in range(SUSPENDED_MAX + 3)))
+    assert hall.state.lectures.suspended_places(chapter) == list(range(2, SUSPENDED_MAX + 2))
 
 
 class RandomLecture:
@@ -217,9 +218,12 @@ class RandomLecture:
         hall.teach(LESSON)
 
     def move(self) -> None:
+        if self.random.random() < 1 / 3:
+            self.random.choice([self.go_to_item, self.toggle_what_if])()
+            return
         moves: list[Callable[[], object]] = [self.change_cluster, self.go_to_step, self.vote, self.ask]
-        moves += [self.go_to_item, self.toggle_what_if] * 2
         moves += [self.let_students_try, self.hall.restart, lambda: watch(self.hall, self.random.uniform(0.1, 1))]
+        # Many of these aren't possible at every point. A detour always is.
         with suppress(Refused):
             self.random.choice(moves)()
 
