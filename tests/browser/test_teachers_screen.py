@@ -216,6 +216,8 @@ def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(serve
             teacher.check(f"#views [value={view}]", force=True)
             for page in (projector, phone):
                 expect(page.locator(f"{'.stages' if view == 'stage' else f'.{view}'} svg").first).to_be_visible()
+            if view == "ring":
+                on_all_screens(hall, lambda page: page.locator(".caption:visible"), "store the key x")
 
         reveal(teacher, "#branches").click()
         teacher.click("#branch-off")

@@ -102,7 +102,7 @@ export class PlaybackCaption {
  */
 export function addCaption(view, name) {
   const caption = createElement("p", `caption ${name}`);
-  view.closest(".world")?.querySelector(".caption")?.after(caption);
+  view.closest(".world, #projector-stage")?.querySelector(".caption")?.after(caption);
   return caption;
 }
 
