@@ -30,6 +30,8 @@ STALE_READ = """async () => {
     const isBusy = () => quorumscope.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
     while (isBusy()) await new Promise(requestAnimationFrame);
   };
+  // Otherwise, a slow message could bring n5 the pear after its restart.
+  await actions.send({ type: "configure", latency: "EVEN" });
   for (const node of ["n4", "n5"]) await actions.crash(node);
   await actions.write("A", "x", "pear").then(idle);
   await actions.send({ type: "restart_all" });
@@ -136,6 +138,11 @@ def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, 
         assert opened >= {"lab", "verdict-why", "inspector", "tables", "compare-dialog", "branches-dialog", "more"}
         open_the_rest(hall, opened)
 
+        teacher.check("#views [value=spacetime]", force=True)
+        press(teacher, "As text")
+        expect(teacher.locator(".st-as-list li").first).to_be_visible()
+        assert check_rule(hall)
+
 
 def test_everything_in_a_lesson_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
     with hall_at(server, open_page, "consistency", 0, "why") as hall:
@@ -228,7 +235,7 @@ def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(serve
         for page in hall.pages:
             expect(page.locator("#stage-other g.node").first).to_be_visible()
         expect(sizes).to_have_text("n = 3 w = 2 r = 3 | 1")
-        teacher.click("#end-comparing")
+        teacher.click("#panel #end-comparing")
         expect(projector.locator("#stage-other")).to_have_count(0)
 
         blank = projector.locator("#projector-blank")
@@ -238,6 +245,8 @@ def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(serve
             expect(teacher.locator("#stage-label")).to_contain_text("blank")
             page.keyboard.press(key)
             expect(blank).to_be_hidden()
+        teacher.keyboard.press("p")
+        expect(teacher.locator("#all-settings")).to_be_visible()
         teacher.keyboard.press(".")
         expect(blank).to_be_visible()
         teacher.reload()
@@ -286,6 +295,21 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         expect(projector.locator(".strip")).to_be_visible()
         expect_down("n3", "n4", "n5")
 
+        # A card still has room on a phone.
+        teacher.locator("#stage g.node").first.focus()
+        teacher.keyboard.press("i")
+        expect(phone.locator("#overlay")).to_be_visible()
+        assert phone.locator("#overlay").evaluate("(overlay) => overlay.clientHeight") > 200
+        hall.press("Close the card")
+
+        teacher.click("#vary-delays")
+        teacher.wait_for_function("quorumscope.view.scene.cluster.latency === 'LNKD-DISK'")
+        expect(teacher.locator("#vary-delays")).to_be_hidden()
+
+        # Closing the dialog moves the focus, and Space is still the large button's.
+        teacher.click("#more > summary")
+        teacher.click("#share")
+        teacher.locator("dialog[open] [data-close]").first.click()
         hall.press("Back to 1.2")
         offers(teacher, "Run it")
         expect_down("n4", "n5")
@@ -308,3 +332,28 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         teacher.keyboard.press("PageUp")
         offers(teacher, "Run it")
         expect_down("n4", "n5")
+
+
+def test_what_if_keeps_the_lessons_view_and_the_class_follows_the_tab_in_front(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "scale", 0, "count") as hall:
+        teacher, projector, _ = hall.pages
+        expect(projector.locator(".ring svg")).to_be_visible()
+        press(teacher, "What if?")
+        offers(teacher, "")
+        expect(projector.locator("#projector-item")).to_have_text("What if?")
+        expect(teacher.locator("#views [value=ring]")).to_be_checked()
+        expect(teacher.locator("#views")).to_be_visible()
+        expect(projector.locator(".ring svg")).to_be_visible()
+
+        other_tab = teacher.context.new_page()
+        other_tab.goto(teacher.url)
+        offers(other_tab, "")
+        other_tab.check("#views [value=stage]", force=True)
+        other_tab.keyboard.press("b")
+        expect(projector.locator("#projector-blank")).to_be_visible()
+        other_tab.close()
+        teacher.wait_for_function("quorumscope.classroom.teacherView.view.is_blank")
+        # In a headless browser, every tab has the focus.
+        teacher.evaluate("dispatchEvent(new Event('focus'))")
+        hall.press("Turn the projector back on")
+        expect(projector.locator(".ring svg")).to_be_visible()

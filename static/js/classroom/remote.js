@@ -50,20 +50,15 @@ export class Remote {
     this.answered = 0;
     /** The class cluster from before the teacher showed a student's copy. */
     this.ownStage = "";
-    /**
-     * The control that has the focus only because it was clicked. Space must not press it again.
-     *  @type {Element | null}
-     */
-    this.clicked = null;
+    /** Whether a click, and not the keyboard, has put the focus where it is. Space must not press that control. */
+    this.hasClicked = false;
     for (const name of /** @type {const} */ (["next", "other", "whatIf"])) {
       this.buttons[name].addEventListener("click", ({ detail }) => {
         // Ignore the second click of a double click.
         if (detail < 2) void this.press(name);
       });
     }
-    const remember = (/** @type {Event} */ { target }) =>
-      (this.clicked = target instanceof Element ? target.closest("button, summary") : null);
-    addEventListener("pointerdown", remember, true);
+    addEventListener("pointerdown", () => (this.hasClicked = true), true);
     document.addEventListener("keydown", (event) => this.key(event), true);
     onProjectorKey(classroom.id, (name) => {
       if (this.moves[name]?.isFinal) toast(t("live.end_needs_button"));
@@ -76,10 +71,10 @@ export class Remote {
   /** @param {KeyboardEvent} event */
   key(event) {
     const { key, target, repeat } = event;
-    if (key === "Tab") this.clicked = null;
     // Browsers press a button repeatedly while Enter is held down.
     if (key === "Enter" && repeat && target instanceof HTMLButtonElement) event.preventDefault();
     const name = meaningOf(event);
+    if (!name && key !== "Escape") this.hasClicked = false;
     if (isTyping(target)) return;
     // The remote steps through a dialog that the class sees. Its other keys work there as they do anywhere.
     const dialog = document.querySelector("dialog[open]");
@@ -88,7 +83,8 @@ export class Remote {
     // In the picture, the arrow steps through the run. In a toolbar, it leads to the next control.
     const isArrowTaken =
       key === "ArrowRight" && target instanceof Element && target.closest(".world, [data-tab-stop]") !== null;
-    const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isArrowTaken);
+    const isLeftByClick = this.hasClicked && target instanceof Element && target.matches("button, summary");
+    const isFree = key.startsWith("Page") || isLeftByClick || !(usedBy(target, key) || isArrowTaken);
     // Page Up couldn't take back this slip on a presenter's remote.
     const isRisky = name === "next" && key !== " " && this.moves.next?.isFinal;
     if (key === "q" && !hasModifier(event) && !this.ask.hidden) this.ask.open = !this.ask.open;

@@ -85,8 +85,18 @@ export class ViewSharing {
     classroom.on(["class"], () => this.follow());
     classroom.on(["teacher_view"], () => {
       // The next lesson is another page, and the projector stays blank for it.
-      if (!this.reported) this.isBlank = classroom.teacherView?.view.is_blank === true;
+      if (!this.reported) this.adoptBlank();
     });
+    // Another tab may have reported since. The class gets the one that the teacher is looking at.
+    addEventListener("focus", () => {
+      this.adoptBlank();
+      this.reported_in = null;
+      app.wake();
+    });
+  }
+
+  adoptBlank() {
+    this.isBlank = this.classroom.teacherView?.view.is_blank === true;
   }
 
   /** Follow the class cluster to another room, and return to it when students stop trying. */
@@ -134,6 +144,12 @@ export class ViewSharing {
       // A second teacher, or a page that was reloaded, starts where the class is.
       applyView(app, known.view, null);
       requestView(known.view);
+    } else if (!this.reported && known && classroom.classView?.item?.is_what_if) {
+      // The question was about the picture in the lesson, which was another page. That's the teacher's choice now.
+      app
+        .element("views")
+        .querySelector(`input[value=${viewOf(known.view)}]`)
+        ?.dispatchEvent(new MouseEvent("click"));
     }
     const shared = this.currentView();
     const report = JSON.stringify(shared);
@@ -205,6 +221,8 @@ export class Following {
     this.isExploring = false;
     /** What the page followed last: the teacher's view, in a room and a mode. @type {TeacherView | null} */
     this.followed = null;
+    /** What the page has made of that. It's empty if that was about another room. @type {ShareView | null} */
+    this.applied = null;
     this.lastSituation = "";
     /** The moment that following has set. If the page shows another one, the student chose it. */
     this.past = app.playhead.past;
@@ -323,7 +341,7 @@ export class Following {
   follow(isFresh) {
     const { app, classroom } = this;
     const { teacherView } = classroom;
-    const before = isFresh ? null : (this.followed?.view ?? null);
+    const before = isFresh ? null : this.applied;
     this.followed = teacherView;
     // The teacher may not have looked at this room yet.
     const reported = teacherView?.room === app.run.room ? teacherView.view : null;
@@ -335,6 +353,7 @@ export class Following {
     app.teachersScroll_us = shared.scrolled_us ?? null;
     this.isApplying = true;
     applyView(app, shared, before);
+    this.applied = shared;
     this.past = app.playhead.past;
     if (teacherView && (isFresh || viewOf(shared) !== viewOf(before))) requestView(shared);
     this.isApplying = false;

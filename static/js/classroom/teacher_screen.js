@@ -1,7 +1,7 @@
 /**
  * The teacher's live screen around the stage: the header with the door, and the side column.
  *
- * @import { App, Part } from "../app.js"
+ * @import { App, Part, View } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassCommand, ClassSummary, ClassView, PollView, RosterRow } from "../wire.js"
  * @import { ClassRequests } from "../lib/class_requests.js"
@@ -73,6 +73,11 @@ export class TeacherScreen {
       app.redraw();
     });
     byId("quorum").parentElement?.prepend(byId("all-settings"));
+    // With a lesson's even delays, no read overtakes a write, however small the quorums are.
+    onClick("vary-delays", () => void app.actions.send({ type: "configure", latency: "LNKD-DISK" }));
+    byId("distance").after(byId("vary-delays"));
+    // The class sees both clusters and their captions, but has no room for these figures.
+    if (!app.boot.lesson) byId("live-notes").before(byId("sides"));
     byId("live-door").addEventListener("toggle", () => this.show());
   }
 
@@ -149,7 +154,9 @@ export class TeacherScreen {
     if (this.summary && !open(address, "projector", "popup,width=1280,height=720")) toast(t("live.window_blocked"));
   }
 
-  draw() {
+  /** @param {View} view */
+  draw({ scene }) {
+    byId("vary-delays").hidden = !this.classroom.classView?.item?.is_what_if || scene.cluster.latency !== "EVEN";
     if (this.room !== this.app.run.room) this.show();
     // New controls have to wait for the vote, too.
     if (this.app.held !== null) hold(true);

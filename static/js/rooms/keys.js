@@ -66,10 +66,14 @@ const THING_KEYS = {
   operation: {},
 };
 
-/** Return the page's shortcuts for the help. A teacher's remote takes B (classroom/remote.js). @param {App} app */
+/**
+ * Return the page's shortcuts. A teacher's remote takes B (classroom/remote.js), and their projector does the presenting.
+ * @param {App} app
+ */
 function keysOf(app) {
   if (app.classroom?.ownView?.role !== "teacher") return PAGE_KEYS;
-  return PAGE_KEYS.map((shortcut) => (shortcut.code === "branches" ? { ...shortcut, code: "blank" } : shortcut));
+  const shortcuts = PAGE_KEYS.filter(({ code }) => code !== "present");
+  return shortcuts.map((shortcut) => (shortcut.code === "branches" ? { ...shortcut, code: "blank" } : shortcut));
 }
 
 /** @param {App} app */
@@ -88,7 +92,7 @@ export function startKeys(app, travel, clients) {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
     const thing = focusedThing() ?? app.selection.thing;
     if (thing && pressOn(app, clients, thing, event.key)) return event.preventDefault();
-    const shortcut = PAGE_KEYS.find(
+    const shortcut = keysOf(app).find(
       ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
     );
     if (!shortcut || usedBy(event.target, event.key)) return;

@@ -296,9 +296,9 @@ class LiveClasses:
         if live.room is None:
             raise Refused("not_now")
         run = self.rooms.current_run(live.room)
-        # Time would give away the answer.
+        # Time would give away the answer, or take away the moment that the teacher has gone back to.
         has_open_vote = live.poll is not None and live.poll.is_voting
-        running = run.pace.running and not has_open_vote
+        running = run.pace.running and not has_open_vote and at_us is None
         branch_us = self.rooms.clock_us(live.room) if at_us is None else at_us
         branch = self._sharing.rewind(live.room, access.actor, branch_us, None, running=running)
         if self.rooms.current_run(branch).stops:

@@ -19,7 +19,7 @@ export class SpaceTimeText {
     this.button.type = "button";
     this.button.setAttribute("aria-expanded", "false");
     this.button.addEventListener("click", () => this.toggle());
-    this.box = createElement("div", "st-as-list");
+    this.box = createElement("div", "st-as-list floating");
     this.box.hidden = true;
     this.box.tabIndex = 0;
     this.box.setAttribute("role", "region");

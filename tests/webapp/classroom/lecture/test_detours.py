@@ -92,7 +92,7 @@ def test_what_if_frees_a_lessons_cluster_and_leaves_the_lesson_as_it_was(hall: H
     assert hall.state.lectures.progress["replication"].step == "guess"
 
 
-def test_what_if_can_begin_in_the_past_and_runs_like_its_lesson(hall: Hall) -> None:
+def test_what_if_can_begin_in_the_past_and_waits_there(hall: Hall) -> None:
     hall.teach(LESSON)
     watch(hall, 0.5)
     earlier_us = hall.run.now_us
@@ -101,7 +101,14 @@ def test_what_if_can_begin_in_the_past_and_runs_like_its_lesson(hall: Hall) -> N
     watch(hall, 0.5)
     hall.submit(Crash("n1"))
     hall.teach(c.SetWhatIf(True, earlier_us))
-    assert (down(hall), hall.run.now_us, hall.run.pace.running) == ([], earlier_us, True)
+    assert (down(hall), hall.run.now_us, hall.run.pace.running) == ([], earlier_us, False)
+    hall.teach(BACK, WHAT_IF)
+    assert (down(hall), hall.run.pace.running) == (["n1"], True)
+
+
+def test_leaving_what_if_for_another_item_keeps_only_its_lesson(hall: Hall) -> None:
+    hall.teach(LESSON, WHAT_IF, SANDBOX)
+    assert not any(live.is_what_if for live in hall.state.lectures.suspended)
 
 
 @pytest.mark.slow
