@@ -157,6 +157,7 @@ def test_the_projector_follows_a_figure_and_passes_keys_to_the_teacher(server: S
     teacher.locator("[data-quorum=write][role=slider]").press("Home")
     teacher.locator("[data-quorum=read][role=slider]").press("End")
     expect(projector.locator(".majorities-result")).to_contain_text("share no node")
+    expect(projector.locator("#projector-sizes")).to_have_text("n = 5 w = 3 r = 2")
     expect(projector.locator("#projector-stage .majorities")).to_be_in_viewport(ratio=0.99)
     expect(projector.locator("#stage:visible, #caption:visible")).to_have_count(0)
     first, second = (text.bounding_box() for text in projector.locator("#projector-step p:visible").all())
@@ -166,6 +167,7 @@ def test_the_projector_follows_a_figure_and_passes_keys_to_the_teacher(server: S
     projector.keyboard.press("PageDown")
     expect(projector.locator("#projector-step h2")).to_have_text("Any two majorities share a node")
     expect(projector.locator("#stage")).to_be_visible()
+    expect(projector.locator("#projector-sizes")).to_have_text("n = 5 w = 3 r = 3")
     expect(projector.locator("#projector-past")).to_be_visible()
     past = projector.locator("#projector-past").bounding_box()
     assert past["y"] + past["height"] <= projector.locator("#projector-stage").bounding_box()["y"]

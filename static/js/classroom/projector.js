@@ -3,7 +3,6 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { ClusterState } from "../wire.js"
  */
 import { html } from "lit";
 import { ELSEWHERE } from "../connection.js";
@@ -126,13 +125,17 @@ export class ProjectorStage {
     this.showSizes(view);
   }
 
-  /** Show n, w, and r of what's on screen: Show me, the class cluster, or both clusters of a comparison. @param {View} view */
+  /**
+   * Show n, w, and r of what's on screen: Show me, a figure, the class cluster, or both clusters of a comparison.
+   * @param {View} view
+   */
   showSizes({ scene, other, side }) {
     const { followed, showMe } = this.overlayView;
     const shownRun = followed && showMe?.player.playback.app.view;
     const sides = other ? [scene, other.scene] : [scene];
     const scenes = shownRun ? [shownRun.scene] : sides.filter((_, place) => (side ?? place) === place);
-    const sizes = mergedSizes(scenes.map(({ cluster }) => cluster));
+    const figure = shownRun ? null : byId("projector-figure").querySelector("[data-sizes]")?.getAttribute("data-sizes");
+    const sizes = figure ? Object.entries(JSON.parse(figure)) : mergedSizes(scenes);
     if (JSON.stringify(sizes) === this.sizes) return;
     this.sizes = JSON.stringify(sizes);
     const item = (/** @type {string[]} */ [name, size]) =>
@@ -148,19 +151,22 @@ export class ProjectorStage {
   }
 }
 
-/** Return each of n, w, and r with its size, or with both if two clusters differ. @param {ClusterState[]} clusters */
-function mergedSizes(clusters) {
-  const byCluster = clusters.map(sizesIn);
+/** Return each of n, w, and r with its size, or with both if two clusters differ. @param {View["scene"][]} scenes */
+function mergedSizes(scenes) {
+  const byCluster = scenes.map(sizesIn);
   const names = new Set(byCluster.flatMap((sizes) => [...sizes.keys()]));
   return [...names].map((name) => [name, [...new Set(byCluster.map((sizes) => sizes.get(name) ?? "–"))].join(" | ")]);
 }
 
 /**
  * Return those of n, w, and r that a cluster uses. Without any, it has only its strategy, under the name "".
- * @param {ClusterState} cluster @returns {Map<string, string | number>}
+ * @param {View["scene"]} scene @returns {Map<string, string | number>}
  */
-function sizesIn(cluster) {
-  const { n, write_level: w, read_level: r, strategy } = cluster;
+function sizesIn({ cluster, session }) {
+  const { n, write_level, read_level, strategy } = cluster;
+  // A console sends its own level with each request.
+  const w = session?.level ?? write_level;
+  const r = session?.level ?? read_level;
   /** @type {(readonly [string, string | number])[]} */
   const sizes = hasLevels(cluster) ? Object.entries({ n, w, r }) : sizesOf(cluster);
   return new Map(sizes.length ? sizes : [["", textOr(`strategy.${strategy}`, strategy)]]);

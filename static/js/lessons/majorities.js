@@ -75,6 +75,7 @@ function show(box) {
     box,
   );
   box.dataset.position = [quorums.write.start, quorums.read.start, quorums.read.size].map(Math.round).join(" ");
+  box.dataset.sizes = JSON.stringify({ n: sizes.n, w: sizes.w, r: sizes.r });
   for (const [side, { start, size }] of Object.entries(quorums)) {
     box.style.setProperty(`--${side}-start`, String(start));
     box.style.setProperty(`--${side}-size`, String(size));

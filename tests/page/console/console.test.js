@@ -131,6 +131,9 @@ test("in a lecture, students and the projector see the teacher's lines, and can'
     await page.shows(`${ENTRY} mark`, "'datacenter1': '3'");
     await page.gone(INPUT);
   }
+  await projector.shows("#projector-sizes", "n = 3 w = ONE r = ONE");
+  await enter(teacher, "CONSISTENCY ALL;");
+  await projector.shows("#projector-sizes", "n = 3 w = ALL r = ALL");
 });
 
 test("an embedded run has its lines and replies, and takes no input", async () => {
