@@ -6,7 +6,7 @@ accepts them.
 
 import re
 
-from engine.console.offers import offer_for
+from engine.console.offers import EXAMPLES, offer_for
 from engine.console.tokens import CQL_TOKEN
 from engine.model.changes import Fact, LineShape
 from engine.model.commands import LINE_LENGTH_MAX
@@ -75,6 +75,11 @@ _ADVICE = {
     "": "unknown",
 }
 
+# Without their escapes and sets of characters, the patterns spell out the words that they know.
+_SPELLED_OUT = re.sub(r"\\.|\[.*?\]", " ", " ".join((*_CQL_SHAPES, *_SHELL_SHAPES, _FEATURES.pattern, *_ADVICE)))
+KEYWORDS = frozenset(re.findall(r"\w+", " ".join((_SPELLED_OUT, *EXAMPLES, "n2 n3")).lower()))
+"""The words that can mean something to the console outside a string, in lowercase."""
+
 
 class NotRun(Exception):
     """A line that the console doesn't run. The text ``console.note.<note>`` says why, and ``offer`` is one to try.
@@ -92,6 +97,11 @@ class NotRun(Exception):
 def is_shell(text: str) -> bool:
     """Return True if a line is for the shell. On a real cluster, cqlsh has another window."""
     return bool(re.match(r"\s*(nodetool|docker|sleep|cqlsh)\b", text))
+
+
+def is_plain(string: str) -> bool:
+    """Return True if the console accepts the characters of a string, which is given with its quotes."""
+    return bool(_PLAIN_STRING.fullmatch(string))
 
 
 def recognize(text: str) -> tuple[LineShape, dict[str, str]]:
@@ -122,7 +132,7 @@ def _outline(statement: str) -> tuple[str, dict[str, str]]:
     for match in CQL_TOKEN.finditer(statement):
         kind, text = match.lastgroup, match[0]
         if kind == "string":
-            if not _PLAIN_STRING.fullmatch(text):
+            if not is_plain(text):
                 raise NotRun("limits")
             words.append(f"${len(strings)}")
             strings[words[-1]] = text[1:-1].replace("''", "'")

@@ -6,6 +6,7 @@ import zlib
 
 import pytest
 
+from engine import SCENARIOS, Simulation
 from tests.support.assignments import OWN_LESSON
 from tests.support.classroom import Class, Person, call, new_class
 from tests.support.clients import Client
@@ -71,6 +72,70 @@ def test_no_name_stays_in_a_key_an_expected_value_or_a_longer_word(server: Serve
 
     assert all(f'"{text}"' in log for text in ("student-1_k", "student-11", "student-1"))
     assert [word for word in PRIVATE for text in (log, *others) if word in text] == []
+
+
+@pytest.mark.parametrize(
+    ("value", "shared"), [("ZeldaQuux", "student-1"), ("quuxzelda", "student-1"), ("HiZelda", "Histudent-1")]
+)
+def test_no_name_stays_without_its_spaces(server: Server, value: str, shared: str) -> None:
+    known = new_class(server)
+    known.go_live()
+    with Person(server, known.token) as teacher:
+        write_as_student(known, teacher, "together", value)
+        assert f'"{shared}"' in call(server, "GET", f"r/{teacher.room}/log.jsonl", token=known.token).text
+
+
+INSERT = "INSERT INTO shop.orders (name, cake) VALUES ('{}', '{}');"
+# What Zelda types, and what a link has instead. None: the same.
+LINES = {
+    INSERT.format("zelda", "Zelda Quux''s"): INSERT.format("student_1", "student_1 student_1''s"),
+    "SELECT * FROM shop.orders WHERE name = 'zelda'; -- Quux": (
+        "SELECT * FROM shop.orders WHERE name = 'student_1'; -- student_1"
+    ),
+    "nodetool getendpoints shop orders zelda": "nodetool getendpoints shop orders student_1",
+    # The console runs neither of these.
+    'Zelda says "Quux': 'student_1 says "student_1',
+    INSERT.format("x", "Łucja"): INSERT.format("x", "student_3…"),
+    # A key can't grow past its limit.
+    INSERT.format("Zelda " + "k" * 26, "fig"): INSERT.format("student_1 " + "k" * 22, "fig"),
+    # These only look like the names and the ID of her classmates.
+    "UPDATE shop.orders USING TIMESTAMP 4711": None,
+    "SET cake = 'Select' WHERE name = 'ada';": "SET cake = 'student_2' WHERE name = 'ada';",
+    "SELECT * FROM shop.orders WHERE name = 'ada';": None,
+}
+
+
+def outcomes_of(lines: list[str]) -> list[tuple[object, ...]]:
+    simulation = Simulation(SCENARIOS["console"], 1)
+    simulation.finish_lines()
+    return [(line.shape, line.outcome, line.note) for line in map(simulation.enter, lines)]
+
+
+def test_a_consoles_lines_have_no_name_and_do_the_same(server: Server) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="cassandra", place=2)
+    with Person(server, known.token) as teacher, Person(server, known.join("Zelda Quux")) as zelda:
+        for name in ("Ada Select Where", "Łucja"):
+            known.join(name)
+        zelda.does("set_student_id", student_id="S4711")
+        teacher.mode("solo")
+        room = zelda.takes_place()
+        for line in LINES:
+            zelda.do("line", text=line)
+        teacher.does("set_stage", room=room)
+        teacher.join(room)
+        shared = teacher.ask("share", {})
+        log, *others = files_of(server, room, known.token)
+
+    link = zlib.decompress(base64.urlsafe_b64decode(shared["packed"] + "==")).decode()
+    assert [word for word in PRIVATE for text in (link, log, *others) if word in text] == []
+    commands = [json.loads(entry).get("command", {}) for entry in log.splitlines()]
+    lines = [command["text"] for command in commands if command.get("type") == "line"]
+    assert lines == [changed or line for line, changed in LINES.items()]
+    assert outcomes_of(lines) == outcomes_of(list(LINES))
+    with Client(server) as stranger:
+        stranger.enter("unpack", packed=shared["packed"])
+        assert stranger.ask("digest", {})["digest"] == shared["digest"]
 
 
 def test_a_recording_has_no_name_and_is_erased_with_its_student_and_its_class(server: Server) -> None:

@@ -1,13 +1,17 @@
 """Keep students' names out of the runs that leave their class in a link or a file."""
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 
-from msgspec import json
+from msgspec import json, structs
 
 from engine.cluster.traffic import VALUES
+from engine.console.offers import EXAMPLES
+from engine.console.shapes import KEYWORDS, is_plain
+from engine.model.commands import LINE_LENGTH_MAX
 from webapp.classroom.model.people import People, anonymous_name
-from webapp.classroom.people.personal_data import change_value
+from webapp.classroom.people.personal_data import KEY_MAX, VALUE_MAX, change_value
 from webapp.store.log_store import Entry, RoomRow
 
 # An initial or a digit tells no one apart, and many values have one.
@@ -18,11 +22,16 @@ _PART = re.compile(r"[^\W\d_]{2,}|\d{2,}")
 # The fields of a command that people type.
 _TYPED = ("key", "value", "expected")
 
+# The pieces of a console's line. A timestamp or a duration has to stay a number.
+_PIECE = re.compile(r"'(?P<string>(?:[^']|'')*+)'|\b(?:timestamp|sleep)\s+\d+h?\b|(?P<word>\w+)", re.IGNORECASE)
+# Such as the first row, which is Ada's.
+_CONSOLE_STRINGS = {string for line in EXAMPLES for string in re.findall(r"'(.*?)'", line)}
+
 
 def without_names(
     people: People, row: RoomRow, entries: Sequence[Entry], yield_control: Callable[[], None]
 ) -> list[Entry]:
-    """Return a log in which the keys and values that students have typed contain no student's name or ID.
+    """Return a log in which the keys, values, and lines that students have typed contain no student's name or ID.
 
     A value changes in the same way whoever uses it, so the run stays the same in all other respects. The exception
     is a key with a name in it: the ring may give its new spelling to other replicas.
@@ -31,8 +40,7 @@ def without_names(
     for entry in entries:
         yield_control()
         if entry.actor in people.members:
-            command = json.decode(entry.command)
-            typed.update(command[field] for field in _TYPED if isinstance(command.get(field), str))
+            typed.update(_typed_in(entry))
     # These name no one, and a lesson's goal may need them, even if a student is called Berry.
     typed = {value for value in typed if value not in VALUES and f'"{value}"' not in row.scenario}
     if not typed:
@@ -42,23 +50,88 @@ def without_names(
         word.casefold(): anonymous_name(member.id)
         for member in people.members.values()
         if not member.is_erased
-        for pattern in (_WORD, _PART)
-        for word in pattern.findall(f"{member.name} {member.student_id}")
+        for word in _spellings(member.name, member.student_id)
     }
-
-    def anonymous_part(part: re.Match[str]) -> str:
-        return pseudonyms.get(part[0].casefold(), part[0])
-
-    def anonymous_word(word: re.Match[str]) -> str:
-        return pseudonyms.get(word[0].casefold()) or _PART.sub(anonymous_part, word[0])
+    # In a line, a hyphen would split a word, and nodetool takes no key that has one.
+    line_pseudonyms = {word: pseudonym.replace("-", "_") for word, pseudonym in pseudonyms.items()}
 
     def anonymous(value: str) -> str:
-        if value not in typed:
-            return value
-        return _WORD.sub(anonymous_word, value)
+        return _replace_names(value, pseudonyms) if value in typed else value
+
+    def anonymous_in_line(text: str) -> str:
+        return _replace_names(text, line_pseudonyms) if text in typed else text
 
     changed = []
     for entry in entries:
         yield_control()
-        changed.append(change_value(entry, anonymous, _TYPED))
+        changed.append(_change_line(change_value(entry, anonymous, _TYPED), anonymous_in_line))
     return changed
+
+
+def _typed_in(entry: Entry) -> Iterator[str]:
+    """Yield the texts in a command that its author was free to choose."""
+    command = json.decode(entry.command)
+    yield from (command[field] for field in _TYPED if isinstance(command.get(field), str))
+    if command.get("type") == "line":
+        yield from filter(None, map(_free_text, _PIECE.finditer(command["text"])))
+
+
+def _spellings(name: str, student_id: str) -> list[str]:
+    """Return the words that give a student away, which include their name without its spaces."""
+    words = _WORD.findall(name)
+    orders = (words, words[::-1], words[:1] + words[-1:], words[-1:] + words[:1])
+    both = f"{name} {student_id}"
+    return [*_WORD.findall(both), *_PART.findall(both), *map("".join, orders)]
+
+
+def _replace_names(text: str, pseudonyms: dict[str, str]) -> str:
+    def in_part(part: re.Match[str]) -> str:
+        humps = (pseudonyms.get(hump.casefold(), hump) for hump in _humps(part[0]))
+        return pseudonyms.get(part[0].casefold()) or "".join(humps)
+
+    def in_word(word: re.Match[str]) -> str:
+        return pseudonyms.get(word[0].casefold()) or _PART.sub(in_part, word[0])
+
+    return _WORD.sub(in_word, text)
+
+
+def _humps(word: str) -> list[str]:
+    """Split a word in camel case, such as "HiZelda"."""
+    starts = [place for place in range(1, len(word)) if word[place - 1].islower() and word[place].isupper()]
+    return [word[start:end] for start, end in pairwise((0, *starts, len(word)))]
+
+
+def _free_text(piece: re.Match[str]) -> str:
+    """Return the text of a line's piece, or "" if it belongs to the console, even if a student is called Select."""
+    if word := piece["word"]:
+        return "" if word.lower() in KEYWORDS else word
+    string = piece["string"] or ""
+    return "" if string in _CONSOLE_STRINGS else string.replace("''", "'")
+
+
+def _change_line(entry: Entry, change: Callable[[str], str]) -> Entry:
+    """Change the free texts in a console's line, if the entry has one. A line that ran still runs."""
+    command = json.decode(entry.command)
+    if command.get("type") != "line":
+        return entry
+
+    def change_piece(piece: re.Match[str]) -> str:
+        text = _free_text(piece)
+        changed = change(text)
+        if changed == text:
+            return piece[0]
+        # It may be a key.
+        changed = changed[: KEY_MAX if len(text) <= KEY_MAX else VALUE_MAX]
+        if piece["word"]:
+            return changed
+        # The console has refused this string. It refuses an ellipsis, too, so the replay writes nothing either.
+        if len(text) > VALUE_MAX or not is_plain(piece[0]):
+            changed += "…"
+        return "'" + changed.replace("'", "''") + "'"
+
+    line = _PIECE.sub(change_piece, command["text"])
+    if line == command["text"]:
+        return entry
+    is_too_long = len(command["text"]) > LINE_LENGTH_MAX
+    line = line.ljust(LINE_LENGTH_MAX + 1) if is_too_long else line[:LINE_LENGTH_MAX]
+    return structs.replace(entry, command=json.encode(command | {"text": line}).decode())
