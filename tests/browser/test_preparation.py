@@ -1,7 +1,7 @@
 """A teacher's notes fit the screen: in class, and on a lesson's own page."""
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Route, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import LAPTOP, offers
@@ -30,3 +30,16 @@ def test_a_lessons_page_fits_a_phone_and_is_accessible(server: Server, open_page
     page = open_page(address, PHONE, "dark", lambda page: page.wait_for_selector("#print:enabled"))
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     check_accessible(page)
+
+
+def test_a_lessons_page_says_that_it_is_loading_until_it_has_an_answer(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    address = f"{server.address}teach/{known.id}/lessons/two-writers#teacher={known.token}"
+    page = open_page(address, LAPTOP, ready=lambda page: page.wait_for_selector("#print:enabled"))
+    waiting: list[Route] = []
+    page.route("**/runs/puzzle*", lambda route: waiting.append(route))
+    with page.expect_request("**/runs/puzzle*"):
+        page.reload(wait_until="commit")
+    expect(page.locator("#about")).to_have_text("Loading…")
+    waiting[0].continue_()
+    expect(page.locator("#about")).to_contain_text("minutes in class")

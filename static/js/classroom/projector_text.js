@@ -9,7 +9,7 @@
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
 import { claimedBefore } from "../lessons/course.js";
-import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
+import { colorValues, limitPicture, markGoals, showNumbers, stateLimit } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { largeFigures, showFigures } from "../lessons/figures.js";
 import { worksheetOf } from "../lessons/worksheets.js";
@@ -185,6 +185,7 @@ export class ProjectorText {
     if (this.worksheet)
       step.querySelector(".frame-story")?.insertBefore(this.worksheet.text, step.querySelector(".won"));
     labelTasks(step);
+    if (this.lessonStep) stateLimit(step, this.lessonStep);
     fitText(this.side);
   }
 

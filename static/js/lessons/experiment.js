@@ -9,7 +9,7 @@
  */
 
 import { announce, spokenText } from "../lib/announcer.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, createElement, setText } from "../lib/dom.js";
 import { openRow } from "../lib/rows.js";
 import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
@@ -382,4 +382,13 @@ export function thingOf(timeline, entity) {
     if (kind) return { kind, id: name };
   }
   return null;
+}
+
+/**
+ * Add how many actions a puzzle allows to its goal, on a page that doesn't count them.
+ * @param {Element} prose @param {LessonStep} step
+ */
+export function stateLimit(prose, { actions, takes_any_line }) {
+  if (actions === 0 || takes_any_line) return;
+  prose.querySelector(".goal")?.append(" ", createElement("span", "soft actions-left", t("puzzle.limit", {}, actions)));
 }

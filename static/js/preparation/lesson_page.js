@@ -8,7 +8,7 @@
 import { html, nothing } from "lit";
 import { entrance } from "../classroom/sign_in.js";
 import { fillInNotes } from "../classroom/teacher_notes.js";
-import { colorValues, showNumbers } from "../lessons/experiment.js";
+import { colorValues, showNumbers, stateLimit } from "../lessons/experiment.js";
 import { largeFigures } from "../lessons/figures.js";
 import { labelOf } from "../lessons/moves.js";
 import { reasonOf } from "../lib/class_requests.js";
@@ -57,6 +57,7 @@ async function load() {
 async function stepCard(step, { notes, right, taps, minutes, still_us }, run) {
   const section = /** @type {HTMLElement} */ (texts.querySelector(`[data-step="${step.id}"]`));
   const view = largeFigures(section).length > 0 ? "figure" : (step.view ?? "stage");
+  stateLimit(section, step);
   const text = readable(section, right);
   showNumbers(text, run, still_us);
   colorValues(text.querySelectorAll("q-value"), run.timeline);
@@ -101,7 +102,13 @@ function solutionOf({ is_goal, solution, impossible, moves }) {
   return html`<p class="solution"><b>${heading}:</b> ${labels.join(" → ")}</p>`;
 }
 
+/** @param {Error} error */
+function showProblem({ message }) {
+  setText(byId("about"), "");
+  setText(byId("class-problem"), message);
+}
+
 onClick("print", () => print());
 // Without a token, the class's page says how to get in.
 if (!requests.token) location.replace(urlOf(`teach/${boot.class_id}`));
-else await load().catch((error) => setText(byId("class-problem"), error.message));
+else await load().catch(showProblem);

@@ -69,6 +69,12 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   await projector.shows("#caption", `${witness} acknowledged`);
 });
 
+test("the projector says how many actions a puzzle allows", async () => {
+  const { week } = await liveAt("puzzle");
+  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
+  await projector.shows("#projector-step .goal", "Limit: 4 actions");
+});
+
 test("students try an impossible goal on their own, and then the teacher asks why", async () => {
   const { week, teacher } = await liveAt("read");
   const student = await week.student("Mia");
