@@ -17,6 +17,7 @@ from webapp.challenges.rules import AttackResult, DesignResult
 from webapp.guarantees.counterexamples import Demonstration
 from webapp.histories.charts import CheckedText
 from webapp.server.endpoints import Attachment, JobStream
+from webapp.server.feature import JobResponse
 from webapp.server.http.responses import JsonResponse
 from webapp.server.jobs import Job
 from webapp.settings import ServerSettings
@@ -61,7 +62,7 @@ def answer_of(view: Callable[..., object]) -> HttpAnswer | None:
     for option in get_args(returned) if get_origin(returned) in (Union, UnionType) else (returned,):
         if get_origin(option) is JsonResponse:
             return HttpAnswer(*get_args(option))
-        if get_origin(option) is JobStream:
+        if get_origin(option) in (JobStream, JobResponse):
             return _stream_of(*get_args(option))
         if isinstance(option, type) and issubclass(option, Struct) and option not in (Attachment, JobStream):
             return HttpAnswer(option)

@@ -16,13 +16,10 @@ from webapp.lessons.lesson import Lesson, Library, begins_us
 from webapp.lessons.rendering import render_notes
 from webapp.lessons.views import lesson_boot
 from webapp.runs.jobs import StreamHistory
-from webapp.server.endpoints import ApiCall, Arguments, Endpoints, JobStream
-from webapp.server.feature import Feature
+from webapp.server.endpoints import JobStream
+from webapp.server.feature import Feature, JobResponse
 from webapp.server.http.responses import JsonResponse
 from webapp.server.site import site
-
-# It needs a server, but only an endpoint can answer with a job's typed lines.
-endpoints = Endpoints()
 
 # About how long a step takes in class. The other kinds take one minute.
 MINUTES: dict[Kind, int] = {"predict": 2, "goal": 2, "example": 2, "by_hand": 3, "puzzle": 3}
@@ -51,19 +48,19 @@ class LessonNotes(Struct, frozen=True):
     steps: dict[str, StepNotes]
 
 
-@endpoints.route("GET", "/classes/<class_id>/lessons/<slug>/runs/<step>", Arguments)
-def run(_call: ApiCall, _query: Arguments, class_id: str, slug: str, step: str) -> JobStream[StreamHistory]:
+feature = Feature("preparation")
+feature.after_request(keep_private)
+feature.register_error_handler(Refused, refused)
+
+
+@feature.get("/classes/<class_id>/lessons/<slug>/runs/<step>")
+def run(class_id: str, slug: str, step: str) -> JobResponse[StreamHistory]:
     """Stream the changes that a lesson's scripts make, up to the end of a step. A puzzle has its own run."""
     allowed(class_id, "manage")
     lesson = _lesson_in(class_id, slug)
     part, place = lesson.experiment.part_of(step)
     start = structs.replace(lesson.opening(step, show=True), clock_us=begins_us(part, place + 1), stops=())
-    return JobStream(lambda: StreamHistory(*start.log()))
-
-
-feature = Feature("preparation", endpoints)
-feature.after_request(keep_private)
-feature.register_error_handler(Refused, refused)
+    return JobResponse.of(JobStream(lambda: StreamHistory(*start.log())))
 
 
 @feature.get("/teach/<class_id>/lessons/<slug>")

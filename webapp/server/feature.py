@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial, update_wrapper
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, cast
 from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Blueprint, Flask, Response, request
@@ -22,7 +22,7 @@ from webapp.server.http.page_cache import PageCache
 from webapp.server.http.request_limits import limit_requests
 from webapp.server.http.security import guard_all, guard_pages
 from webapp.server.http.static_files import StaticCache, assets, serve_assets
-from webapp.server.jobs import Answer
+from webapp.server.jobs import Answer, Job
 from webapp.server.limits.usage import visitor
 from webapp.server.policy import Policy
 from webapp.server.requests import SocketRequest
@@ -61,12 +61,21 @@ class Feature(Blueprint):
         self.record_once(lambda state: set_up(state.app.extensions["site"]))
 
 
+class JobResponse[J: Job](Response):
+    """A response with a job's output. The page's types are generated from the views that return one."""
+
+    @classmethod
+    def of(cls, job: JobStream[J]) -> JobResponse[J]:
+        lines = site().pool.run(job.make_job, visitor.get(), is_short=job.is_short)
+        return cast("JobResponse[J]", cls.force_type(responses.stream(lines)))
+
+
 def _serve(route: Route, **segments: str) -> Response:
     """Answer a request to an endpoint. Child processes run its jobs."""
     call = ApiCall(site(), site().policy, current_language(), request.stream, _result, bearer_token())
     match route.answer(call, request.args, segments):
         case JobStream() as job:
-            return responses.stream(site().pool.run(job.make_job, visitor.get(), is_short=job.is_short))
+            return JobResponse.of(job)
         case Attachment(name, content, media_type):
             return responses.download(Response(content, mimetype=media_type), name)
         case value:

@@ -9,7 +9,7 @@ import { html, nothing } from "lit";
 import { Thumbnail } from "../draw/thumbnail.js";
 import { mayRetry } from "../lib/class_requests.js";
 import { createElement } from "../lib/dom.js";
-import { recordingUrl } from "../lib/links.js";
+import { recordingUrl } from "../lib/recording_url.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { keyOfResult, timelineOf } from "../model/saved_run.js";

@@ -16,11 +16,6 @@ export function sharedUrlOf(path) {
   return forOtherDevices(urlOf(path));
 }
 
-/** Return the link to a shared run. @param {import("../wire.js").Shared} shared @param {string} query */
-export function recordingUrl({ packed, run }, query) {
-  return sharedUrlOf(packed ? `run?${query}#${packed}` : `run/${run}?${query}`);
-}
-
 /** Replace localhost in one of the site's URLs, if the server is shared with its network. @param {string} url */
 export function forOtherDevices(url) {
   const { origin } = new URL(urlOf(""));

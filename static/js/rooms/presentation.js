@@ -7,35 +7,11 @@
 import { closePops } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { hasLevels, sizesOf } from "../lib/protocols.js";
-import { showRow } from "../lib/rows.js";
 import { loadStyles } from "../lib/styles.js";
 import { isStalled } from "../lib/theme.js";
 import { t, textOr } from "../lib/words.js";
 
-/** How long the controls stay after the pointer has stopped. */
-const POINTING_MS = 1800;
-
 export const isPresenting = () => document.documentElement.classList.contains("presenting");
-
-/** Two buttons bring the panel back, next to the stage: one at its top, and one at its groups of settings. */
-function startTools() {
-  if (!document.getElementById("present-tools")) return;
-  const quorum = byId("present-quorum", HTMLButtonElement);
-  const settings = byId("present-settings", HTMLButtonElement);
-  const expand = (/** @type {HTMLElement | null} */ opener) => {
-    for (const button of [quorum, settings]) button.setAttribute("aria-expanded", String(button === opener));
-    document.body.classList.toggle("shows-panel", opener !== null);
-    if (opener === settings) showRow("more-rows");
-    else byId("panel", HTMLElement).scrollTop = 0;
-  };
-  for (const button of [quorum, settings])
-    button.addEventListener("click", () => expand(button.getAttribute("aria-expanded") === "true" ? null : button));
-  byId("present-close", HTMLButtonElement).addEventListener("click", () => {
-    quorum.focus();
-    expand(null);
-  });
-  byId("present-compare", HTMLButtonElement).addEventListener("click", () => byId("open-compare", HTMLElement).click());
-}
 
 /** @implements {Part} */
 export class Presentation {
@@ -43,7 +19,7 @@ export class Presentation {
   constructor(app) {
     this.app = app;
     /** @type {Promise<unknown> | null} */
-    this.styles = null;
+    this.loading = null;
     for (const id of ["present", "end-presenting"])
       byId(id, HTMLButtonElement).addEventListener("click", () => void this.toggle());
     document.addEventListener("present", () => void this.toggle());
@@ -53,15 +29,6 @@ export class Presentation {
       if (event.key === "Escape" && !document.fullscreenElement && !document.querySelector("dialog[open]"))
         this.show(false);
     });
-    startTools();
-    let timer = 0;
-    for (const type of ["pointermove", "pointerdown"])
-      addEventListener(type, () => {
-        if (!isPresenting()) return;
-        document.body.classList.add("pointing");
-        clearTimeout(timer);
-        timer = setTimeout(() => document.body.classList.remove("pointing"), POINTING_MS);
-      });
   }
 
   /** @param {boolean} on */
@@ -72,14 +39,18 @@ export class Presentation {
     this.app.redraw();
   }
 
-  loadStyles() {
-    this.styles ??= loadStyles("presenting");
-    return this.styles;
+  /** Load the styles and the tools, once. */
+  load() {
+    this.loading ??= Promise.all([
+      loadStyles("presenting"),
+      import("./presentation_tools.js").then(({ startTools }) => startTools(isPresenting)),
+    ]);
+    return this.loading;
   }
 
   async toggle() {
     closePops();
-    await this.loadStyles();
+    await this.load();
     const on = !isPresenting();
     if (document.fullscreenElement) await document.exitFullscreen();
     this.show(on);
@@ -90,7 +61,7 @@ export class Presentation {
   /** Name the settings, because the panel is usually hidden. @param {View} view */
   draw({ scene: { cluster }, hidesThreshold }) {
     // The first picture doesn't wait for them, and presenting doesn't need a connection later.
-    if (this.app.joined) void this.loadStyles();
+    if (this.app.joined) void this.load();
     const quorums = hasLevels(cluster)
       ? [`${cluster.write_level} + ${cluster.read_level}`]
       : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);

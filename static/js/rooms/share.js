@@ -7,7 +7,8 @@
  */
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine, fetchFrom } from "../lib/http.js";
-import { checkNetwork, copy, recordingUrl, sharedUrlOf, warnBelow } from "../lib/links.js";
+import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
+import { recordingUrl } from "../lib/recording_url.js";
 import { milliseconds, t } from "../lib/words.js";
 import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
