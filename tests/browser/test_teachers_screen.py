@@ -26,16 +26,17 @@ OPENERS = """details:not([open]) > summary, [aria-haspopup], [popovertarget], [a
 # A run with a violation: Ben reads from a node that has missed Ada's write.
 STALE_READ = """async () => {
   const { actions } = quorumscope;
-  const idle = async () => {
-    const isBusy = () => quorumscope.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
-    while (isBusy()) await new Promise(requestAnimationFrame);
+  // A command's answer can arrive before the frame that has its operation.
+  const isOk = (type) => quorumscope.run.timeline.operationsBy(Infinity, 1)
+    .some(([, operation]) => operation.type === type && operation.outcome === "ok");
+  const untilOk = async (type) => {
+    while (!isOk(type)) await new Promise(requestAnimationFrame);
   };
-  // Otherwise, a slow message could bring n5 the pear after its restart.
-  await actions.send({ type: "configure", latency: "EVEN" });
-  for (const node of ["n4", "n5"]) await actions.crash(node);
-  await actions.write("A", "x", "pear").then(idle);
-  await actions.send({ type: "restart_all" });
-  await actions.read("B", "x", { read_from: "n5" }).then(idle);
+  // After a crash and a restart, a late message could still bring n5 the pear.
+  await actions.send({ type: "partition", groups: [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]] });
+  await actions.write("A", "x", "pear");
+  await untilOk("write");
+  await actions.read("B", "x", { read_from: "n5" });
 }"""
 
 

@@ -262,11 +262,14 @@ BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chap
 WHAT_IF = SandboxItem(name="what-if")
 """The class's item while it tries something on a branch of another item's cluster. It's in no chapter."""
 
-SHORT_PLANS = {
-    chapter.name: tuple(BUILT_IN[chapter.name].items.index(LessonItem(name=slug)) for slug in chapter.short_plan)
-    for chapter in outline.OUTLINE.chapters
-    if chapter.short_plan
-}
+
+def _short_plan(chapter: outline.CourseChapter) -> tuple[int, ...]:
+    """A lesson that has moved to another chapter is no longer in the plan."""
+    lessons = [LessonItem(name=slug) for slug in chapter.short_plan]
+    return tuple(place for place, item in enumerate(BUILT_IN[chapter.name].items) if item in lessons)
+
+
+SHORT_PLANS = {chapter.name: places for chapter in outline.OUTLINE.chapters if (places := _short_plan(chapter))}
 """The places of the items for a lecture of 50 minutes, by the ID of each chapter that has such a plan."""
 
 RETIRED = {item.key: item for item in (QuestionItem(name=name) for name in outline.OUTLINE.retired_questions)}
