@@ -14,11 +14,14 @@ async function runningPage() {
 }
 
 /** Move a page's wall clock on, and let it look at it. @param {any} page @param {number} seconds */
-function pass(page, seconds) {
-  const { playhead, parts } = page.app;
+async function pass(page, seconds) {
+  // That part loads after the first picture.
+  const findAway = () => page.app.parts.find((/** @type {any} */ part) => part.screenLock);
+  await until(findAway);
+  const { playhead } = page.app;
   const { clock } = playhead;
   playhead.clock = () => clock() + 1000 * seconds;
-  parts.find((/** @type {any} */ part) => part.screenLock).check();
+  findAway().check();
 }
 
 /** @param {any} page @param {boolean} hidden */
@@ -32,11 +35,11 @@ const isAway = (/** @type {any} */ page) => page.document.getElementById("away")
 test("a forgotten page pauses, but not for someone who still watches, and it can continue", async () => {
   const page = await runningPage();
   const other = await openPage(`r/${page.app.joined.room}`);
-  pass(page, 590);
+  await pass(page, 590);
   page.key("Shift");
-  pass(page, 590);
+  await pass(page, 590);
   assert.equal(isAway(page), false);
-  pass(page, 20);
+  await pass(page, 20);
   await page.shows("#away", "Paused while you were away");
   await page.reads("#where", "Paused");
 
@@ -44,9 +47,9 @@ test("a forgotten page pauses, but not for someone who still watches, and it can
   await until(() => other.app.run.now_us > left_us + 500);
   assert.equal(page.app.run.now_us, left_us);
   setHidden(other, true);
-  pass(other, 50);
+  await pass(other, 50);
   assert.equal(isAway(other), false);
-  pass(other, 20);
+  await pass(other, 20);
   assert.equal(isAway(other), true);
 
   await page.press("#away-resume");
@@ -64,7 +67,7 @@ test("a presented cluster runs on, and keeps the screen on until it stops", asyn
   Object.defineProperty(page.window.navigator, "wakeLock", { value: { request } });
   await page.press("#present");
   await until(() => locks === 1);
-  pass(page, 700);
+  await pass(page, 700);
   assert.equal(isAway(page), false);
   await page.command({ type: "pause" });
   await until(() => locks === 0);
