@@ -806,7 +806,7 @@ export interface ClusterState {
 }
 
 /**
- * The full state of a cluster at a moment, and that of its comparison cluster.
+ * The full state of a cluster at a moment, and of its comparison cluster.
  */
 export interface ClusterStill {
   readonly at_us: number;
@@ -2749,7 +2749,7 @@ export interface QuestionCard {
 /**
  * A question's cluster as the class saw it when it voted, and its run up to the answer.
  *
- * Either is null if it's secret or gone. `key` is that of the operation that the class voted on.
+ * Either is null if it's secret or gone. `key` is the key of the operation that the class voted on.
  */
 export interface QuestionCluster {
   readonly still: ClusterStill | null;

@@ -253,7 +253,7 @@ class LectureQuestion(Struct, frozen=True):
 
 
 class ClusterStill(Struct, frozen=True):
-    """The full state of a cluster at a moment, and that of its comparison cluster."""
+    """The full state of a cluster at a moment, and of its comparison cluster."""
 
     at_us: Us
     changes: list[Change]
@@ -263,7 +263,7 @@ class ClusterStill(Struct, frozen=True):
 class QuestionCluster(Struct, frozen=True):
     """A question's cluster as the class saw it when it voted, and its run up to the answer.
 
-    Either is null if it's secret or gone. ``key`` is that of the operation that the class voted on.
+    Either is null if it's secret or gone. ``key`` is the key of the operation that the class voted on.
     """
 
     still: ClusterStill | None

@@ -13,7 +13,7 @@ import { hasBars } from "./scene.js";
 export const FRAMES_MAX = 300;
 /** A message's flight takes at least this many frames. A straggler doesn't take many more. */
 const FLIGHT_FRAMES = 10;
-/** How long a frame lasts while a cluster runs by itself: usually, and if its requests are too fast to follow. */
+/** How long a frame lasts while a cluster keeps running: usually, and if its requests are too fast to follow. */
 const STEADY_FRAME_MS = { usual: 80, rushing: 1000 };
 
 /**

@@ -29,7 +29,7 @@ const shapesOf = (markup) => [...copyOf(markup).children].slice(1).map(attribute
 const parsed = ({ text }) => new DOMParser().parseFromString(text, "image/svg+xml").firstElementChild;
 const all = (svg, selector, name) => [...svg.querySelectorAll(selector)].map((element) => element.getAttribute(name));
 
-/** Return a picture of one color, with its origin below its top, as that of a picture with a caption is. */
+/** Return a picture of one color, whose origin is below its top, as if it had a caption. */
 function plain(width, height, color = "#ff0000") {
   const contents = `<title>${color}</title><defs><path id="a"/></defs><circle fill="${color}"/>`;
   return {

@@ -17,7 +17,7 @@ test("the class's page leads to a lesson with stills, right answers, and the not
   assert.match(page.text("[data-step=read] .solution"), /It can’t be done.*Restart n4/);
   assert.match(page.one(".right-answer").parentElement.textContent, /Any three replies/);
   assert.deepEqual(page.texts(".actions-left"), ["Limit: 4 actions"]);
-  // Each step has the cluster of its own moment, and the puzzle has its own run.
+  // Each step shows the cluster at that point, and the puzzle has its own run.
   const down = (/** @type {string} */ step) =>
     page.all(`[data-step=${step}] .node[data-status=down]`).map(({ dataset }) => dataset.node);
   await page.shows("[data-step=puzzle] .stage", "nut");

@@ -1,4 +1,4 @@
-"""A step's notes are checked like its text, and are no part of what learners get."""
+"""A step's notes are checked like its text, and learners never get them."""
 
 import pytest
 

@@ -20,7 +20,7 @@ def typed_question(command: commands.AskQuestion) -> events.QuestionAsked:
 
 
 def is_current(state: ClassState, number: int | None) -> bool:
-    """Return True if a command's ``number`` is that of the current question, or if it names none."""
+    """Return True if ``number`` is the current question's number, or None."""
     poll = state.live.poll
     return number is None or (poll is not None and poll.number == number)
 

@@ -154,7 +154,7 @@ class Attended(_Event, frozen=True):
 class ItemStarted(_Event, frozen=True):
     """The class has moved to an item of a chapter. Its ``place`` counts from 0.
 
-    If it ``resumes`` the item, that is as the class left it.
+    If it ``resumes``, the item continues where the class left it.
     """
 
     chapter: str

@@ -35,7 +35,7 @@ class Poll(Struct):
     """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes.
 
     Attributes:
-        voted_at: The cluster as the class saw it when it voted, if it saw one, and that's known.
+        voted_at: The cluster as the class saw it when it voted. None if there was none, or the log doesn't say.
         answered_at: That cluster when the class got the answer.
     """
 
@@ -83,7 +83,7 @@ class Live(Struct):
         started: The number of the event that began it.
         item: None until the chapter has begun, or if there's only a sandbox.
         is_detour: Whether the item has left the chapter's bookmark where it was.
-        room: The class cluster, unless the item has none of its own.
+        room: The class cluster, or None if the item has no cluster.
         origin: The room and the moment that students' copies start from.
         copies: The students' own rooms. They stay while the students watch.
         clients: The students' clients in Work together.
@@ -211,7 +211,7 @@ class Lectures:
         return poll if poll and poll.is_voting else None
 
     def leaves_plan(self, chapter_id: str, place: int) -> bool:
-        """Return True if the class follows a plan, and that doesn't have this item."""
+        """Return True if the class follows a plan that skips this item."""
         return self.plan is not None and (chapter_id != self.plan.chapter or place not in self.plan.places)
 
     def room_of(self, member_id: str) -> str | None:

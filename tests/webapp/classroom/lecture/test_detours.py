@@ -44,7 +44,7 @@ def vote(hall: Hall, student: Access, choice: int) -> None:
 
 
 class Position(NamedTuple):
-    """Where a class is, as far as its people can tell."""
+    """What the teacher and the students see of the lecture."""
 
     item: str
     step: str | None
